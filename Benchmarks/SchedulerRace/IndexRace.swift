@@ -165,11 +165,11 @@ struct IndexRace {
     }
 
     private static func grants(of item: ClaimItem) -> [Grant] {
-        guard case .instants(_, _, let runs, _) = item.subject else { return [] }
+        guard case .scheduledTimes(_, _, let runs, _) = item.subject else { return [] }
         return runs.map { run in
             Grant(
                 run: run.run,
-                key: RunKey(job: item.job, instant: run.instant),
+                key: RunKey(job: item.job, instant: run.scheduledTime),
                 cause: run.cause,
                 fence: Fence(1),
                 digest: .zero

@@ -13,7 +13,7 @@ package struct JobNames: Sendable {
     package init(lookUp: (@Sendable (Set<UID>) async -> [UID: ObjectKey])?) { self.lookUp = lookUp }
 
     /// Returns `records` with their jobs' current names, using at most one lookup.
-    func applied<Records: NamedAfterJobs>(to records: Records) async -> Records {
+    func applied<Records: HasJobNames>(to records: Records) async -> Records {
         guard let lookUp else { return records }
         var records = records
         var jobs: Set<UID> = []
@@ -26,30 +26,30 @@ package struct JobNames: Sendable {
 }
 
 /// A store result that contains both the uids and the names of jobs.
-protocol NamedAfterJobs: Sendable {
+protocol HasJobNames: Sendable {
     /// Calls `visit` for each name, which it may change.
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void)
 }
 
-extension RunRecord: NamedAfterJobs {
+extension RunRecord: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) { visit(key.job, &name) }
 }
 
-extension Trigger: NamedAfterJobs {
+extension Trigger: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) { visit(key.job, &name) }
 }
 
-extension BackfillRecord: NamedAfterJobs {
+extension BackfillRecord: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) { visit(job, &name) }
 }
 
-extension TimerRecord: NamedAfterJobs {
+extension TimerRecord: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) {
         for index in attempts.indices { visit(id.job, &attempts[index].job) }
     }
 }
 
-extension RunEvent: NamedAfterJobs {
+extension RunEvent: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) {
         switch self {
         case .claimed(var run):
@@ -65,22 +65,22 @@ extension RunEvent: NamedAfterJobs {
     }
 }
 
-extension RunEventBatch: NamedAfterJobs {
+extension RunEventBatch: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) { events.visitNames(visit) }
 }
 
-extension RecentRuns: NamedAfterJobs {
+extension RecentRuns: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) {
         for job in Array(runs.keys) { runs[job]?.visitNames(visit) }
     }
 }
 
-extension Array: NamedAfterJobs where Element: NamedAfterJobs {
+extension Array: HasJobNames where Element: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) {
         for index in indices { self[index].visitNames(visit) }
     }
 }
 
-extension Optional: NamedAfterJobs where Wrapped: NamedAfterJobs {
+extension Optional: HasJobNames where Wrapped: HasJobNames {
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void) { self?.visitNames(visit) }
 }

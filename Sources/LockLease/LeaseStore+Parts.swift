@@ -13,7 +13,7 @@ extension LeaseStore {
 
     /// The step of a sharded scheduled time, as stored or rebuilt from its runs.
     package func dividedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
-        if let kept = try await steps(of: [key])[0] { return kept }
+        if let stored = try await steps(of: [key])[0] { return stored }
         var filter = RunFilter()
         filter.job = key.job
         filter.from = key.instant
@@ -22,20 +22,20 @@ extension LeaseStore {
         let found = try await runs(filter).sorted { $0.fence < $1.fence }
         let step = FlowStep(rebuiltFrom: found, isWaiting: false, under: JobFlow())
         // Shards whose records were pruned must not be shown as failed.
-        let isWhole = Set(found.map(\.key.shard.index)).count >= step.parts.count
-        return step.parts.count > 0 && isWhole ? step : nil
+        let isComplete = Set(found.map(\.key.shard.index)).count >= step.shards.count
+        return step.shards.count > 0 && isComplete ? step : nil
     }
 
     /// The latest run of a failed shard with the same outcome as `step`, the step of `key`, if any.
     package func failedPart(of step: FlowStep, _ key: RunKey) async throws(StoreError) -> RunRecord?
     {
-        guard !step.parts.failed.isEmpty else { return nil }
+        guard !step.shards.failed.isEmpty else { return nil }
         var filter = RunFilter()
         filter.job = key.job
         filter.from = key.instant
         filter.through = key.instant
         filter.states = [step.state]
         // A newer failure may belong to a shard whose retry succeeded.
-        return try await runs(filter).first { step.parts.failed.contains($0.key.shard.index) }
+        return try await runs(filter).first { step.shards.failed.contains($0.key.shard.index) }
     }
 }

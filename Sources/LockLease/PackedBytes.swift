@@ -45,7 +45,7 @@ package struct PackedReader {
     var isAtEnd: Bool { rest.isEmpty }
 
     package mutating func number() -> Int64? {
-        word().map { Int64(bitPattern: $0) }
+        uint64().map { Int64(bitPattern: $0) }
     }
 
     mutating func text() -> String? {
@@ -55,18 +55,18 @@ package struct PackedReader {
     }
 
     package mutating func digest() -> Digest? {
-        guard let high = word(), let low = word() else { return nil }
+        guard let high = uint64(), let low = uint64() else { return nil }
         return Digest(high: high, low: low)
     }
 
     mutating func revision() -> Revision? {
-        guard let epoch = number().flatMap({ UInt32(exactly: $0) }), let sequence = word() else {
+        guard let epoch = number().flatMap({ UInt32(exactly: $0) }), let sequence = uint64() else {
             return nil
         }
         return Revision(epoch: epoch, sequence: sequence)
     }
 
-    private mutating func word() -> UInt64? {
+    private mutating func uint64() -> UInt64? {
         guard rest.count >= 8 else { return nil }
         defer { rest = rest.dropFirst(8) }
         return rest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }

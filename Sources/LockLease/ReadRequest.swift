@@ -34,7 +34,7 @@ package final class ReadRequest: Sendable {
     }
 
     /// Lets the current request run to completion, because it has turned out to write.
-    static func noteWrite() { own?.mustFinish.store(true, ordering: .relaxed) }
+    static func recordWrite() { own?.mustFinish.store(true, ordering: .relaxed) }
 
     /// Throws if the caller is no longer waiting for the current task's response.
     package static func check() throws(StoreError) {

@@ -5,13 +5,13 @@ package import Vocabulary
 /// What follows the end of a run, as decided by the commit that ended it.
 package enum RunConsequence: Equatable, Sendable {
     /// Not recorded: the event comes from a backup or from a member older than 0.3.0.
-    case untold
+    case unrecorded
     /// Another attempt follows.
     case attempt
     /// No attempt follows, but other shards of the scheduled time have not ended.
-    case parts
+    case shardsPending
     /// The scheduled time is finished in this state, which is the worst state of any shard.
-    case over(RunState)
+    case finished(RunState)
 }
 
 /// A committed claim of a run, end of a run, or skip of scheduled times.
@@ -19,7 +19,7 @@ package enum RunEvent: Equatable, Sendable {
     /// A node has won the run, and starts it; the record is open.
     case claimed(RunRecord)
     /// The run is over: it succeeded, failed, took too long, was killed or was lost.
-    case ended(RunRecord, RunConsequence = .untold)
+    case ended(RunRecord, RunConsequence = .unrecorded)
     /// Scheduled times of a job were skipped.
     case skipped(UID, ObjectKey, SkipRange)
 

@@ -16,7 +16,7 @@ package enum StoreError: Error, Equatable, Sendable {
     /// This ledger key does not have the expected value; nothing was changed.
     case ledgerChanged(String)
     /// The requested history is gone; start from a snapshot.
-    case compacted(floor: Revision)
+    case compacted(oldest: Revision)
     case noSuchJob(ObjectKey)
     /// This run is in progress, and its job forbids overlap.
     case jobBusy(RunID)
@@ -61,8 +61,8 @@ extension StoreError: CustomStringConvertible {
         case .conflict(let conflict):
             "\(conflict.key) is not at the expected \(conflict.expected). Read it again, then retry"
         case .ledgerChanged(let key): "others are changing \(key) (nothing was changed); try again"
-        case .compacted(let floor):
-            "history before \(floor) is gone; list again and watch from the list's revision"
+        case .compacted(let oldest):
+            "history before \(oldest) is gone; list again and watch from the list's revision"
         case .noSuchJob(let key): "there is no job \(key.name)"
         case .jobBusy(let run): "run \(run) is under way and the job forbids overlap"
         case .historyRegressed(let seen, let found):

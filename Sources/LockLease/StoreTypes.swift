@@ -193,7 +193,7 @@ package struct JobGate: Equatable, Sendable {
 package struct ClaimItem: Equatable, Sendable {
     package enum Subject: Equatable, Sendable {
         /// Moves the cursor `from → to`; `runs` and `skips` cover every scheduled time in between.
-        case instants(from: Instant, to: Instant, runs: [PlannedRun], skips: [SkipRange])
+        case scheduledTimes(from: Instant, to: Instant, runs: [PlannedRun], skips: [SkipRange])
         case trigger(TriggerID, run: RunID)
     }
 
@@ -238,12 +238,12 @@ package struct CalendarVersion: Hashable, Sendable {
 
 /// A run that a claim requests; the claimant chooses the id, so a retried claim uses the same one.
 package struct PlannedRun: Equatable, Sendable {
-    package let instant: Instant
+    package let scheduledTime: Instant
     package let run: RunID
     package let cause: Cause
 
-    package init(instant: Instant, run: RunID, cause: Cause) {
-        self.instant = instant
+    package init(scheduledTime: Instant, run: RunID, cause: Cause) {
+        self.scheduledTime = scheduledTime
         self.run = run
         self.cause = cause
     }

@@ -50,7 +50,7 @@ private struct StartQueue: Hashable {
     }
 
     /// Returns how many triggers of this queue could start now.
-    func room(in job: JobCursor) -> Int {
+    func capacity(in job: JobCursor) -> Int {
         switch kind {
         case .shards: .max
         case .backfillOfFlow: min(1, job.capacity - job.open)
@@ -84,7 +84,7 @@ extension StoreModel {
                     ordered.filter(\.cause.isFurtherAttempt)
                     + ordered.filter { !$0.cause.isFurtherAttempt }
             }
-            listed += ordered.prefix(max(0, min(limit, queue.room(in: job))))
+            listed += ordered.prefix(max(0, min(limit, queue.capacity(in: job))))
         }
         return listed.sorted(by: isOlder)
     }

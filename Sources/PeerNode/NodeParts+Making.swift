@@ -99,7 +99,7 @@ extension NodeParts {
             failed: { eventQueue.post(.post) },
             timersEnded: { job, outcome in
                 spans?.add(outcome.spans)
-                eventQueue.post(.timersEnded(job, TimerHint(outcome.soon, of: job)))
+                eventQueue.post(.timersEnded(job, TimerHint(outcome.dueSoon, of: job)))
             },
             runEnded: { spans?.add(ended: $0) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }

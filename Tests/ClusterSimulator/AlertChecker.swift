@@ -40,11 +40,11 @@ struct AlertChecker {
         }
         for (run, consequence) in ends {
             if consequence == .attempt { retried.insert(run.id) }
-            if run.kill?.author == KillOrder.replacer { replaced.insert(run.name.name) }
+            if run.kill?.author == KillOrder.replaceAuthor { replaced.insert(run.name.name) }
             guard !retried.contains(run.id), let time = run.finishedAt else { continue }
             if RunState.troubles.contains(run.state) {
                 fail(run, at: time)
-            } else if case .over(let state) = consequence, state.wentWell {
+            } else if case .finished(let state) = consequence, state.wentWell {
                 succeed(run, at: time)
             }
         }

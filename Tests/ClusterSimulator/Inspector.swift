@@ -204,7 +204,7 @@ struct Inspector {
         if item.revision != edit.revision {
             report("I8", name, "claimed under \(item.revision), now \(edit.revision)", world)
         }
-        guard case .instants(let from, let to, let runs, _) = item.subject else { return }
+        guard case .scheduledTimes(let from, let to, let runs, _) = item.subject else { return }
         let before = cursors[item.job] ?? from
         let after = world.store.model.cursor(of: item.job) ?? to
         if from != before { report("I10", name, "claimed from \(from), not \(before)", world) }
@@ -447,6 +447,6 @@ struct Inspector {
 
 extension ClaimItem {
     fileprivate var isOfInstants: Bool {
-        if case .instants = subject { true } else { false }
+        if case .scheduledTimes = subject { true } else { false }
     }
 }

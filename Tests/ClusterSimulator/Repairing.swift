@@ -89,7 +89,7 @@ final class Repairing {
         }
         switch world.draw(0...39) {
         case 0...11: rerun(run, .failure)
-        case 12...16: rerun(run, .again)
+        case 12...16: rerun(run, .always)
         case 17...22: if !isApproval(run) { mark(run) }
         case 23...25: steer(.retry(first, run.key.instant, by: Self.author))
         case 26: steer(.kill(first, run.key.instant, by: Self.author))
@@ -127,10 +127,10 @@ final class Repairing {
         switch order {
         case .retry(_, let instant, _): "retry of the chain at \(instant)"
         case .kill(_, let instant, _): "kill of the chain at \(instant)"
-        case .decide(_, _, let state, _): "answer \(state)"
-        case .rerun(let order): "retry (\(order.scope)) at \(order.instant)"
-        case .mark(let order): "mark \(order.state) at \(order.instant)"
-        case .takeBack, .askTurn, .adopt, .giveUp, .plan: "another order"
+        case .forceClose(_, _, let state, _): "answer \(state)"
+        case .rerun(let order): "retry (\(order.scope)) at \(order.scheduledTime)"
+        case .mark(let order): "mark \(order.state) at \(order.scheduledTime)"
+        case .cancelStarts, .checkChainIdle, .adopt, .abandon, .dryRun: "another order"
         }
     }
 
@@ -139,7 +139,7 @@ final class Repairing {
             return world.master?.trigger(Self.first) ?? ()
         }
         let order = FlowOrder.Rerun(run.key.job, run.key.instant, scope, by: Self.author)
-        steer(.rerun(order)) { [unowned self] _ in checker.ordered(run.name.name, order.instant) }
+        steer(.rerun(order)) { [unowned self] _ in checker.ordered(run.name.name, order.scheduledTime) }
     }
 
     private func mark(_ run: RunRecord) {
@@ -154,7 +154,7 @@ final class Repairing {
 
     private func answer(_ run: RunRecord) {
         let state = world.happens(85) ? RunState.succeeded : .failed
-        steer(.decide(run.key.job, run.id, state, reason: .relaying(""))) { [unowned self] _ in
+        steer(.forceClose(run.key.job, run.id, state, reason: .relaying(""))) { [unowned self] _ in
             world.inspector.answered(run.id, as: state, world)
         }
     }
@@ -165,15 +165,15 @@ final class Repairing {
             exchange(&unfilled, with: unfilled.advanced(by: .zero - Self.period))
         }
         let isParallel = world.happens(25)
-        var order = BackfillOrder(job: key, instants: instants.reversed())
+        var order = BackfillOrder(job: key, scheduledTimes: instants.reversed())
         order.isParallel = isParallel || world.mutant == .backfillSideBySide
         orders += 1
         let id = RequestID("backfill \(orders)")
         atTheStore { [unowned self, order] () throws(StoreError) in
             let now = world.storeClock
             _ = try world.store.model.backfill(order, id: id, author: Self.author, at: now)
-            world.say("backfill of \(order.instants), parallel: \(isParallel)")
-            checker.backfilled(order.instants, isParallel: isParallel)
+            world.say("backfill of \(order.scheduledTimes), parallel: \(isParallel)")
+            checker.backfilled(order.scheduledTimes, isParallel: isParallel)
         }
     }
 

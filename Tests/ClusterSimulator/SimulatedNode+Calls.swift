@@ -9,7 +9,7 @@ extension SimulatedNode {
         let reply: (StoreReply) -> Void = { [unowned self] reply in
             world.after(0, on: self, "reply") { answer(reply) }
         }
-        guard witness.isInDoubt, world.mutant != .historyIgnored else {
+        guard witness.needsCheck, world.mutant != .historyIgnored else {
             return pass(request, reply)
         }
         look { [unowned self] error in
@@ -29,7 +29,7 @@ extension SimulatedNode {
             case .identity(let identity):
                 then(admit(HistoryCheckpoint(identity), since: view, after: 0))
             case .failed(let error):
-                if error.isConnectivityFailure { witness.doubt() }
+                if error.isConnectivityFailure { witness.requireCheck() }
                 then(error)
             case _: then(nil)
             }
@@ -43,7 +43,7 @@ extension SimulatedNode {
     ) -> StoreError? {
         guard world.mutant != .historyIgnored else { return nil }
         do throws(StoreError) {
-            try witness.admit(mark, since: view, after: writes)
+            try witness.verify(mark, since: view, after: writes)
             disk.seen = witness.view.seen
             return nil
         } catch {
@@ -74,9 +74,9 @@ extension SimulatedNode {
     ) -> StoreReply {
         switch (reply, request) {
         case (.failed(let error), .claim(_, let id, _)) where error.isConnectivityFailure:
-            witness.doubt(id)
+            witness.requireCheck(id)
         case (.failed(let error), _) where error.isConnectivityFailure:
-            witness.doubt()
+            witness.requireCheck()
         case (.renewal(let renewal), _):
             let epoch = renewal.head.revision.epoch
             let before = toldWrites.epoch == epoch ? toldWrites.writes : 0
@@ -92,7 +92,7 @@ extension SimulatedNode {
             let hasWon = outcomes.contains {
                 if case .won = $0 { true } else { false }
             }
-            if hasWon { witness.wrote(id, since: view) }
+            if hasWon { witness.recordWrite(id, since: view) }
         case _: break
         }
         return reply

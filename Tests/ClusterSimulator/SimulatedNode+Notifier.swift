@@ -193,8 +193,8 @@ extension World {
         case .skipped(let uid, let name, let range):
             return .skipped(SkippedInstants(range, of: name, uid: uid, job: spec, at: time))
         case .ended(let run, var consequence):
-            if mutant == .retryGuessed, !run.cause.isPart { consequence = .untold }
-            if mutant == .partForWhole, consequence == .parts { consequence = .over(run.state) }
+            if mutant == .retryGuessed, !run.cause.isPart { consequence = .unrecorded }
+            if mutant == .partForWhole, consequence == .shardsPending { consequence = .finished(run.state) }
             return .ended(RunEnd(run, consequence, job: spec))
         }
     }

@@ -243,7 +243,7 @@ extension SimulatedNode {
     /// Has the scheduler plan `item` anew; after a mere refusal it would send the same claim again,
     /// which is no mistake.
     private static func unmoved(_ item: ClaimItem) -> ClaimOutcome {
-        guard case .instants(let from, _, _, _) = item.subject else {
+        guard case .scheduledTimes(let from, _, _, _) = item.subject else {
             return .taken(cursor: .epoch)
         }
         return .taken(cursor: from)
@@ -337,7 +337,7 @@ extension ClaimItem {
     /// The ids of the runs that it asks for.
     var plannedRuns: [RunID] {
         switch subject {
-        case .instants(from: _, to: _, let runs, skips: _): runs.map(\.run)
+        case .scheduledTimes(from: _, to: _, let runs, skips: _): runs.map(\.run)
         case .trigger(_, let run): [run]
         }
     }

@@ -28,7 +28,7 @@ extension SimulatedNode {
     func finish(_ end: TimerEnd, of job: UID, isRepeated: Bool = false) {
         guard timerEnds.insert(end.completion.run).inserted || isRepeated else { return }
         ask(isWriting: true) { [unowned world] () throws(StoreError) in
-            try world.store.model.carryOut(
+            try world.store.model.execute(
                 TimerOrder(.finish([end]), of: job),
                 at: world.storeClock
             )
@@ -51,7 +51,7 @@ extension SimulatedNode {
             }
         }
         ask(isWriting: true) { [unowned world] () throws(StoreError) in
-            let outcome = try world.store.model.carryOut(
+            let outcome = try world.store.model.execute(
                 TimerOrder(.claim(claim), of: job),
                 at: world.storeClock
             )
@@ -73,12 +73,12 @@ extension SimulatedNode {
             var running = RunningTimers()
             let timers = world.store.model.timers(.page(job, .running, after: nil, limit: .max))
             running.add(timers, through: through)
-            running.living = Set(world.store.model.sessions.filter(\.isLive).map(\.id))
+            running.liveSessions = Set(world.store.model.sessions.filter(\.isLive).map(\.id))
             return running
         } then: { [unowned self] running, _ in
             guard let running else { return }
             for (key, attempt) in running.runs
-            where world.mutant == .lostTimerReturned && !running.living.contains(attempt.session) {
+            where world.mutant == .lostTimerReturned && !running.liveSessions.contains(attempt.session) {
                 finish(
                     TimerEnd(
                         Completion(

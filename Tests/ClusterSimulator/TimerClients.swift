@@ -82,15 +82,15 @@ final class TimerClients {
             let change = TimerOrder.Action.change(
                 [TimerChange(options, key)],
                 revision: job?.revision ?? .zero,
-                room: .max
+                capacity: .max
             )
-            outcome = try world.store.model.carryOut(
+            outcome = try world.store.model.execute(
                 TimerOrder(change, of: uid),
                 at: world.storeClock
             )
         }
         world.send(.work(isWriting: true, work), from: -1) { [unowned self] reply in
-            guard case .done = reply, let outcome, let answer = outcome.answers.first else {
+            guard case .done = reply, let outcome, let answer = outcome.responses.first else {
                 if tries > 1 { send(options, key, tries: tries - 1) }
                 return
             }
@@ -105,7 +105,7 @@ final class TimerClients {
 
     private func timer(_ key: TimerKey) -> TimerRecord? {
         let id = TimerID(key, of: uid)
-        return world.store.model.timers(.marked(id.mark)).first { $0.id == id }
+        return world.store.model.timers(.withHash(id.mark)).first { $0.id == id }
     }
 
     // MARK: Checks
@@ -164,7 +164,7 @@ final class TimerClients {
                 )
             }
         }
-        if world.store.model.ledger[TimerUse.key(pool: Self.pool)] != nil {
+        if world.store.model.ledger[TimerUsage.key(pool: Self.pool)] != nil {
             report("T5", TimerKey(Self.name), "a place of its pool is still taken")
         }
     }
@@ -173,7 +173,7 @@ final class TimerClients {
 extension World {
     /// Spreads word of the timers that `outcome` has left due soon; some of it is lost.
     func tell(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
-        guard let hint = TimerHint(outcome.soon, of: job) else { return }
+        guard let hint = TimerHint(outcome.dueSoon, of: job) else { return }
         for node in nodes where node.isUp {
             carry(from: sender ?? node.index, to: node, "hint") { [unowned node] in
                 node.handle(.timers(.hint(hint)))

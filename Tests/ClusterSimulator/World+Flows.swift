@@ -59,7 +59,7 @@ extension World {
                 $0.cause.isPart && $0.key.job == ended.key.job
             })
         {
-            store.model.forgeEnd(ofPart: other.key, at: storeClock)
+            store.model.forgeEnd(ofShard: other.key, at: storeClock)
         }
     }
 }

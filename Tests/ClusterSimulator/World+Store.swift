@@ -178,7 +178,7 @@ extension World {
         switch mutant {
         case .cursorNotCompared, .recordsInsteadOfCursor:
             for item in items {
-                guard case .instants(let from, _, let runs, _) = item.subject,
+                guard case .scheduledTimes(let from, _, let runs, _) = item.subject,
                     let cursor = store.model.cursor(of: item.job), from < cursor
                 else { continue }
                 if mutant == .recordsInsteadOfCursor, isRecorded(item.job, runs, from) { continue }
@@ -193,7 +193,7 @@ extension World {
                 store.model.forgeFence(of: item.job, next: fence)
             }
         case .overlapIsLocal:
-            for item in items { store.model.forgeRoom(of: item.job) }
+            for item in items { store.model.forgeCapacity(of: item.job) }
         case .staleRevisionTaken:
             return items.map { item in
                 guard let current = inspector.revision(of: item.job) else { return item }
@@ -206,13 +206,13 @@ extension World {
             }
         case .silentSkip:
             return items.map { item in
-                guard case .instants(let from, let to, let runs, _) = item.subject else {
+                guard case .scheduledTimes(let from, let to, let runs, _) = item.subject else {
                     return item
                 }
                 return ClaimItem(
                     job: item.job,
                     revision: item.revision,
-                    subject: .instants(from: from, to: to, runs: runs, skips: []),
+                    subject: .scheduledTimes(from: from, to: to, runs: runs, skips: []),
                     calendars: item.calendars
                 )
             }
@@ -222,7 +222,7 @@ extension World {
     }
 
     private func isRecorded(_ job: UID, _ runs: [PlannedRun], _ from: Instant) -> Bool {
-        let wanted = Set(runs.map(\.instant))
+        let wanted = Set(runs.map(\.scheduledTime))
         guard !wanted.isEmpty else { return true }
         // What is closed has been pruned.
         return store.model.openRuns.contains {

@@ -128,7 +128,7 @@ import Vocabulary
         let pause = Pause(reason: "", since: instant(hour: 1), until: instant(hour: 3))
         master.edit("slept") { job, now in job.planning(pause, at: now) }
         world.run(until: .hours(1) + .minutes(5))
-        let past = BackfillOrder(job: master.key("slept"), instants: [instant(hour: -1)])
+        let past = BackfillOrder(job: master.key("slept"), scheduledTimes: [instant(hour: -1)])
         _ = try world.store.model.backfill(
             past,
             id: RequestID("past"),

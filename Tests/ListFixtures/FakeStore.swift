@@ -49,7 +49,7 @@ package final class FakeStore: LeaseStore {
 
     package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
         try read("changes \(revision)") { state throws(StoreError) in
-            guard revision >= state.floor else { throw .compacted(floor: state.floor) }
+            guard revision >= state.floor else { throw .compacted(oldest: state.floor) }
             let later = state.history.batches.filter { $0.position.revision > revision }
             return Array(later.prefix(limit))
         }

@@ -11,9 +11,9 @@ import Vocabulary
     ) -> BackfillOrder {
         BackfillOrder(
             job: job.key,
-            instants: seconds.map(Bench.at),
-            isAgain: isAgain,
-            isPlan: isPlan
+            scheduledTimes: seconds.map(Bench.at),
+            isRerun: isAgain,
+            isDryRun: isPlan
         )
     }
 
@@ -39,7 +39,7 @@ import Vocabulary
         )
         // What lies at the open end of the range was not in it, and nobody tells what it was.
         #expect(
-            verdicts == [.starts, .starts, .isUnknown, .starts, .starts, .starts, .isToCome]
+            verdicts == [.starts, .starts, .isUnknown, .starts, .starts, .starts, .isUpcoming]
         )
         #expect(try await bench.store.pulse().triggers == pulse + 1)
         let due = try await bench.due()
@@ -69,13 +69,13 @@ import Vocabulary
         let plain = order(job, wanted)
         #expect(
             try await bench.store.backfill(plain, id: bench.request(), author: "ann")
-                == [.hasRun, .isUnderWay, .isUnderWay]
+                == [.hasRun, .isInProgress, .isInProgress]
         )
         #expect(try await bench.store.waitingTriggers(of: job.uid).count == 1)
         let again = order(job, wanted, isAgain: true)
         #expect(
             try await bench.store.backfill(again, id: bench.request(), author: "bob")
-                == [.startsAgain, .isUnderWay, .isUnderWay]
+                == [.startsAgain, .isInProgress, .isInProgress]
         )
         let trigger = try #require(
             await bench.store.waitingTriggers(of: job.uid).first {
@@ -87,7 +87,7 @@ import Vocabulary
         // It waits now, so once more is not once more.
         #expect(
             try await bench.store.backfill(again, id: bench.request(), author: "bob")
-                == [.isUnderWay, .isUnderWay, .isUnderWay]
+                == [.isInProgress, .isInProgress, .isInProgress]
         )
     }
 
@@ -119,12 +119,12 @@ import Vocabulary
         let plan = order(job, [-60, 0, 60], isPlan: true)
         #expect(
             try await bench.store.backfill(plan, id: bench.request(), author: "ann")
-                == [.starts, .starts, .isToCome]
+                == [.starts, .starts, .isUpcoming]
         )
         #expect(try await bench.store.waitingTriggers(of: job.uid).isEmpty)
         #expect(try await bench.store.identify().writes == identity.writes)
         await #expect(throws: StoreError.noSuchJob(Bench.key("none"))) {
-            let other = BackfillOrder(job: Bench.key("none"), instants: [])
+            let other = BackfillOrder(job: Bench.key("none"), scheduledTimes: [])
             return try await bench.store.backfill(other, id: bench.request(), author: "ann")
         }
     }

@@ -134,11 +134,11 @@ final class Bench: Sendable {
         ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(
+            subject: .scheduledTimes(
                 from: Self.at(from),
                 to: Self.at(end ?? seconds.last ?? from),
                 runs: seconds.map {
-                    PlannedRun(instant: Self.at($0), run: RunID(fresh("run-")), cause: cause)
+                    PlannedRun(scheduledTime: Self.at($0), run: RunID(fresh("run-")), cause: cause)
                 },
                 skips: skips
             ),

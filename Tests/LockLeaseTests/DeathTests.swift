@@ -37,11 +37,11 @@ import Vocabulary
             let session = try await mine.openSession(identity, term: .seconds(10))
             guard let job = try await mine.object(Bench.key("job")) else { return }
             let next = job.createdAt.advanced(by: .milliseconds(1))
-            let plan = PlannedRun(instant: next, run: RunID("run-1"), cause: .schedule)
+            let plan = PlannedRun(scheduledTime: next, run: RunID("run-1"), cause: .schedule)
             let item = ClaimItem(
                 job: job.uid,
                 revision: job.revision,
-                subject: .instants(from: job.createdAt, to: next, runs: [plan], skips: [])
+                subject: .scheduledTimes(from: job.createdAt, to: next, runs: [plan], skips: [])
             )
             _ = try await mine.claim(session, id: RequestID("2"), items: [item])
             kill(getpid(), SIGKILL)

@@ -286,7 +286,7 @@ private struct Pair {
             let cause: Cause = Bool.random(using: &random) ? .catchUp : .schedule
             let runs = (0..<count).map { index in
                 PlannedRun(
-                    instant: from.advanced(by: .seconds(index + 1)),
+                    scheduledTime: from.advanced(by: .seconds(index + 1)),
                     run: RunID(id("run-")),
                     cause: cause
                 )
@@ -298,7 +298,7 @@ private struct Pair {
                 count: 2,
                 reason: .misfire
             )
-            let subject = ClaimItem.Subject.instants(from: from, to: end, runs: runs, skips: [skip])
+            let subject = ClaimItem.Subject.scheduledTimes(from: from, to: end, runs: runs, skips: [skip])
             let isRuled = Int.random(in: 0..<3, using: &random) == 0
             let marks = calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
             items.append(
@@ -374,9 +374,9 @@ private struct Pair {
         let start = clock.now.advanced(by: .seconds(Int64.random(in: -60...5, using: &random)))
         let order = BackfillOrder(
             job: key,
-            instants: (0..<4).map { start.advanced(by: .seconds($0)) },
-            isAgain: Bool.random(using: &random),
-            isPlan: Int.random(in: 0..<4, using: &random) == 0
+            scheduledTimes: (0..<4).map { start.advanced(by: .seconds($0)) },
+            isRerun: Bool.random(using: &random),
+            isDryRun: Int.random(in: 0..<4, using: &random) == 0
         )
         return ("backfill", { "\(try await $0.backfill(order, id: request, author: "eve"))" })
     }

@@ -46,14 +46,14 @@ import Vocabulary
 
     private func item(_ job: ObjectRecord, from: Int64 = 0, at seconds: Int64) -> ClaimItem {
         let run = PlannedRun(
-            instant: Bench.at(seconds),
+            scheduledTime: Bench.at(seconds),
             run: RunID("run-\(job.uid)-\(seconds)"),
             cause: .schedule
         )
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: Bench.at(from), to: Bench.at(seconds), runs: [run], skips: [])
+            subject: .scheduledTimes(from: Bench.at(from), to: Bench.at(seconds), runs: [run], skips: [])
         )
     }
 
@@ -98,7 +98,7 @@ import Vocabulary
         let changes = (0..<90).map {
             TimerChange(.set(TimerSetting(.after(.seconds(60)), stamp: 1)), TimerKey("k\($0)"))
         }
-        let order = TimerOrder(.change(changes, revision: job.revision, room: .max), of: job.uid)
+        let order = TimerOrder(.change(changes, revision: job.revision, capacity: .max), of: job.uid)
         _ = try await store.identify()
         proxy.cut("request_txn", to: .hold)
         let call = Task { try await store.timers(order, posting: []) }
@@ -113,7 +113,7 @@ import Vocabulary
             #expect(try await direct.timerSummary().jobs[job.uid]?.total == 45)
         }
         let again = try await direct.timers(order, posting: [])
-        #expect(again.answers.count { $0.result == .created } == 45)
+        #expect(again.responses.count { $0.result == .created } == 45)
     }
 
     @Test func `to a claim is found again under the same request, and the run is claimed once`()

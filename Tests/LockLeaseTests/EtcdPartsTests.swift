@@ -204,7 +204,7 @@ import Vocabulary
                     requestedAt: .epoch
                 )
             ),
-            lineage: Lineage(isByHand: true, retries: 1, losses: 0),
+            lineage: Lineage(isManual: true, retries: 1, losses: 0),
             retry: TriggerID(9)
         )
         #expect(try StoredRun(RunID("r"), run.bytes) == run)
@@ -232,11 +232,11 @@ import Vocabulary
             ClaimItem(
                 job: UID("\(job)"),
                 revision: .zero,
-                subject: .instants(
+                subject: .scheduledTimes(
                     from: .epoch,
                     to: Bench.start,
                     runs: (0..<runs).map {
-                        PlannedRun(instant: .epoch, run: RunID("\($0)"), cause: .schedule)
+                        PlannedRun(scheduledTime: .epoch, run: RunID("\($0)"), cause: .schedule)
                     },
                     skips: []
                 )

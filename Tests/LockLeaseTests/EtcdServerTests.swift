@@ -61,11 +61,11 @@ import Vocabulary
                     number += 1
                     let next = from.advanced(by: .seconds(1))
                     let run = RunID("run-\(number)-\(name)")
-                    let plan = PlannedRun(instant: next, run: run, cause: .schedule)
+                    let plan = PlannedRun(scheduledTime: next, run: run, cause: .schedule)
                     let item = ClaimItem(
                         job: job.uid,
                         revision: job.revision,
-                        subject: .instants(from: from, to: next, runs: [plan], skips: [])
+                        subject: .scheduledTimes(from: from, to: next, runs: [plan], skips: [])
                     )
                     pending = (RequestID("\(name)-\(number)"), item)
                 }

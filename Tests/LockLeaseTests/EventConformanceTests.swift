@@ -28,7 +28,7 @@ import Vocabulary
         #expect(
             batches.flatMap(\.events) == [
                 .claimed(open), .ended(failed, .attempt), .claimed(again),
-                .ended(killed, .over(.killed)),
+                .ended(killed, .finished(.killed)),
             ]
         )
         #expect(batches.map(\.at) == Array(repeating: Bench.at(60), count: 4))
@@ -62,7 +62,7 @@ import Vocabulary
             reason: .overlap
         )
         #expect(lost.state == .lost)
-        #expect(events == [.skipped(job.uid, job.key, skip), .ended(lost, .over(.lost))])
+        #expect(events == [.skipped(job.uid, job.key, skip), .ended(lost, .finished(.lost))])
     }
 
     @Test(arguments: BackEnd.allCases, [3, 20])

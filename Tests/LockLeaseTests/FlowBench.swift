@@ -138,7 +138,7 @@ struct FlowBench {
 
     /// Adds instants to the one backfill that a job has.
     func backfill(_ name: String, _ seconds: [Int64], isParallel: Bool = false) async throws {
-        var order = BackfillOrder(job: Bench.key(name), instants: seconds.map(Bench.at))
+        var order = BackfillOrder(job: Bench.key(name), scheduledTimes: seconds.map(Bench.at))
         order.isParallel = isParallel
         order.id = "of-\(name)"
         _ = try await bench.store.backfill(order, id: bench.request(), author: "ann")

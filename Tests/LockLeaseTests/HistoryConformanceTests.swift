@@ -14,7 +14,7 @@ import Vocabulary
         #expect(after.head.revision == Revision(epoch: 2, sequence: old.revision.sequence))
         #expect(after.head.digest == before.head.digest)
         #expect(after.writes > before.writes)
-        await #expect(throws: StoreError.compacted(floor: after.head.revision)) {
+        await #expect(throws: StoreError.compacted(oldest: after.head.revision)) {
             try await bench.store.changes(after: old.revision, limit: 10)
         }
         let next = try await bench.put(body: "[]")

@@ -29,12 +29,12 @@ import Vocabulary
         ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(
+            subject: .scheduledTimes(
                 from: Bench.start,
                 to: Bench.at(seconds),
                 runs: [
                     PlannedRun(
-                        instant: Bench.at(seconds),
+                        scheduledTime: Bench.at(seconds),
                         run: RunID("run-\(seconds)"),
                         cause: .schedule
                     )
@@ -109,7 +109,7 @@ import Vocabulary
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         clock.advance(by: .seconds(60))
         let item = claim(job, session, at: 60)
-        await model.loseNextClaimAnswer()
+        await model.loseNextClaimResponse()
         let id = RequestID("2")
         let lost = await refusal { try await store.claim(session, id: id, items: [item]) }
         #expect(lost == .unknown("the answer was lost on purpose"))

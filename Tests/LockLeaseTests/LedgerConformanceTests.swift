@@ -55,9 +55,9 @@ import Vocabulary
         }
         let past = BackfillOrder(
             job: job.key,
-            instants: [Bench.at(-60)],
-            isAgain: true,
-            isPlan: false
+            scheduledTimes: [Bench.at(-60)],
+            isRerun: true,
+            isDryRun: false
         )
         for _ in 1...2 {
             let trigger = try await store.trigger(

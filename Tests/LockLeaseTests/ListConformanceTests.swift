@@ -142,12 +142,12 @@ import Vocabulary
         retention.batches = 2
         _ = try await bench.store.prune(retention)
         let floor = Revision(epoch: 1, sequence: 1)
-        await #expect(throws: StoreError.compacted(floor: floor)) {
+        await #expect(throws: StoreError.compacted(oldest: floor)) {
             try await bench.store.changes(after: .zero, limit: 10)
         }
         let kept = try await bench.store.changes(after: floor, limit: 10)
         #expect(kept.map(\.position.revision.sequence) == [2, 3])
-        await #expect(throws: StoreError.compacted(floor: floor)) {
+        await #expect(throws: StoreError.compacted(oldest: floor)) {
             try await bench.store.changes(after: Revision(epoch: 9, sequence: 2), limit: 10)
         }
     }

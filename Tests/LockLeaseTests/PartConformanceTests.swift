@@ -52,7 +52,7 @@ import Vocabulary
         for case .ended(_, let consequence) in batches.flatMap(\.events) {
             consequences.append(consequence)
         }
-        #expect(consequences == [.attempt, .parts, .parts, .over(.failed)])
+        #expect(consequences == [.attempt, .shardsPending, .shardsPending, .finished(.failed)])
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -128,7 +128,7 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, ["a": Self.spec])
         let run = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([run], as: .returned) }
-        _ = try await flow.bench.store.steer(.giveUp(run.key.job, run.run), posting: [])
+        _ = try await flow.bench.store.steer(.abandon(run.key.job, run.run), posting: [])
         #expect(try await flow.bench.other.run(run.run)?.state == .lost)
     }
 

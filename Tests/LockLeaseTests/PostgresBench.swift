@@ -87,10 +87,10 @@ struct PostgresBench {
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(
+            subject: .scheduledTimes(
                 from: at,
                 to: to,
-                runs: [PlannedRun(instant: to, run: run, cause: .schedule)],
+                runs: [PlannedRun(scheduledTime: to, run: run, cause: .schedule)],
                 skips: []
             )
         )

@@ -382,7 +382,7 @@ import Vocabulary
         let plan = (1...1_200).map { second in
             let id = String(repeating: "0", count: 4 - "\(second)".count) + "\(second)"
             return PlannedRun(
-                instant: Bench.at(Int64(second)),
+                scheduledTime: Bench.at(Int64(second)),
                 run: RunID("r-\(id)"),
                 cause: .catchUp
             )
@@ -390,7 +390,7 @@ import Vocabulary
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: Bench.start, to: Bench.at(1_200), runs: plan, skips: [])
+            subject: .scheduledTimes(from: Bench.start, to: Bench.at(1_200), runs: plan, skips: [])
         )
         let outcomes = try await bench.store.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.count == 1_200)

@@ -29,11 +29,11 @@ import Vocabulary
         )
         bench.clock.advance(by: .seconds(60))
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        let run = PlannedRun(instant: Bench.at(60), run: RunID("warned"), cause: .schedule)
+        let run = PlannedRun(scheduledTime: Bench.at(60), run: RunID("warned"), cause: .schedule)
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: Bench.at(0), to: Bench.at(60), runs: [run], skips: [])
+            subject: .scheduledTimes(from: Bench.at(0), to: Bench.at(60), runs: [run], skips: [])
         )
         // Once: a commit that is in doubt would have to be looked at and sent again.
         let outcomes = try await bench.other.claim(session, id: RequestID("w"), items: [item])

@@ -71,11 +71,11 @@ func race(
             guard from < job.createdAt.advanced(by: .seconds(count)) else { return nil }
             let next = from.advanced(by: .seconds(1))
             let run = RunID("run-\(number)-\(index)-\(name)")
-            let plan = PlannedRun(instant: next, run: run, cause: .catchUp)
+            let plan = PlannedRun(scheduledTime: next, run: run, cause: .catchUp)
             return ClaimItem(
                 job: job.uid,
                 revision: job.revision,
-                subject: .instants(from: from, to: next, runs: [plan], skips: [])
+                subject: .scheduledTimes(from: from, to: next, runs: [plan], skips: [])
             )
         }
         guard !items.isEmpty else { return grants }

@@ -19,11 +19,11 @@ import Vocabulary
         try await flow.end(flow.tick("a"), as: .failed)
         try await flow.end(flow.tick("a", minute: 2))
         #expect(try await flow.rerun("a").attempt == 2)
-        #expect(try await flow.rerun("a").obstacle == .underWay("a"))
+        #expect(try await flow.rerun("a").blocker == .inProgress("a"))
         let again = try await flow.take()
         #expect(again.map(\.key) == [RunKey(job: UID("uid-a"), instant: Bench.at(60), attempt: 2)])
         try await flow.end(again)
-        #expect(try await flow.rerun("a").obstacle == .wentWell)
+        #expect(try await flow.rerun("a").blocker == .alreadySucceeded)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -35,10 +35,10 @@ import Vocabulary
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take(), ["rows": "1"])
         let last = try await flow.take()
-        #expect(try await flow.rerun("b", .again).obstacle == .underWay("c"))
+        #expect(try await flow.rerun("b", .always).blocker == .inProgress("c"))
         try await flow.end(last)
-        #expect(try await flow.rerun("b", .alone).obstacle == .wentWell)
-        #expect(try await flow.rerun("b", .again).jobs == ["b"])
+        #expect(try await flow.rerun("b", .withoutDownstream).blocker == .alreadySucceeded)
+        #expect(try await flow.rerun("b", .always).jobs == ["b"])
         #expect(try await flow.due() == ["b"])
         try await flow.end(flow.take(), ["rows": "2"])
         let again = try await flow.take()
@@ -51,7 +51,7 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
         let order = FlowOrder.rerun(.init(UID("uid-a"), Bench.at(60), .failure, by: "ann"))
-        let plan = try await flow.bench.other.steer(.plan(order), posting: [])
+        let plan = try await flow.bench.other.steer(.dryRun(order), posting: [])
         #expect(try await flow.due() == [])
         #expect(try await flow.bench.other.steer(order, posting: []) == plan)
         #expect(try await flow.due() == ["a"])
@@ -61,7 +61,7 @@ import Vocabulary
     func `starts no step whose parent has failed`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowBench(backEnd, line)
         try await flow.end(flow.tick("a"), as: .failed)
-        #expect(try await flow.rerun("b", .again).obstacle == .notReached)
+        #expect(try await flow.rerun("b", .always).blocker == .upstreamNotMet)
         #expect(try await flow.due() == [])
     }
 
@@ -73,10 +73,10 @@ import Vocabulary
         flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         let open = try await flow.take()
-        #expect(try await flow.mark("b").obstacle == .underWay("b"))
+        #expect(try await flow.mark("b").blocker == .inProgress("b"))
         try await flow.end(open, as: .failed, ["rows": "1", "half": "done"])
         #expect(try await flow.mark("b", ["rows": "7"]).attempt == 2)
-        #expect(try await flow.mark("b").obstacle == .wentWell)
+        #expect(try await flow.mark("b").blocker == .alreadySucceeded)
         #expect(try await flow.take().map(\.inputs) == [["after.b.rows": "7"]])
         let record = try #require(try await flow.runs("b").first { $0.values.isMark })
         #expect(record.state == .succeeded && record.cause == .manual(by: "ann"))
@@ -104,9 +104,9 @@ import Vocabulary
         let parts = try await flow.take()
         try await flow.end(parts.prefix(1), as: .failed)
         try await flow.end(parts.dropFirst())
-        #expect(try await flow.rerun("a").parts == 1)
+        #expect(try await flow.rerun("a").shards == 1)
         try await flow.end(flow.take())
-        #expect(try await flow.rerun("a", .again).parts == nil)
+        #expect(try await flow.rerun("a", .always).shards == nil)
         try await flow.take()
         #expect(try await flow.take().map(\.key.shard.description) == ["1/3", "2/3", "3/3"])
     }
@@ -131,7 +131,7 @@ import Vocabulary
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take())
         try await flow.put(["a": [:], "b": ["after": "a"], "c": ["after": "b"]])
-        _ = try await flow.rerun("a", .again)
+        _ = try await flow.rerun("a", .always)
         for _ in 1...2 { try await flow.end(flow.take()) }
         #expect(try await flow.due() == ["c"])
     }
@@ -146,16 +146,16 @@ import Vocabulary
         for isPlan in [true, false] {
             let order = BackfillOrder(
                 job: Bench.key("a"),
-                instants: [Bench.at(60)],
-                isAgain: true,
-                isPlan: isPlan
+                scheduledTimes: [Bench.at(60)],
+                isRerun: true,
+                isDryRun: isPlan
             )
             let verdicts = try await flow.bench.other.backfill(
                 order,
                 id: flow.bench.request(),
                 author: "ann"
             )
-            #expect(verdicts == [.isUnderWay])
+            #expect(verdicts == [.isInProgress])
         }
     }
 
@@ -169,7 +169,7 @@ import Vocabulary
         }
         let key = RunKey(job: UID("uid-a"), instant: Bench.at(60))
         #expect(try await flow.bench.store.steps(of: [key]) == [nil])
-        #expect(try await flow.bench.store.dividedStep(of: key)?.parts.failed == [1])
+        #expect(try await flow.bench.store.dividedStep(of: key)?.shards.failed == [1])
         _ = try await flow.rerun("a")
         #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
     }

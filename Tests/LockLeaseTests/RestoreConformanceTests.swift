@@ -4,9 +4,9 @@ import Vocabulary
 
 /// What a backup's objects, runs and skips become, the same in every back end.
 @Suite struct `A store that is given a backup` {
-    let mark = BackupMark(
+    let mark = BackupIdentity(
         id: "b1",
-        madeAt: Bench.at(130),
+        createdAt: Bench.at(130),
         revision: Revision(epoch: 3, sequence: 7)
     )
     let skip = SkipRange(from: Bench.start, through: Bench.at(30), count: 2, reason: .paused)
@@ -65,7 +65,7 @@ import Vocabulary
     func `opens no instant again when its clock is behind`(_ backEnd: BackEnd) async throws {
         let bench = try bench(backEnd, at: 10)
         try await restore(job, into: bench)
-        #expect(try await bench.store.cursors(of: [job.uid]) == [job.uid: mark.madeAt])
+        #expect(try await bench.store.cursors(of: [job.uid]) == [job.uid: mark.createdAt])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -144,7 +144,7 @@ import Vocabulary
             var record = job
             change(&record)
             let objects = [SavedObject(record, cursor: .epoch)]
-            return BackupForm.objects(in: BackupForm.text(of: objects)) == objects
+            return BackupCodec.objects(in: BackupCodec.text(of: objects)) == objects
         }
         #expect(isRead { _ in })
         #expect(!isRead { $0.body = [] })

@@ -277,14 +277,14 @@ import Vocabulary
         settings.bootID = "boot-1"
         let dying = try SQLiteLeaseStore(path: path, settings: settings)
         let session = try await dying.openSession(Bench.node("a"), term: .seconds(10))
-        let term = HoldTerm(
+        let term = HoldDeadline(
             ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
         )
-        try term.prolong(until: SystemClock.monotonic.advanced(by: .seconds(3_600)))
+        try term.extend(until: SystemClock.monotonic.advanced(by: .seconds(3_600)))
         await dying.shutDown()
         let other = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await other.sessions().map(\.isGone) == [false])
-        try term.prolong(until: SystemClock.monotonic)
+        try term.extend(until: SystemClock.monotonic)
         #expect(try await other.sessions().map(\.isGone) == [true])
     }
 

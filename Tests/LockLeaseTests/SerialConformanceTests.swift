@@ -140,7 +140,7 @@ import Vocabulary
         #expect(try await flow.tick("a").count == 1)
         let repair = FlowOrder.rerun(.init(UID("uid-b"), Bench.at(-120), .failure, by: "ann"))
         let refused = try await flow.bench.other.steer(repair, posting: [])
-        #expect(refused.obstacle == .chainBusy(Bench.at(-60)))
+        #expect(refused.blocker == .chainBusy(Bench.at(-60)))
         #expect(try await drain(flow) == ["b -60"])
         #expect(try await flow.bench.other.steer(repair, posting: []).jobs == ["b"])
     }
@@ -153,7 +153,7 @@ import Vocabulary
         let job = try #require(flow.jobs["a"])
         try await flow.backfill("a", [-60])
         try await flow.end(flow.tick("a"), as: .failed)
-        let again = BackfillOrder(job: job.key, instants: [Bench.at(60)], isAgain: true)
+        let again = BackfillOrder(job: job.key, scheduledTimes: [Bench.at(60)], isRerun: true)
         _ = try await flow.bench.store.backfill(again, id: flow.bench.request(), author: "ann")
         let later = try await flow.bench.store.waitingTriggers(of: job.uid).filter {
             $0.key.instant == Bench.at(60)
@@ -196,12 +196,12 @@ import Vocabulary
         try await flow.end(flow.take())
         try await flow.end(flow.take(), as: .failed)
         let next = try await flow.tick("a", minute: 2) + flow.take()
-        #expect(try await flow.rerun("c").obstacle == .chainBusy(Bench.at(120)))
+        #expect(try await flow.rerun("c").blocker == .chainBusy(Bench.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
-        #expect(try await flow.rerun("c").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.rerun("c").blocker == .overtaken(Bench.at(120)))
         #expect(try await flow.steer(FlowOrder.retry) == [])
-        #expect(try await flow.rerun("c", .again).jobs == ["c"])
+        #expect(try await flow.rerun("c", .always).jobs == ["c"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -212,7 +212,7 @@ import Vocabulary
         for _ in 1...2 { try await flow.end(flow.take(), as: .failed) }
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         _ = try await drain(flow)
-        #expect(try await flow.mark("b").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.mark("b").blocker == .overtaken(Bench.at(120)))
         #expect(try await flow.due() == [])
     }
 
@@ -222,12 +222,12 @@ import Vocabulary
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         try await flow.end(flow.take())
-        #expect(try await flow.mark("a").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.mark("a").blocker == .overtaken(Bench.at(120)))
         #expect(try await flow.rerun("a").jobs == ["a"])
         // A retry that is taken back has brought no data.
         let start = try #require(try await flow.bench.due().first)
         _ = try await flow.bench.store.cancel(start.id, of: start.key.job)
-        #expect(try await flow.mark("a").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.mark("a").blocker == .overtaken(Bench.at(120)))
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -240,7 +240,7 @@ import Vocabulary
         )
         try await flow.end(flow.tick("a") + flow.take(), as: .failed)
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
-        #expect(try await flow.rerun("a").obstacle == .chainBusy(Bench.at(120)))
+        #expect(try await flow.rerun("a").blocker == .chainBusy(Bench.at(120)))
         #expect(try await flow.steer(FlowOrder.retry) == [])
     }
 
@@ -258,9 +258,9 @@ import Vocabulary
         try await flow.tick("a", minute: 2)
         try await flow.end(flow.take() + flow.take())
         try await flow.end(flow.take())
-        #expect(try await flow.rerun("a").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.rerun("a").blocker == .overtaken(Bench.at(120)))
         #expect(try await flow.steer(FlowOrder.retry) == [])
-        #expect(try await flow.rerun("a", .again).jobs == ["a"])
+        #expect(try await flow.rerun("a", .always).jobs == ["a"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -314,8 +314,8 @@ import Vocabulary
         let record = try #require(try await flow.bench.other.backfills(in: "default").first)
         #expect(record.starts.map(\.instant) == [-180, -120, -60].map(Bench.at) && record.isSerial)
         try await flow.end(flow.take())
-        let outcome = try await flow.bench.other.steer(.takeBack(record.starts), posting: [])
-        #expect(outcome.takenBack == 2)
+        let outcome = try await flow.bench.other.steer(.cancelStarts(record.starts), posting: [])
+        #expect(outcome.cancelledCount == 2)
         #expect(try await drain(flow) == ["b -180", "c -180"])
     }
 }
@@ -371,7 +371,7 @@ import Vocabulary
         let parts = try await flow.tick("pay") + flow.take() + flow.take()
         try await flow.end(parts.prefix(1))
         try await flow.end(parts.suffix(1), as: .failed)
-        _ = try await flow.rerun("a", .again)
+        _ = try await flow.rerun("a", .always)
         try await flow.end(flow.take(), ["batch": "new"])
         _ = try await flow.rerun("pay")
         #expect(try await flow.take().map(\.inputs) == [["after.a.batch": "old"]])
@@ -383,9 +383,9 @@ import Vocabulary
         flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.tick("pay") + flow.take(), as: .failed)
-        _ = try await flow.rerun("a", .again)
+        _ = try await flow.rerun("a", .always)
         try await flow.end(flow.take(), as: .failed)
-        #expect(try await flow.rerun("pay").obstacle == .notReached)
+        #expect(try await flow.rerun("pay").blocker == .upstreamNotMet)
         _ = try await flow.mark("a")
         #expect(try await flow.rerun("pay").jobs == ["pay"])
     }

@@ -33,11 +33,11 @@ import Vocabulary
             count: 1,
             reason: .misfire
         )
-        let run = PlannedRun(instant: Bench.at(to), run: RunID("run-\(to)"), cause: .schedule)
+        let run = PlannedRun(scheduledTime: Bench.at(to), run: RunID("run-\(to)"), cause: .schedule)
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(
+            subject: .scheduledTimes(
                 from: Bench.at(from),
                 to: Bench.at(to),
                 runs: [run],

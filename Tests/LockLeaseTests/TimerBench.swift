@@ -48,22 +48,22 @@ struct TimerBench {
         _ options: TimerChange.Request,
         _ keys: [String],
         room: Int = .max
-    ) async throws -> [TimerAnswer.Result] {
+    ) async throws -> [TimerResponse.Result] {
         let changes = keys.map { TimerChange(options, TimerKey($0)) }
-        return try await order(.change(changes, revision: revision, room: room), by: bench.other)
-            .answers.map(\.result)
+        return try await order(.change(changes, revision: revision, capacity: room), by: bench.other)
+            .responses.map(\.result)
     }
 
     @discardableResult
     func change(
         _ options: TimerChange.Request,
         _ key: String = "k"
-    ) async throws -> TimerAnswer.Result? {
+    ) async throws -> TimerResponse.Result? {
         try await change(options, [key]).first
     }
 
     @discardableResult
-    func set(_ key: String = "k", at seconds: Int64 = 0) async throws -> TimerAnswer.Result? {
+    func set(_ key: String = "k", at seconds: Int64 = 0) async throws -> TimerResponse.Result? {
         try await change(.set(setting(seconds)), key)
     }
 

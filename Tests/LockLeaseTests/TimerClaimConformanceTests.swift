@@ -12,9 +12,9 @@ import Vocabulary
         try await timers.set()
         let old = timers.revision
         try await timers.edit(isPaused: true)
-        #expect(try await timers.claim { $0.revision = old }.obstacle == .stale)
-        #expect(try await timers.order(.change([], revision: old, room: 1)).obstacle == .stale)
-        #expect(try await timers.claim().obstacle == .paused)
+        #expect(try await timers.claim { $0.revision = old }.blocker == .stale)
+        #expect(try await timers.order(.change([], revision: old, capacity: 1)).blocker == .stale)
+        #expect(try await timers.claim().blocker == .paused)
         try await timers.edit()
         try await timers.bench.store.closeSession(timers.flow.session)
         await #expect(throws: StoreError.sessionLost) { try await timers.take() }
@@ -30,7 +30,7 @@ import Vocabulary
         func claim() async throws -> TimerOutcome {
             try await timers.claim { claim in
                 claim.lanes = lanes
-                claim.patience = .seconds(1)
+                claim.takeoverDelay = .seconds(1)
             }
         }
         let first = try await claim()
@@ -58,7 +58,7 @@ import Vocabulary
         try await timers.bench.store.post([PoolLimit.write(2, for: .pool)])
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let full = try await timers.claim()
-        #expect(full.grants.count == 2 && full.obstacle == .pool)
+        #expect(full.grants.count == 2 && full.blocker == .pool)
         #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
         let pulse = try await timers.bench.store.pulse().triggers
         try await timers.end([full.grants[0]])
@@ -77,9 +77,9 @@ import Vocabulary
         try await timers.set()
         let running = try await timers.take()
         try await timers.edit()
-        #expect(try await timers.bench.store.ledger(TimerUse.key(pool: .pool)) != nil)
+        #expect(try await timers.bench.store.ledger(TimerUsage.key(pool: .pool)) != nil)
         try await timers.end(running)
-        #expect(try await timers.bench.store.ledger(TimerUse.key(pool: .pool)) == nil)
+        #expect(try await timers.bench.store.ledger(TimerUsage.key(pool: .pool)) == nil)
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -90,7 +90,7 @@ import Vocabulary
         try await timers.change(.set(timers.setting(0)), ["x", "y"])
         timers.bench.advance(to: 59)
         let first = try await timers.claim()
-        #expect(first.grants.count == 1 && first.obstacle == .rate && first.next == Bench.at(89))
+        #expect(first.grants.count == 1 && first.blocker == .rate && first.next == Bench.at(89))
         #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
         timers.bench.advance(to: 89)
         #expect(try await timers.take().isEmpty)
@@ -202,7 +202,7 @@ import Vocabulary
         try await timers.bench.store.post([quota.write(for: "default")])
         try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
         #expect(try await timers.take().count == 6)
-        #expect(try await timers.claim().obstacle == .quota)
+        #expect(try await timers.claim().blocker == .quota)
         #expect(try await timers.flow.tick("b").count == 1)
     }
 
@@ -212,7 +212,7 @@ import Vocabulary
         try await timers.bench.store.post([RunQuota(running: 1, starts: 2).write(for: "default")])
         try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let first = try await timers.claim()
-        #expect(first.grants.count == 1 && first.obstacle == .quota)
+        #expect(first.grants.count == 1 && first.blocker == .quota)
         #expect(try await timers.flow.tick("b") == [])
         try await timers.end(first.grants)
         let second = try await timers.take()
@@ -264,7 +264,7 @@ import Vocabulary
         let keys = (0..<200).map { "k\($0)" }
         try await timers.change(.cancel, Array(keys.dropLast()))
         let changes = keys.map { TimerChange(.cancel, TimerKey($0)) }
-        let order = TimerOrder(.change(changes, revision: timers.revision, room: 1), of: timers.uid)
+        let order = TimerOrder(.change(changes, revision: timers.revision, capacity: 1), of: timers.uid)
         let writes: [LedgerWrite] = [.expect("note", nil), .put("note", [1])]
         _ = try await timers.bench.store.timers(order, posting: writes)
         #expect(try await timers.bench.store.ledger("note") == [1])
@@ -297,7 +297,7 @@ import Vocabulary
         #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 0)
         #expect(try await timers.bench.store.pruneTimers { _, _ in .seconds(60) } == 1)
         try await timers.bench.delete("a")
-        #expect(try await timers.claim().obstacle == .gone)
+        #expect(try await timers.claim().blocker == .gone)
         #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 3)
         try await timers.end(running, as: .returned)
         #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 1)

@@ -12,14 +12,14 @@ import Vocabulary
         let timers = try await TimerBench(backEnd)
         var change = TimerChange(.cancel, TimerKey("k"))
         change.stamp = 0xC1
-        let cancel = TimerOrder.Action.change([change], revision: timers.revision, room: .max)
+        let cancel = TimerOrder.Action.change([change], revision: timers.revision, capacity: .max)
         try await timers.set()
         if hasStarted { _ = try await timers.claim() }
-        let first = try await timers.order(cancel).answers.map(\.result)
+        let first = try await timers.order(cancel).responses.map(\.result)
         #expect(first == [hasStarted ? .started : .cancelled])
         #expect(try await timers.change(.set(timers.setting(60, replacing: true))) == .replaced)
         let replaced = try await timers.timer()
-        #expect(try await timers.order(cancel).answers.map(\.result) == first)
+        #expect(try await timers.order(cancel).responses.map(\.result) == first)
         #expect(try await timers.timer() == replaced)
     }
 }

@@ -49,7 +49,7 @@ import Vocabulary
         try await timers.set()
         timers.bench.advance(to: 10)
         _ = try await timers.claim { $0.deadline = .seconds(1) }
-        for (second, result) in [(69, .kept), (70, .created)] as [(Int64, TimerAnswer.Result)] {
+        for (second, result) in [(69, .kept), (70, .created)] as [(Int64, TimerResponse.Result)] {
             timers.bench.advance(to: second)
             var setting = timers.setting(100)
             setting.keep = .seconds(60)

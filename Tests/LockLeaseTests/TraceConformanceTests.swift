@@ -54,7 +54,7 @@ import Vocabulary
         // A first job's claim reads no step.
         flow.snapshot.needsInputs = false
         try await flow.end(grants.suffix(1))
-        _ = try await flow.rerun("b", .again)
+        _ = try await flow.rerun("b", .always)
         let again = try #require(try await flow.take("b").first)
         #expect(try await self.spans(of: [again], flow).map(\.run.trace) == [again.trace])
     }

@@ -69,7 +69,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
     @Test func `of a day are those of its good runs`() {
         var totals = RunTotals(nil)
         func usual(after state: RunState, seconds: Int) -> Int64? {
-            totals.add(.ended(run(state, on: 0, seconds: seconds), .over(state)))
+            totals.add(.ended(run(state, on: 0, seconds: seconds), .finished(state)))
             let stored = RunTotals(totals.bytes)
             return DurationHistory(days: [(CivilDate(daysSinceEpoch: 20_000), stored)]).usual
         }

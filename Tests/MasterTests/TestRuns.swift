@@ -39,12 +39,12 @@ struct TestRuns {
         let item = ClaimItem(
             job: uid,
             revision: try #require(Revision(job["rev"]?.string ?? "")),
-            subject: .instants(
+            subject: .scheduledTimes(
                 from: from,
                 to: instants[count - 1],
                 runs: instants.map {
                     PlannedRun(
-                        instant: $0,
+                        scheduledTime: $0,
                         run: RunID.make(at: $0, using: &chance),
                         cause: .schedule
                     )

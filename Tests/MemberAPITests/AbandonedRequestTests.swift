@@ -31,6 +31,6 @@ import Vocabulary
         var request = HTTPRequest(method: method, path: "/v1/x")
         request.isAbandoned = { true }
         #expect(await router.answer(request).status == (goesOn ? 200 : 503))
-        #expect(!witness.isInDoubt)
+        #expect(!witness.needsCheck)
     }
 }

@@ -227,11 +227,11 @@ import Vocabulary
         let session = try await store.openSession(node, term: .seconds(10))
         let items = jobs.map { job in
             let next = job.createdAt.advanced(by: .milliseconds(1))
-            let run = PlannedRun(instant: next, run: RunID("run-\(job.key.name)"), cause: .schedule)
+            let run = PlannedRun(scheduledTime: next, run: RunID("run-\(job.key.name)"), cause: .schedule)
             return ClaimItem(
                 job: job.uid,
                 revision: job.revision,
-                subject: .instants(from: job.createdAt, to: next, runs: [run], skips: [])
+                subject: .scheduledTimes(from: job.createdAt, to: next, runs: [run], skips: [])
             )
         }
         let outcomes = try await store.claim(session, id: id, items: items)

@@ -29,9 +29,9 @@ import Vocabulary
     }
 
     @Test func `does not end the hold of a session, as a missing one does`() throws {
-        let term = HoldTerm(ofHoldFile: folder.path("hold"))
-        #expect(term.isOver(at: SystemClock.monotonic))
+        let term = HoldDeadline(ofHoldFile: folder.path("hold"))
+        #expect(term.hasPassed(at: SystemClock.monotonic))
         try spoil(term.path)
-        #expect(!term.isOver(at: SystemClock.monotonic))
+        #expect(!term.hasPassed(at: SystemClock.monotonic))
     }
 }

@@ -47,7 +47,7 @@ private func run(
 extension AlertMachine {
     /// Takes in an end as a member of 0.2.0 tells it.
     mutating func ended(_ run: RunRecord, of job: JobSpec?) {
-        ended(RunEnd(run, .untold, job: job))
+        ended(RunEnd(run, .unrecorded, job: job))
     }
 
     fileprivate init(policy: [String: Value]) {

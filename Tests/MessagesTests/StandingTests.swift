@@ -46,7 +46,7 @@ import Vocabulary
             second += 100
             var run = run
             run.finishedAt = now
-            alerts.ended(RunEnd(run, consequence ?? .over(run.state), job: job, schedule: schedule))
+            alerts.ended(RunEnd(run, consequence ?? .finished(run.state), job: job, schedule: schedule))
             let stored = alerts.incidents.values.compactMap { Incident($0.value) }
             #expect(
                 Dictionary(uniqueKeysWithValues: stored.map { ($0.id, $0) }) == alerts.incidents
@@ -95,20 +95,20 @@ import Vocabulary
 
     @Test func `needs all parts of a later instant, and counts an instant once`() {
         var story = Story()
-        story.end(story.run(.failed, fence: 2, instant: 1, part: 1), .parts)
-        story.end(story.run(.failed, fence: 3, instant: 1, part: 2), .over(.failed))
+        story.end(story.run(.failed, fence: 2, instant: 1, part: 1), .shardsPending)
+        story.end(story.run(.failed, fence: 3, instant: 1, part: 2), .finished(.failed))
         #expect(story.alerts.incidents.values.map(\.count) == [1])
-        story.end(story.run(.succeeded, fence: 4, instant: 0, part: 2), .over(.succeeded))
-        story.end(story.run(.succeeded, fence: 5, instant: 2, part: 2), .parts)
-        story.end(story.run(.failed, fence: 6, instant: 2, part: 1), .over(.failed))
-        story.end(story.run(.failed, fence: 7, instant: 3, part: 1), .parts)
-        story.end(story.run(.succeeded, fence: 8, instant: 3, part: 2), .over(.failed))
+        story.end(story.run(.succeeded, fence: 4, instant: 0, part: 2), .finished(.succeeded))
+        story.end(story.run(.succeeded, fence: 5, instant: 2, part: 2), .shardsPending)
+        story.end(story.run(.failed, fence: 6, instant: 2, part: 1), .finished(.failed))
+        story.end(story.run(.failed, fence: 7, instant: 3, part: 1), .shardsPending)
+        story.end(story.run(.succeeded, fence: 8, instant: 3, part: 2), .finished(.failed))
         #expect(
             story.alerts.incidents.values.map { [$0.count, $0.closed == nil ? 1 : 0] } == [[3, 1]]
         )
-        story.end(story.run(.succeeded, fence: 9, instant: 4, part: 1), .parts)
+        story.end(story.run(.succeeded, fence: 9, instant: 4, part: 1), .shardsPending)
         #expect(story.open == [.failed])
-        story.end(story.run(.succeeded, fence: 10, instant: 4, part: 2), .over(.succeeded))
+        story.end(story.run(.succeeded, fence: 10, instant: 4, part: 2), .finished(.succeeded))
         #expect(story.open == [])
     }
 
@@ -137,10 +137,10 @@ import Vocabulary
 
     @Test func `is fixed only by the part that has failed, where the store does not say more`() {
         var story = Story()
-        story.end(story.run(.failed, fence: 1, instant: 0, part: 1), .untold)
-        story.end(story.run(.succeeded, fence: 2, instant: 0, part: 2), .untold)
+        story.end(story.run(.failed, fence: 1, instant: 0, part: 1), .unrecorded)
+        story.end(story.run(.succeeded, fence: 2, instant: 0, part: 2), .unrecorded)
         #expect(story.open == [.failed])
-        story.end(story.run(.succeeded, fence: 3, instant: 1, part: 1), .untold)
+        story.end(story.run(.succeeded, fence: 3, instant: 1, part: 1), .unrecorded)
         #expect(story.open == [])
     }
 
@@ -150,7 +150,7 @@ import Vocabulary
             var run = story.run(fence == 3 ? .succeeded : .killed, fence: fence)
             run.kill = KillOrder(
                 run: run.id,
-                author: KillOrder.replacer,
+                author: KillOrder.replaceAuthor,
                 grace: nil,
                 requestedAt: start
             )
@@ -164,7 +164,7 @@ import Vocabulary
 
     @Test func `is bad after a drain has killed its run`() {
         var story = Story()
-        var end = RunEnd(story.run(.killed, fence: 1), .over(.killed), job: story.job)
+        var end = RunEnd(story.run(.killed, fence: 1), .finished(.killed), job: story.job)
         end.isDrained = true
         story.alerts.ended(end)
         #expect(story.open == [.lost])
@@ -266,7 +266,7 @@ import Vocabulary
         let consequences = RunConsequence.of([first, second, other])
         #expect(
             [first, other, second].map { consequences[$0.id] } == [
-                .attempt, .parts, .over(.failed),
+                .attempt, .shardsPending, .finished(.failed),
             ]
         )
     }
@@ -282,7 +282,7 @@ extension FlowStep {
         self.init()
         self.phase = phase
         self.state = state
-        self.heard = heard
+        self.upstreamStates = heard
         self.reason = reason
     }
 }

@@ -52,11 +52,11 @@ import Vocabulary
         let job = try await old.make("a", ["shell": "true", "overlap": "queue"])
         let session = try await old.claim(old.operations.start("a", as: .editor)).session
         let due = Workshop.start.advanced(by: .milliseconds(1))
-        let run = PlannedRun(instant: due, run: RunID("queued"), cause: .schedule)
+        let run = PlannedRun(scheduledTime: due, run: RunID("queued"), cause: .schedule)
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: Workshop.start, to: due, runs: [run], skips: [])
+            subject: .scheduledTimes(from: Workshop.start, to: due, runs: [run], skips: [])
         )
         _ = try await old.store.claim(session, id: RequestID("queue"), items: [item])
         let skip = SkipRange(from: Workshop.start, through: due, count: 1, reason: .history)
@@ -158,7 +158,7 @@ import Vocabulary
         shop.clock.advance(by: .seconds(7_200))
         _ = try await restore.add(objects, from: mark)
         _ = try await restore.finish(mark.id)
-        let times = Reasons.overdue.droppedTimes("a", mark.madeAt, committed)
+        let times = Reasons.overdue.droppedTimes("a", mark.createdAt, committed)
         let listed = try await shop.operations.droppedWork().values.map(\.text)
         #expect(listed == [Reasons.overdue.droppedByRestore([times]).text])
     }

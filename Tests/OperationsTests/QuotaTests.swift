@@ -230,7 +230,7 @@ extension Workshop {
         let waiting = (2...WaitingStarts.limit).reversed().map(minute)
         for start in stride(from: 0, to: waiting.count, by: BackfillOrder.limit) {
             let part = Array(waiting.dropFirst(start).prefix(BackfillOrder.limit))
-            let order = BackfillOrder(job: job.key, instants: part, isAgain: false, isPlan: false)
+            let order = BackfillOrder(job: job.key, scheduledTimes: part, isRerun: false, isDryRun: false)
             _ = try await workshop.store.backfill(order, id: .random, author: "li")
         }
         _ = try await operations.start("tick", as: admin)

@@ -48,7 +48,7 @@ import Vocabulary
         _ = try await operations.renameJob("a", to: "b", as: .editor)
         try await shop.make("a")
         let steps = try await shop.store.steps(of: shop.waiting().map(\.key))
-        #expect(steps.map { $0?.heard } == [["b": .succeeded]])
+        #expect(steps.map { $0?.upstreamStates } == [["b": .succeeded]])
         #expect(try await operations.run(run, of: .editor).name.name == "b")
         try await shop.pass(.succeeded)
     }

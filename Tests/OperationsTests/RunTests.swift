@@ -104,7 +104,7 @@ import Vocabulary
         #expect(try await operations.backfill("a", options, as: .editor, once) == done)
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).count == 5)
         let again = try await operations.backfill("a", options, as: .editor)
-        #expect(again.items.map(\.verdict) == Array(repeating: .isUnderWay, count: 5))
+        #expect(again.items.map(\.verdict) == Array(repeating: .isInProgress, count: 5))
     }
 
     @Test(

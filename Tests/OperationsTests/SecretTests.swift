@@ -217,7 +217,7 @@ extension Workshop {
     @Test func `waits for a restore that may still bring it`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         let restore = try workshop.operations.restore(as: root)
-        try await restore.begin(BackupMark(id: "b1", madeAt: Workshop.start, revision: .zero))
+        try await restore.begin(BackupIdentity(id: "b1", createdAt: Workshop.start, revision: .zero))
         #expect(await given(in: "acme") == nil)
         _ = try await restore.finish("b1")
         #expect(await given(in: "acme") == [:])

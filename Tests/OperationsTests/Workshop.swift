@@ -86,7 +86,7 @@ final class Workshop: Sendable {
         let item = ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: from, to: clock.now, runs: [], skips: [skip])
+            subject: .scheduledTimes(from: from, to: clock.now, runs: [], skips: [skip])
         )
         let outcomes = try await store.claim(session, id: .random, items: [item])
         try await store.closeSession(session)

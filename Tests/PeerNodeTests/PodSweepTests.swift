@@ -50,9 +50,9 @@ import Vocabulary
 
     @Test func `waits for the last run of a Pod`() async throws {
         let steps: [FlowOrder] = [
-            .decide(job, RunID("r1"), .returned, reason: .relaying("")),
+            .forceClose(job, RunID("r1"), .returned, reason: .relaying("")),
             .adopt(job, RunID("r1"), as: RunID("r2"), by: NodeName("n1"), session),
-            .decide(job, RunID("r2"), .failed, reason: .relaying("")),
+            .forceClose(job, RunID("r2"), .failed, reason: .relaying("")),
         ]
         for step in steps {
             #expect(try await !removes("a-r1", run: "r1"))
@@ -79,7 +79,7 @@ import Vocabulary
 
     @Test func `spares a Pod that was taken over without a reply`() async throws {
         _ = try await store.steer(
-            .decide(job, RunID("r1"), .returned, reason: .relaying("")),
+            .forceClose(job, RunID("r1"), .returned, reason: .relaying("")),
             posting: []
         )
         let former = try #require(await store.run(RunID("r1")))

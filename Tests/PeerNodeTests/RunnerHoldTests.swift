@@ -46,11 +46,11 @@ final class RunnerHoldTests {
     }
 
     /// What is left of the hold once the node has hung up.
-    private func termWithoutNode() async throws -> HoldTerm {
+    private func termWithoutNode() async throws -> HoldDeadline {
         await link.close()
         try await requireEventually { (try? FileLock.isHeld(path: path)) == false }
         await runner.end()
-        return HoldTerm(ofHoldFile: path)
+        return HoldDeadline(ofHoldFile: path)
     }
 
     @Test(arguments: [false, true])
@@ -58,8 +58,8 @@ final class RunnerHoldTests {
         _ = try await runToItsEnd()
         if runnerLeavesFirst { await runner.cut() }
         let term = try await termWithoutNode()
-        #expect(!term.isOver(at: trust.until))
-        #expect(term.isOver(at: trust.until.advanced(by: trust.grace)))
+        #expect(!term.hasPassed(at: trust.until))
+        #expect(term.hasPassed(at: trust.until.advanced(by: trust.grace)))
     }
 
     @Test func `the term is written while other runs go on, since the runner may die`() async throws
@@ -67,7 +67,7 @@ final class RunnerHoldTests {
         await link.start(.shell("sleep 60"))
         _ = try await runToItsEnd()
         await link.close()
-        try await requireEventually { !HoldTerm(ofHoldFile: path).isOver(at: trust.until) }
+        try await requireEventually { !HoldDeadline(ofHoldFile: path).hasPassed(at: trust.until) }
         #expect(try FileLock.isHeld(path: path) == true)
         await runner.end()
     }
@@ -76,20 +76,20 @@ final class RunnerHoldTests {
         var order = RunOrder.shell("true")
         order.spec.nodeLoss = .retry(limit: 1)
         await link.start(order)
-        try await requireEventually { !HoldTerm(ofHoldFile: path).isOver(at: trust.until) }
-        #expect(try await !termWithoutNode().isOver(at: trust.until))
+        try await requireEventually { !HoldDeadline(ofHoldFile: path).hasPassed(at: trust.until) }
+        #expect(try await !termWithoutNode().hasPassed(at: trust.until))
     }
 
     @Test func `a node that dies in its stop has the term too`() async throws {
         _ = try await runToItsEnd()
         await link.stop(grace: .zero)
-        #expect(try await !termWithoutNode().isOver(at: trust.until))
+        #expect(try await !termWithoutNode().hasPassed(at: trust.until))
     }
 
     @Test func `a recorded end delays no takeover`() async throws {
         try await link.recorded(runToItsEnd())
         try await requireEventually { runner.world.journal.isEmpty }
-        #expect(try await termWithoutNode().isOver(at: SystemClock.monotonic))
+        #expect(try await termWithoutNode().hasPassed(at: SystemClock.monotonic))
     }
 
     @Test func `a run that is lost anyway delays no takeover`() async throws {
@@ -98,6 +98,6 @@ final class RunnerHoldTests {
         let now = SystemClock.monotonic
         await link.rely(on: SessionTrust(session: trust.session, until: now, grace: .seconds(5)))
         try await requireEventually { await link.runs.isEmpty }
-        #expect(try await termWithoutNode().isOver(at: now))
+        #expect(try await termWithoutNode().hasPassed(at: now))
     }
 }

@@ -394,7 +394,7 @@ struct Fleet {
         let isNew = nodes[index].claiming[id] == nil
         nodes[index].claiming[id] = items.compactMap { item in
             switch item.subject {
-            case .instants: item.job
+            case .scheduledTimes: item.job
             case .trigger: nil
             }
         }
@@ -406,7 +406,7 @@ struct Fleet {
                 violations.append("\(item.job) claimed under \(item.revision), knew \(known)")
             }
             switch item.subject {
-            case .instants(_, let to, let runs, _):
+            case .scheduledTimes(_, let to, let runs, _):
                 planned += runs.count
                 if to > moment.wall { violations.append("\(item.job) claimed ahead of time") }
                 let busy = nodes[index].claiming.values.joined().filter { $0 == item.job }

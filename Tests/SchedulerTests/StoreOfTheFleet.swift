@@ -98,7 +98,7 @@ struct StoreOfTheFleet {
             return .stale(current: row.entry.revision)
         }
         switch item.subject {
-        case .instants(let from, let to, var runs, var skips):
+        case .scheduledTimes(let from, let to, var runs, var skips):
             check(item.job, from, to, runs, skips)
             guard row.cursor == from else { return .taken(cursor: row.cursor) }
             guard row.entry.job.pause == nil else { return .disabled }
@@ -107,10 +107,10 @@ struct StoreOfTheFleet {
             }
             skips += item.catchUp?.apply(to: &runs, &row.catchUp) ?? []
             row.cursor = to
-            row.runs += runs.map { ($0.instant, now) }
+            row.runs += runs.map { ($0.scheduledTime, now) }
             row.skips += skips
             jobs[item.job] = row
-            return .won(runs.map { grant($0.run, item.job, $0.instant, $0.cause) })
+            return .won(runs.map { grant($0.run, item.job, $0.scheduledTime, $0.cause) })
         case .trigger(let id, let run):
             guard let index = triggers.firstIndex(where: { $0.id == id }) else {
                 return .taken(cursor: row.cursor)
@@ -145,8 +145,8 @@ struct StoreOfTheFleet {
         _ skips: [SkipRange]
     ) {
         if from >= to { faults.append("\(uid): cursor from \(from) to \(to)") }
-        let isInside = runs.allSatisfy { from < $0.instant && $0.instant <= to }
-        let isOrdered = zip(runs, runs.dropFirst()).allSatisfy { $0.instant < $1.instant }
+        let isInside = runs.allSatisfy { from < $0.scheduledTime && $0.scheduledTime <= to }
+        let isOrdered = zip(runs, runs.dropFirst()).allSatisfy { $0.scheduledTime < $1.scheduledTime }
         if !isInside || !isOrdered { faults.append("\(uid): runs \(runs)") }
         if !skips.allSatisfy({ from <= $0.from && $0.from < $0.through && $0.through <= to }) {
             faults.append("\(uid): skips \(skips)")

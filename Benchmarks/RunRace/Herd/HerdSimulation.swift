@@ -170,7 +170,7 @@ struct HerdSimulation {
         claims += 1
         self.items += items.count
         let outcomes = items.map { item -> ClaimOutcome in
-            guard case .instants(let from, let to, let runs, _) = item.subject,
+            guard case .scheduledTimes(let from, let to, let runs, _) = item.subject,
                 let cursor = cursors[item.job]
             else { return .gone }
             guard cursor == from else { return .taken(cursor: cursor) }
@@ -182,9 +182,9 @@ struct HerdSimulation {
 
     private mutating func start(_ run: PlannedRun, of job: UID, on index: Int) -> Grant {
         fence += 1
-        let key = RunKey(job: job, instant: run.instant)
+        let key = RunKey(job: job, instant: run.scheduledTime)
         if started.insert(key).inserted { starts += 1 } else { doubles += 1 }
-        let due = Self.begin.duration(to: run.instant).milliseconds
+        let due = Self.begin.duration(to: run.scheduledTime).milliseconds
         worstLateness = max(worstLateness, now - due)
         if now >= outage.upperBound, resumed[job] == nil { resumed[job] = now }
         send(to: index, in: 10...400, .ended)

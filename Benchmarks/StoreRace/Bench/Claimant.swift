@@ -94,14 +94,14 @@ struct Claimant {
                 let to = from.advanced(by: .milliseconds(1))
                 cursors[job.uid] = to
                 let run = PlannedRun(
-                    instant: to,
+                    scheduledTime: to,
                     run: RunID.make(at: to, using: &random),
                     cause: .schedule
                 )
                 return ClaimItem(
                     job: job.uid,
                     revision: job.revision,
-                    subject: .instants(from: from, to: to, runs: [run], skips: [])
+                    subject: .scheduledTimes(from: from, to: to, runs: [run], skips: [])
                 )
             }
             next = (next + batch) % jobs.count

@@ -69,7 +69,7 @@ extension Racer {
         let firstRun = owed > 4 ? owed : 1
         let runs = (firstRun...owed).map { number in
             PlannedRun(
-                instant: cursor.advanced(by: .milliseconds(number * period)),
+                scheduledTime: cursor.advanced(by: .milliseconds(number * period)),
                 run: RunID.make(at: now, using: &random),
                 cause: number == owed ? .schedule : .catchUp
             )
@@ -89,7 +89,7 @@ extension Racer {
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .instants(from: cursor, to: end, runs: runs, skips: skips)
+            subject: .scheduledTimes(from: cursor, to: end, runs: runs, skips: skips)
         )
     }
 
@@ -194,7 +194,7 @@ extension ClaimOutcome {
 extension ClaimItem {
     var plannedRuns: [RunID] {
         switch subject {
-        case .instants(from: _, to: _, let runs, skips: _): runs.map(\.run)
+        case .scheduledTimes(from: _, to: _, let runs, skips: _): runs.map(\.run)
         case .trigger(_, let run): [run]
         }
     }

@@ -250,7 +250,7 @@ package actor RunnerServer {
         guard let hold, heldUntil.map({ $0 < end }) ?? true else { return }
         heldUntil = end
         do throws(SystemError) {
-            try HoldTerm(ofHoldFile: hold.path).prolong(until: end)
+            try HoldDeadline(ofHoldFile: hold.path).extend(until: end)
         } catch {
             log.warning("runner.no-hold", ["error": "\(error)"])
         }

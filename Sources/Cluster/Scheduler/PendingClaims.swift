@@ -179,7 +179,7 @@ struct PendingClaims: Sendable {
 extension ClaimItem {
     fileprivate var runCount: Int {
         switch subject {
-        case .instants(_, _, let runs, _): runs.count
+        case .scheduledTimes(_, _, let runs, _): runs.count
         case .trigger: 1
         }
     }

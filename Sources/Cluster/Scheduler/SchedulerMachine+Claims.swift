@@ -112,7 +112,7 @@ extension SchedulerMachine {
         var claim = ClaimItem(
             job: jobs.uid(of: slot),
             revision: jobs.revision(of: slot),
-            subject: .instants(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
+            subject: .scheduledTimes(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
             calendars: shared.calendars
         )
         if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
@@ -137,7 +137,7 @@ extension SchedulerMachine {
 
     private mutating func name(_ run: VerdictPlan.Run, at now: Moment) -> PlannedRun {
         PlannedRun(
-            instant: run.instant,
+            scheduledTime: run.instant,
             run: RunID.make(at: now.wall, using: &random),
             cause: run.cause
         )

@@ -25,7 +25,7 @@ extension SchedulerMachine {
         }
         let instants =
             switch item.subject {
-            case .instants(_, _, let runs, _): runs.map(\.instant)
+            case .scheduledTimes(_, _, let runs, _): runs.map(\.scheduledTime)
             case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.instant] } ?? []
             }
         let own =

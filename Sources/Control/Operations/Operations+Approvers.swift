@@ -51,7 +51,7 @@ extension Operations {
         guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
             return
         }
-        let plan = try await steer(.plan(.retry(uid, instant, by: caller.name)), of: first).jobs
+        let plan = try await steer(.dryRun(.retry(uid, instant, by: caller.name)), of: first).jobs
         let steps = try await steps(in: graph, at: instant)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
@@ -95,7 +95,7 @@ extension Operations {
             let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
                 where: toCome.contains
             )
-            if steps[name].map({ $0.attempt == 0 && !$0.isOver }) ?? (needs == true) {
+            if steps[name].map({ $0.attempt == 0 && !$0.isFinished }) ?? (needs == true) {
                 toCome.insert(name)
             }
         }
@@ -140,8 +140,8 @@ extension FlowStep {
         case .begun: true
         case .ended: !state.wentWell
         case .waiting, .passed:
-            isAlone || !spec.isFollower
-                || spec.flow.after.allSatisfy { name, end in heard[name].map(end.isMet) ?? false }
+            isStandalone || !spec.isFollower
+                || spec.flow.after.allSatisfy { name, end in upstreamStates[name].map(end.isMet) ?? false }
         }
     }
 }

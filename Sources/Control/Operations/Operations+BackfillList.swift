@@ -57,7 +57,7 @@ extension Operations {
         // Cancel from the end, so that no later start moves up and begins meanwhile.
         for start in stride(from: 0, to: record.starts.count, by: BackfillOrder.limit).reversed() {
             let some = Array(record.starts[start...].prefix(BackfillOrder.limit))
-            _ = try await steer(.takeBack(some), of: name, posting: writes)
+            _ = try await steer(.cancelStarts(some), of: name, posting: writes)
         }
         return try await backfill(id, as: caller)
     }

@@ -148,7 +148,7 @@ extension Operations {
     /// When the store was last restored or accepted; the start of time if never.
     func acceptedAt() async throws(Problem) -> Instant {
         try await ask { store async throws(StoreError) in
-            Acceptance(try await store.ledger(Acceptance.key)).at
+            HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
         }
     }
 
@@ -206,15 +206,15 @@ extension Operations {
         for start in stride(from: 0, to: instants.count, by: BackfillOrder.limit) {
             var order = BackfillOrder(
                 job: job.record.key,
-                instants: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
-                isAgain: options.isAgain,
-                isPlan: intent == .trial
+                scheduledTimes: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
+                isRerun: options.isAgain,
+                isDryRun: intent == .trial
             )
             order.isParallel = options.isParallel
             order.id = backfill
-            order.doubted = doubted
+            order.uncertainRanges = doubted
             let stretch = BackfilledStretch(
-                instants: instants[start]...instants[start + order.instants.count - 1],
+                instants: instants[start]...instants[start + order.scheduledTimes.count - 1],
                 orderedAt: clock.now,
                 keep: job.keep,
                 delay: job.timeline.delay(at: instants[start])
@@ -242,7 +242,7 @@ extension Operations {
         posting writes: [LedgerWrite],
         as caller: Caller
     ) async throws(Problem) -> [BackfillVerdict] {
-        let span = (order.instants.prefix(1) + order.instants.suffix(1)).map(\.description)
+        let span = (order.scheduledTimes.prefix(1) + order.scheduledTimes.suffix(1)).map(\.description)
         let entry = audit(
             "job.backfill",
             order.job.name,

@@ -75,7 +75,7 @@ extension Operations {
             ? (approving ? endings.approved : endings.refused)(caller.name)
             : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain)
         _ = try await steer(
-            .decide(run.key.job, id, approving ? .succeeded : .failed, reason: words),
+            .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: words),
             approving ? "run.approve" : "run.refuse",
             run,
             caller
@@ -96,7 +96,7 @@ extension Operations {
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
         let reason = Reasons.endings.approvalMoved(run.node)
         _ = try await steer(
-            .decide(run.key.job, run.id, .returned, reason: reason),
+            .forceClose(run.key.job, run.id, .returned, reason: reason),
             "run.move",
             run,
             caller
@@ -169,10 +169,10 @@ extension Operations {
             try await store.steer(order, posting: writes)
         }
         let subject = run?.text ?? name
-        switch outcome.obstacle {
-        case .underWay(let job)?: throw Refusals.starts.instantUnderWay(job, subject)
-        case .wentWell?: throw Refusals.starts.instantWentWell(name, subject)
-        case .notReached?: throw Refusals.starts.stepNotReached(name, subject)
+        switch outcome.blocker {
+        case .inProgress(let job)?: throw Refusals.starts.instantUnderWay(job, subject)
+        case .alreadySucceeded?: throw Refusals.starts.instantWentWell(name, subject)
+        case .upstreamNotMet?: throw Refusals.starts.stepNotReached(name, subject)
         case .chainBusy(let instant)?: throw Refusals.starts.chainBusy(name, instant)
         case .overtaken(let instant)?: throw Refusals.starts.instantOvertaken(instant, name)
         case nil: break

@@ -31,7 +31,7 @@ extension Operations {
             order.requestedAt.duration(to: askedAt) >= Self.podAbandonTimeout,
             try await isBeyondReach(run)
         else { return run }
-        _ = try await steer(.giveUp(run.key.job, run.id), of: run.name.name)
+        _ = try await steer(.abandon(run.key.job, run.id), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 

@@ -164,9 +164,9 @@ extension Operations {
             let instants = try await store.stepInstants(of: job)
             let steps = try await store.steps(of: instants.map { RunKey(job: job, instant: $0) })
             return zip(instants, steps).compactMap { instant, step in
-                guard let step, step.isCut else { return nil }
+                guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
-                let time = step.cutAt ?? clock.now
+                let time = step.pausedAt ?? clock.now
                 let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
                 return span.overlaps(near) && !others.contains { $0.contains(time) } ? instant : nil
             }

@@ -72,7 +72,7 @@ extension Operations {
             try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
             let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
             try await requireOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
-            outcome = try await steer(.plan(order), of: run.name.name, run: id)
+            outcome = try await steer(.dryRun(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
@@ -154,7 +154,7 @@ extension Operations {
         let name = run.name.name
         let instant = run.key.instant
         guard PingTask(record.body) == nil else { throw Refusals.starts.pingNotStarted(name) }
-        let scope: FlowOrder.Rerun.Scope = isAgain ? .again : run.state.wentWell ? .alone : .failure
+        let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.wentWell ? .withoutDownstream : .failure
         let order = FlowOrder.Rerun(record.uid, instant, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
@@ -173,8 +173,8 @@ extension Operations {
                 : try await editor.graph(around: name, tenant: caller.tenant)
             try await requireApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         }
-        let plan = try await steer(.plan(.rerun(order)), of: name, run: run.id)
-        if !isAgain, job.spec.isFollower || plan.parts != nil,
+        let plan = try await steer(.dryRun(.rerun(order)), of: name, run: run.id)
+        if !isAgain, job.spec.isFollower || plan.shards != nil,
             let later = try await restoredOvertaker(of: name, at: instant, caller)
         {
             throw Refusals.starts.instantOvertaken(later, name)
@@ -190,7 +190,7 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) {
         guard let later = try await restoredOvertaker(of: name, at: instant, caller),
-            let next = try await steer(.plan(order), of: name).jobs.first
+            let next = try await steer(.dryRun(order), of: name).jobs.first
         else { return }
         let spec = try await editor.job(next, tenant: caller.tenant).job.spec
         guard spec.isFollower || spec.flow.shards != nil else { return }
@@ -211,7 +211,7 @@ extension Operations {
             first.job.spec.flow.isSerial
         else { return nil }
         let steps = try await steps(in: graph, at: instant)
-        guard steps[name]?.isAlone != true else { return nil }
+        guard steps[name]?.isStandalone != true else { return nil }
         let runs: [RunRecord] = try await ask { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = first.uid

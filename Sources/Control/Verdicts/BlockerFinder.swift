@@ -122,10 +122,10 @@ package struct BlockerFinder {
             return nil
         }
         let use = try await ask { store async throws(StoreError) in
-            try await store.ledger(TimerUse.key(tenant: tenant))
+            try await store.ledger(TimerUsage.key(tenant: tenant))
         }
-        let share = TimerUse.share(of: limit)
-        return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
+        let share = TimerUsage.share(of: limit)
+        return TimerUsage.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
     package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
@@ -140,9 +140,9 @@ package struct BlockerFinder {
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
         let outcome = try await ask { store async throws(StoreError) in
-            try await store.steer(.askTurn(job), posting: [])
+            try await store.steer(.checkChainIdle(job), posting: [])
         }
-        guard case .chainBusy(let instant)? = outcome.obstacle else { return nil }
+        guard case .chainBusy(let instant)? = outcome.blocker else { return nil }
         return .busyChain(instant)
     }
 
@@ -167,7 +167,7 @@ package struct BlockerFinder {
             openRuns[pool.tenant] = try await runs(filter).map(\.name)
         }
         var count = try await ask { store async throws(StoreError) in
-            TimerUse.count(try await store.ledger(TimerUse.key(pool: pool)))
+            TimerUsage.count(try await store.ledger(TimerUsage.key(pool: pool)))
         }
         for name in openRuns[pool.tenant] ?? []
         where try await job(name)?.job.spec.flow.pool == pool.name { count += 1 }

@@ -6,16 +6,16 @@ package import Vocabulary
 extension FlowStep {
     /// The reasons why the step is waiting or has stopped, or the progress of its shards.
     package func reasons(under flow: FlowSpec) -> [Reason] {
-        if let stop { return [stop] }
-        if parts.count > 0 {
-            let failed = parts.failed.isEmpty ? nil : parts.failed.count
-            return [Reasons.waits.partsEnded(parts.ended, parts.count, failed)]
+        if let stopReason { return [stopReason] }
+        if shards.count > 0 {
+            let failed = shards.failed.isEmpty ? nil : shards.failed.count
+            return [Reasons.waits.partsEnded(shards.ended, shards.count, failed)]
         }
-        guard phase == .waiting && !isAlone || phase == .passed else { return [] }
+        guard phase == .waiting && !isStandalone || phase == .passed else { return [] }
         return flow.after.sorted { $0.key < $1.key }.compactMap { name, wanted in
             let instant = awaited[name]
-            guard let state = heard[name] else {
-                return isOver
+            guard let state = upstreamStates[name] else {
+                return isFinished
                     ? Reasons.waits.jobBeforeLate(name, instant)
                     : Reasons.waits.awaitsJob(name, instant)
             }

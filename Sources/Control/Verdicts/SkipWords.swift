@@ -92,7 +92,7 @@ struct SkipWords: Equatable, Sendable {
     private static func paused(_ facts: WhyFacts) -> Self {
         // A downstream job is skipped when its turn comes, and uses its first job's schedule.
         let isCut = facts.job.spec.isFollower
-        let time = facts.step?.cutAt ?? facts.at
+        let time = facts.step?.pausedAt ?? facts.at
         var reason = Reasons.skips.skippedInPause(nil, isCut ? nil : facts.clock.until, "")
         if let pause = facts.job.pause(at: time), time > pause.since {
             reason = Reasons.skips.skippedInPause(pause.since, pause.until, pause.summary)
@@ -163,7 +163,7 @@ struct SkipWords: Equatable, Sendable {
         let command = "rota job graph \(facts.name) --at \(facts.at)"
         return Self(
             verdict: .skipped,
-            reason: facts.step?.stop ?? Reasons.skips.afterNotMet(),
+            reason: facts.step?.stopReason ?? Reasons.skips.afterNotMet(),
             setting: "after=" + facts.job.spec.flow.jobsBefore.map(\.text).joined(separator: ", "),
             remedy: .init(.look, command, Reasons.remedies.seeChain())
         )

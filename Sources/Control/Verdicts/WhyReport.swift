@@ -162,7 +162,7 @@ package struct WhyReport: Equatable, Sendable {
                 || facts.createdAt < facts.at && facts.at <= facts.now
                     && (first.hasBegun || facts.calling == .due)
         else { return false }
-        if facts.step?.isOver == true {
+        if facts.step?.isFinished == true {
             pruned(facts)
         } else if first.hasBegun || facts.step != nil {
             verdict = .waiting

@@ -101,9 +101,9 @@ package struct FactFinder: Sendable {
                 if attempts[run.key.firstAttempt] ?? 0 > run.key.attempt {
                     .attempt
                 } else if let step = steps[run.key] ?? nil {
-                    step.isOver ? .over(step.state) : .parts
+                    step.isFinished ? .finished(step.state) : .shardsPending
                 } else {
-                    .over(run.state)
+                    .finished(run.state)
                 }
             ends.append(try await end(run, consequence, &known))
         }

@@ -18,7 +18,7 @@ package struct SavedObject: Equatable, Sendable {
     /// It conflicts with any object of the same name, even a deleted one. The same commit skips a
     /// job's scheduled times from ``cursor`` until now with the reason `history`, and raises its
     /// fencing token. A job without a `gate` starts no runs until it is edited.
-    package func edit(from backup: BackupMark, gate: JobGate?) -> ObjectEdit {
+    package func edit(from backup: BackupIdentity, gate: JobGate?) -> ObjectEdit {
         let gate = record.key.kind == .job && !record.isDeleted ? gate ?? .closed : nil
         var edit = ObjectEdit(
             key: record.key,

@@ -9,21 +9,21 @@ package enum FlowOrder: Equatable, Sendable {
     /// Kills a scheduled time's runs from the given job on, and prevents any further starts.
     case kill(UID, Instant, by: String)
     /// Closes an open run of a job without waiting for its node.
-    case decide(UID, RunID, RunState, reason: Reason)
+    case forceClose(UID, RunID, RunState, reason: Reason)
     /// Starts the next attempt for any job's scheduled time; downstream jobs wait for it.
     case rerun(Rerun)
     /// Records an attempt that a user made outside Rota, which lets downstream jobs proceed.
     case mark(Mark)
     /// Cancels these backfill starts of one job, unless they have begun.
-    case takeBack([RunKey])
+    case cancelStarts([RunKey])
     /// Issued by a node: closes a run whose Pod is unwatched, and opens `as` for the same Pod.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
     /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
-    case giveUp(UID, RunID)
+    case abandon(UID, RunID)
     /// Changes nothing, but is refused if the chain that this job leads is busy.
-    case askTurn(UID)
+    case checkChainIdle(UID)
     /// A dry run, which returns the order's outcome without changing anything.
-    indirect case plan(Self)
+    indirect case dryRun(Self)
 
     package struct Rerun: Equatable, Sendable {
         /// Which scheduled times may be rerun even though they succeeded.
@@ -31,21 +31,21 @@ package enum FlowOrder: Equatable, Sendable {
             /// None, because the user believes that the run failed.
             case failure
             /// Only scheduled times that triggered nothing downstream.
-            case alone
+            case withoutDownstream
             /// Any scheduled time, with all of its shards.
-            case again
+            case always
         }
 
         package let job: UID
-        package let instant: Instant
+        package let scheduledTime: Instant
         package let scope: Scope
         package let author: String
         /// The expected attempt number from a dry run, or `nil` for the next one.
         package var attempt: Int?
 
-        package init(_ job: UID, _ instant: Instant, _ scope: Scope, by author: String) {
+        package init(_ job: UID, _ scheduledTime: Instant, _ scope: Scope, by author: String) {
             self.job = job
-            self.instant = instant
+            self.scheduledTime = scheduledTime
             self.scope = scope
             self.author = author
         }
@@ -53,7 +53,7 @@ package enum FlowOrder: Equatable, Sendable {
 
     package struct Mark: Equatable, Sendable {
         package let job: UID
-        package let instant: Instant
+        package let scheduledTime: Instant
         /// The state to record, which must be a successful one.
         package let state: RunState
         /// The id for the new run record.
@@ -64,9 +64,9 @@ package enum FlowOrder: Equatable, Sendable {
         /// Whether to accept the mark even if another scheduled time has entered the serial chain.
         package var isForced = false
 
-        package init(_ job: UID, _ instant: Instant, as state: RunState, _ run: RunID, by: String) {
+        package init(_ job: UID, _ scheduledTime: Instant, as state: RunState, _ run: RunID, by: String) {
             self.job = job
-            self.instant = instant
+            self.scheduledTime = scheduledTime
             self.state = state
             self.run = run
             author = by
@@ -77,12 +77,12 @@ package enum FlowOrder: Equatable, Sendable {
 /// The result of a ``FlowOrder``.
 package struct FlowOutcome: Equatable, Sendable {
     /// Why nothing was done.
-    package enum Obstacle: Equatable, Sendable {
+    package enum Blocker: Equatable, Sendable {
         /// The named job is running or waiting for this scheduled time.
-        case underWay(String)
-        case wentWell
+        case inProgress(String)
+        case alreadySucceeded
         /// The upstream jobs have not finished with the required outcomes.
-        case notReached
+        case upstreamNotMet
         /// The chain runs one scheduled time at a time, and is currently running this one.
         case chainBusy(Instant)
         /// The chain is serial, and this other scheduled time has entered it since.
@@ -94,12 +94,12 @@ package struct FlowOutcome: Equatable, Sendable {
     /// The attempt number, for a rerun or a mark.
     package var attempt: Int?
     /// For a rerun of only some shards, their number, if known.
-    package var parts: Int?
+    package var shards: Int?
     /// The number of starts that were cancelled.
-    package var takenBack = 0
-    package var obstacle: Obstacle?
+    package var cancelledCount = 0
+    package var blocker: Blocker?
 
     package init(jobs: [String] = []) { self.jobs = jobs }
 
-    init(_ obstacle: Obstacle) { self.obstacle = obstacle }
+    init(_ blocker: Blocker) { self.blocker = blocker }
 }

@@ -17,7 +17,7 @@ extension LeaseStore {
         var writes = [LedgerWrite.expect(indexKey, stored)]
         let index = decoded(stored, at: indexKey) { try StepIndex($0) }
         guard let index else { return writes }
-        let keys = (index.over + index.open).map { FlowStep.key(follower, $0) }
+        let keys = (index.finished + index.open).map { FlowStep.key(follower, $0) }
         let found = try await ledger(keys: keys)
         // etcd limits comparisons per commit. A change to an older step also changes the index.
         writes += keys.suffix(index.open.count + 1).map { .expect($0, found[$0]) }
@@ -34,11 +34,11 @@ extension LeaseStore {
 extension FlowStep {
     fileprivate func applying(_ renames: JobRenames) -> Self {
         var step = self
-        step.heard = renames.rekeyed(heard)
+        step.upstreamStates = renames.rekeyed(upstreamStates)
         step.awaited = renames.rekeyed(awaited)
         step.outdated = Set(outdated.map { renames[$0] })
         for old in Set(inputs.keys).union(withheld.keys) {
-            let new = renames.input(old, among: Set(heard.keys).union(renames.newNames.keys))
+            let new = renames.input(old, among: Set(upstreamStates.keys).union(renames.newNames.keys))
             // A run that was claimed just before the rename still reads the old names.
             if phase != .begun {
                 step.inputs[old] = nil

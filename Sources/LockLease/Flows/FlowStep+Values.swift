@@ -4,51 +4,51 @@ internal import Vocabulary
 
 extension FlowStep {
     /// The size limit in bytes for the results of all shards combined.
-    private static let partResultBytes = 16_384
+    private static let shardResultBytes = 16_384
     /// The limit on shard results summed over all followers, whose copies must fit in one commit.
     static let copiedListBytes = 262_144
     /// The most dropped results tracked by name: enough for one run, though shards may exceed it.
-    private static let namedLimit = 128
+    private static let droppedNameLimit = 128
 
     /// Resolves each unset parameter; the value then applies to all of the step's attempts.
     ///
     /// The chain's start parameters take precedence over the schedule's, and those over the
     /// defaults.
-    mutating func settleParameters(by snapshot: ClaimContext?, at instant: Instant) {
+    mutating func resolveParameters(by snapshot: ClaimContext?, at time: Instant) {
         for (name, parameter) in snapshot?.parameters ?? [:]
         where inputs[InputName.parameter(name)] == nil {
-            startParameters[name] = startParameters[name] ?? snapshot?.scheduled[instant]?[name]
+            startParameters[name] = startParameters[name] ?? snapshot?.scheduled[time]?[name]
             inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.standard
         }
     }
 
     /// Clears the parameters so that they are resolved again.
-    mutating func forgetParameters() {
+    mutating func clearParameters() {
         startParameters = [:]
         inputs = inputs.filter { !$0.key.hasPrefix(InputName.parameterPrefix) }
     }
 
-    /// Merges the results of a final attempt; `part` is its shard number, if it has one.
+    /// Merges the results of a final attempt; `shard` is its shard number, if it has one.
     ///
     /// If several shards set the same name, the highest-numbered shard wins.
-    mutating func take(_ given: [String: String], dropped lost: [String: ResultLoss], part: Int?) {
+    mutating func mergeResults(_ given: [String: String], dropped lost: [String: ResultLoss], shard: Int?) {
         var all = results
-        for (name, value) in given where part ?? .max >= parts.owners[name] ?? 0 {
+        for (name, value) in given where shard ?? .max >= shards.owners[name] ?? 0 {
             all[name] = value
-            parts.owners[name] = part
+            shards.owners[name] = shard
         }
         results = all.travelling
-        parts.owners = parts.owners.filter { results[$0.key] != nil }
+        shards.owners = shards.owners.filter { results[$0.key] != nil }
         for name in all.keys.sorted() where results[name] == nil { drop(name, .total) }
         for (name, loss) in lost.sorted(by: { $0.key < $1.key }) { drop(name, loss) }
-        if let part { collect(given, of: part) }
+        if let shard { collect(given, of: shard) }
     }
 
     /// Records that a shard dropped the results `lost`; call this before merging its results.
-    mutating func note(lost: some Sequence<String>, byPartThatWentWell wentWell: Bool) {
-        guard !wentWell else { return parts.lostByFailed.subtract(lost) }
-        parts.lostByFailed.formUnion(
-            lost.filter { dropped[$0] == nil && dropped.count < Self.namedLimit }
+    mutating func record(lost: some Sequence<String>, shardSucceeded succeeded: Bool) {
+        guard !succeeded else { return shards.lostByFailed.subtract(lost) }
+        shards.lostByFailed.formUnion(
+            lost.filter { dropped[$0] == nil && dropped.count < Self.droppedNameLimit }
         )
     }
 
@@ -56,56 +56,56 @@ extension FlowStep {
     ///
     /// In the list of all shards' values, the user's value takes the place of the first failed
     /// shard.
-    mutating func take(byHand given: [String: String]) {
-        guard let place = parts.failed.min() else {
-            parts = StepParts()
+    mutating func replaceResults(manual given: [String: String]) {
+        guard let firstFailed = shards.failed.min() else {
+            shards = StepShards()
             dropped = [:]
             results = given
             return
         }
-        forgetValuesOfFailedParts()
+        clearFailedShardResults()
         for name in given.keys {
             dropped[name] = nil
-            parts.owners[name] = nil
+            shards.owners[name] = nil
         }
-        take(given, dropped: [:], part: place)
+        mergeResults(given, dropped: [:], shard: firstFailed)
         // Keep enough state for a second mark to replace this one.
-        var kept = StepParts()
-        kept.results = parts.results
-        kept.owners = parts.owners
-        kept.failed = [place]
-        parts = kept
+        var kept = StepShards()
+        kept.results = shards.results
+        kept.owners = shards.owners
+        kept.failed = [firstFailed]
+        shards = kept
     }
 
     /// Clears the results that failed shards set or dropped, since those shards run again.
-    mutating func forgetValuesOfFailedParts() {
-        let failed = Set(parts.failed)
-        for name in exchange(&parts.lostByFailed, with: []) { dropped[name] = nil }
-        parts.results = parts.results.mapValues { $0.filter { !failed.contains($0.key) } }
-        for (name, owner) in parts.owners where failed.contains(owner) {
-            let heir = parts.results[name]?.max { $0.key < $1.key }
-            results[name] = heir?.value
-            parts.owners[name] = heir?.key
+    mutating func clearFailedShardResults() {
+        let failed = Set(shards.failed)
+        for name in exchange(&shards.lostByFailed, with: []) { dropped[name] = nil }
+        shards.results = shards.results.mapValues { $0.filter { !failed.contains($0.key) } }
+        for (name, owner) in shards.owners where failed.contains(owner) {
+            let successor = shards.results[name]?.max { $0.key < $1.key }
+            results[name] = successor?.value
+            shards.owners[name] = successor?.key
         }
     }
 
     private mutating func drop(_ name: String, _ loss: ResultLoss) {
-        if dropped.count < Self.namedLimit { dropped[name] = dropped[name] ?? loss }
+        if dropped.count < Self.droppedNameLimit { dropped[name] = dropped[name] ?? loss }
     }
 
-    private mutating func collect(_ given: [String: String], of part: Int) {
-        for name in Set(parts.results.keys).union(given.keys)
+    private mutating func collect(_ given: [String: String], of shard: Int) {
+        for name in Set(shards.results.keys).union(given.keys)
         where dropped[ResultName.partsPrefix + name] == nil {
-            parts.results[name, default: [:]][part] = given[name]
+            shards.results[name, default: [:]][shard] = given[name]
         }
         func size(_ name: String) -> Int {
-            (parts.results[name] ?? [:]).values.reduce(name.utf8.count) { $0 + $1.utf8.count + 3 }
+            (shards.results[name] ?? [:]).values.reduce(name.utf8.count) { $0 + $1.utf8.count + 3 }
         }
-        while parts.results.keys.map(size).reduce(0, +) > Self.partResultBytes,
-            let largest = parts.results.keys.max(by: { (size($0), $0) < (size($1), $1) })
+        while shards.results.keys.map(size).reduce(0, +) > Self.shardResultBytes,
+            let largest = shards.results.keys.max(by: { (size($0), $0) < (size($1), $1) })
         {
-            parts.results[largest] = nil
-            // Ignore `namedLimit` here, or the list would restart without its first values.
+            shards.results[largest] = nil
+            // Ignore `droppedNameLimit` here, or the list would restart without its first values.
             dropped[ResultName.partsPrefix + largest] = .parts
         }
     }
@@ -119,9 +119,9 @@ extension FlowStep {
         let own = String(name.dropFirst(ResultName.partsPrefix.count))
         if let loss = dropped[own] { return (nil, loss) }
         let values =
-            parts.count == 0 && parts.results.isEmpty
+            shards.count == 0 && shards.results.isEmpty
             ? results[own].map { [$0] } ?? []
-            : (parts.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
+            : (shards.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
         guard !values.isEmpty else { return (nil, unknown) }
         let texts = values.map { "\"" + TaskTemplate.escapedForJSON($0) + "\"" }
         return ("[" + texts.joined(separator: ",") + "]", nil)
@@ -155,7 +155,7 @@ extension FlowStep {
         attempt = runs.map(\.key.attempt).max() ?? 0
         state = states.reduce(.skipped) { $0.worse($1) }
         phase = isWaiting || states.contains(.open) ? .begun : .ended
-        if phase == .ended, last.cause.isPart { rebuildParts(from: Array(counted)) }
+        if phase == .ended, last.cause.isPart { rebuildShards(from: Array(counted)) }
         if let given = runs.last(where: { !$0.values.inputs.isEmpty })?.values {
             inputs = given.inputs
         }
@@ -168,15 +168,15 @@ extension FlowStep {
             for name in results.keys { dropped[ResultName.partsPrefix + name] = .forgotten }
         }
         guard flow.isFollower else { return }
-        if case .manual = first.cause { isAlone = first.key.attempt == 1 && !first.values.isMark }
+        if case .manual = first.cause { isStandalone = first.key.attempt == 1 && !first.values.isMark }
         // The job ran, so its upstream jobs must have had the required outcomes.
-        for need in flow.needs where !isAlone {
-            heard[need.name] = need.end == .failed ? .failed : .succeeded
+        for need in flow.needs where !isStandalone {
+            upstreamStates[need.name] = need.end == .failed ? .failed : .succeeded
         }
     }
 
     /// Rebuilds the shards' state; a shard without a record may never have run, and counts as lost.
-    private mutating func rebuildParts(from runs: [RunRecord]) {
+    private mutating func rebuildShards(from runs: [RunRecord]) {
         guard let count = runs.last?.key.shard.count else { return }
         let own = runs.filter { $0.key.shard.count == count }
         let newest = Dictionary(own.map { ($0.key.shard.index, $0) }) { $1 }
@@ -186,13 +186,13 @@ extension FlowStep {
         }
         // The nodes of a broadcast's missing shards are unknown, so it must be sharded again.
         guard nodes.isEmpty || nodes.count == count else { return }
-        parts.count = count
-        parts.issued = count
-        parts.nodes = nodes
-        parts.failed = (1...count).filter { newest[$0]?.state.wentWell != true }
+        shards.count = count
+        shards.issued = count
+        shards.nodes = nodes
+        shards.failed = (1...count).filter { newest[$0]?.state.wentWell != true }
         for number in newest.keys.sorted() {
             guard let values = newest[number]?.values else { continue }
-            take(values.results, dropped: values.dropped, part: number)
+            mergeResults(values.results, dropped: values.dropped, shard: number)
         }
     }
 }

@@ -21,17 +21,17 @@ package struct FlowStep: Equatable, Sendable {
     /// Why the step ended, if no run records the reason.
     package internal(set) var reason = ""
     /// The outcomes of the upstream jobs, by name.
-    package internal(set) var heard: [String: RunState] = [:]
+    package internal(set) var upstreamStates: [String: RunState] = [:]
     /// For a job with its own schedule, the awaited scheduled time of each upstream job.
     package internal(set) var awaited: [String: Instant] = [:]
     /// The step's inputs, keyed by ``InputName``.
     package internal(set) var inputs: [String: String] = [:]
     package internal(set) var results: [String: String] = [:]
-    package internal(set) var parts = StepParts()
+    package internal(set) var shards = StepShards()
     /// The highest attempt number among the step's runs.
     package internal(set) var attempt = 0
     /// Whether the step was started manually mid-chain, so no other job shares its scheduled time.
-    package internal(set) var isAlone = false
+    package internal(set) var isStandalone = false
     /// The parameters that the chain was started with, keyed by unprefixed name.
     package internal(set) var startParameters: [String: String] = [:]
     /// The step's own results that are not passed downstream.
@@ -39,7 +39,7 @@ package struct FlowStep: Equatable, Sendable {
     /// The inputs that are missing although they may have been set, by ``InputName``.
     package internal(set) var withheld: [String: ResultLoss] = [:]
     /// When the step was skipped because of a pause.
-    package internal(set) var cutAt: Instant?
+    package internal(set) var pausedAt: Instant?
     /// The upstream jobs that restarted while this step was in progress.
     var outdated: Set<String> = []
     /// Whether the step belongs to a chain or backfill that runs one scheduled time at a time.
@@ -51,27 +51,27 @@ package struct FlowStep: Equatable, Sendable {
     /// Whether the step was rebuilt from its runs because it is no longer retained; never stored.
     var isRebuilt = false
 
-    package var isOver: Bool { phase == .ended || phase == .passed }
+    package var isFinished: Bool { phase == .ended || phase == .passed }
 
     /// Whether the step holds no information.
     var isBlank: Bool { self == FlowStep() }
 
     /// Whether the step was skipped only because its job was paused.
-    package var isCut: Bool { phase == .passed && (cutAt != nil || isCutInLegacyRecord) }
+    package var isSkippedByPause: Bool { phase == .passed && (pausedAt != nil || isPausedInLegacyRecord) }
 
-    /// Detects a pause in a 0.2.0 record, which has only this reason and no ``cutAt``.
-    private var isCutInLegacyRecord: Bool { reason == "it was paused" }
+    /// Detects a pause in a 0.2.0 record, which has only this reason and no ``pausedAt``.
+    private var isPausedInLegacyRecord: Bool { reason == "it was paused" }
 
     /// The ledger key prefix for all data about a job's steps.
     package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }
 
-    static func key(_ job: UID, _ instant: Instant) -> String {
-        prefix(of: job) + instant.unixMilliseconds.ledgerKey
+    static func key(_ job: UID, _ time: Instant) -> String {
+        prefix(of: job) + time.unixMilliseconds.ledgerKey
     }
 }
 
 /// The shards of a step, numbered from 1.
-package struct StepParts: Equatable, Sendable {
+package struct StepShards: Equatable, Sendable {
     /// The most shards with a trigger or run at once, which bounds the size of commits.
     static let window = 256
 
@@ -82,7 +82,7 @@ package struct StepParts: Equatable, Sendable {
     var issued = 0
     var live: [Int] = []
     /// The shards waiting to be rerun.
-    var again: [Int] = []
+    var toRerun: [Int] = []
     var firstAttempt = 1
     var isStopped = false
     /// For a broadcast, the node of each shard.
@@ -94,44 +94,44 @@ package struct StepParts: Equatable, Sendable {
     /// The results that were dropped only by unsuccessful shards.
     var lostByFailed: Set<String> = []
 
-    package var ended: Int { issued - live.count - again.count }
+    package var ended: Int { issued - live.count - toRerun.count }
 
     /// Returns the next shard to trigger and marks it live, if `window` has room.
     mutating func issue() -> Int? {
-        guard !isStopped, live.count < Self.window, !again.isEmpty || issued < count else {
+        guard !isStopped, live.count < Self.window, !toRerun.isEmpty || issued < count else {
             return nil
         }
-        if again.isEmpty { issued += 1 }
-        live.append(again.popLast() ?? issued)
+        if toRerun.isEmpty { issued += 1 }
+        live.append(toRerun.popLast() ?? issued)
         return live.last
     }
 }
 
 /// The index of a job's retained steps.
 struct StepIndex {
-    static let keptOver = 100
+    static let finishedLimit = 100
     /// The maximum number of starts that may wait for one job.
-    static let backlog = 1_000
+    static let backlogLimit = 1_000
 
     /// The time up to which a scheduled time may have run although it has no step.
     var horizon: Instant
     var open: [Instant] = []
-    var over: [Instant] = []
+    var finished: [Instant] = []
     /// For a chain's first job, the scheduled time most recently started or marked.
     var lastBegun: Instant?
 
     static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "index" }
 
     /// Adds a step to the index, and returns the scheduled time evicted to make room, if any.
-    mutating func put(_ instant: Instant, isOver: Bool) -> Instant? {
-        open.removeAll { $0 == instant }
-        over.removeAll { $0 == instant }
-        if isOver { over.append(instant) } else { open.append(instant) }
-        let forgotten =
-            over.count > Self.keptOver
-            ? over.removeFirst() : open.count > 2 * Self.backlog ? open.removeFirst() : nil
-        horizon = max(horizon, forgotten ?? horizon)
-        return forgotten
+    mutating func put(_ time: Instant, isFinished: Bool) -> Instant? {
+        open.removeAll { $0 == time }
+        finished.removeAll { $0 == time }
+        if isFinished { finished.append(time) } else { open.append(time) }
+        let evicted =
+            finished.count > Self.finishedLimit
+            ? finished.removeFirst() : open.count > 2 * Self.backlogLimit ? open.removeFirst() : nil
+        horizon = max(horizon, evicted ?? horizon)
+        return evicted
     }
 }
 
@@ -139,30 +139,30 @@ extension FlowStep {
     var bytes: [UInt8] {
         var writer = CompactWriter()
         for text in [phase.rawValue, state.rawValue, reason] { writer.put(text) }
-        writer.put(named: heard) { $0.put($1.rawValue) }
+        writer.put(named: upstreamStates) { $0.put($1.rawValue) }
         writer.put(named: awaited) { $0.put($1) }
         for texts in [inputs, results] { writer.put(named: texts) { $0.put($1) } }
-        for number in [attempt, parts.count, parts.issued, parts.firstAttempt] {
+        for number in [attempt, shards.count, shards.issued, shards.firstAttempt] {
             writer.put(Int64(number))
         }
-        for flag in [isAlone, parts.isStopped] { writer.put(flag) }
-        for list in [parts.failed, parts.live, parts.again] {
+        for flag in [isStandalone, shards.isStopped] { writer.put(flag) }
+        for list in [shards.failed, shards.live, shards.toRerun] {
             writer.put(each: list) { $0.put(Int64($1)) }
         }
-        writer.put(each: parts.nodes) { $0.put($1.text) }
+        writer.put(each: shards.nodes) { $0.put($1.text) }
         // Members before 0.3.0 stop reading here.
         writer.put(named: startParameters) { $0.put($1) }
         for losses in [dropped, withheld] { writer.put(losses: losses) }
-        writer.put(cutAt) { $0.put($1) }
+        writer.put(pausedAt) { $0.put($1) }
         writer.put(isSerial)
-        writer.put(named: parts.owners) { $0.put(Int64($1)) }
-        writer.put(named: parts.results) { writer, values in
+        writer.put(named: shards.owners) { $0.put(Int64($1)) }
+        writer.put(named: shards.results) { writer, values in
             writer.put(each: values.sorted { $0.key < $1.key }) { writer, pair in
                 writer.put(Int64(pair.key))
                 writer.put(pair.value)
             }
         }
-        for names in [parts.lostByFailed, outdated] {
+        for names in [shards.lostByFailed, outdated] {
             writer.put(each: names.sorted()) { $0.put($1) }
         }
         writer.put(origin) { $0.put($1) }
@@ -173,32 +173,32 @@ extension FlowStep {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         (phase, state, reason) = try (reader.choice(), reader.choice(), reader.text())
-        heard = try reader.named { reader throws(UnreadableValue) in try reader.choice() }
+        upstreamStates = try reader.named { reader throws(UnreadableValue) in try reader.choice() }
         awaited = try reader.named { reader throws(UnreadableValue) in try reader.instant() }
         inputs = try reader.namedTexts()
         results = try reader.namedTexts()
-        (attempt, parts.count) = try (Int(reader.number()), Int(reader.number()))
-        (parts.issued, parts.firstAttempt) = try (Int(reader.number()), Int(reader.number()))
-        (isAlone, parts.isStopped) = try (reader.flag(), reader.flag())
-        (parts.failed, parts.live, parts.again) = try (
+        (attempt, shards.count) = try (Int(reader.number()), Int(reader.number()))
+        (shards.issued, shards.firstAttempt) = try (Int(reader.number()), Int(reader.number()))
+        (isStandalone, shards.isStopped) = try (reader.flag(), reader.flag())
+        (shards.failed, shards.live, shards.toRerun) = try (
             reader.numbers(), reader.numbers(), reader.numbers()
         )
-        parts.nodes = try reader.texts().map { NodeName($0) }
+        shards.nodes = try reader.texts().map { NodeName($0) }
         guard !reader.isAtEnd else { return }
         startParameters = try reader.namedTexts()
         dropped = try reader.losses()
         withheld = try reader.losses()
-        cutAt = try reader.flag() ? reader.instant() : nil
+        pausedAt = try reader.flag() ? reader.instant() : nil
         isSerial = try reader.flag()
-        parts.owners = try reader.named { reader throws(UnreadableValue) in Int(try reader.number())
+        shards.owners = try reader.named { reader throws(UnreadableValue) in Int(try reader.number())
         }
-        parts.results = try reader.named { reader throws(UnreadableValue) in
+        shards.results = try reader.named { reader throws(UnreadableValue) in
             let pairs = try reader.list { reader throws(UnreadableValue) in
                 (Int(try reader.number()), try reader.text())
             }
             return Dictionary(pairs) { $1 }
         }
-        parts.lostByFailed = Set(try reader.texts())
+        shards.lostByFailed = Set(try reader.texts())
         outdated = Set(try reader.texts())
         guard !reader.isAtEnd else { return }
         origin = try reader.flag() ? reader.chainOrigin() : nil
@@ -210,7 +210,7 @@ extension StepIndex {
     var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(horizon)
-        for list in [open, over] { writer.put(each: list) { $0.put($1) } }
+        for list in [open, finished] { writer.put(each: list) { $0.put($1) } }
         // Members before 0.3.0 stop reading here.
         if let lastBegun { writer.put(lastBegun) }
         return writer.bytes
@@ -220,7 +220,7 @@ extension StepIndex {
         var reader = CompactReader(bytes)
         horizon = try reader.instant()
         open = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
-        over = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
+        finished = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
         if !reader.isAtEnd { lastBegun = try reader.instant() }
     }
 }
@@ -237,7 +237,7 @@ extension LeaseStore {
     package func stepInstants(of job: UID) async throws(StoreError) -> [Instant] {
         let key = StepIndex.key(job)
         let index = decoded(try await ledger(key), at: key) { try StepIndex($0) }
-        return index.map { ($0.open + $0.over).sorted() } ?? []
+        return index.map { ($0.open + $0.finished).sorted() } ?? []
     }
 
     /// Claims `items`, and attaches inputs to the grants of those that request them.

@@ -5,7 +5,7 @@ package import Vocabulary
 /// The optional part of a ``JobGate``, which most jobs omit at no cost.
 package struct JobFlow: Equatable, Sendable {
     /// An upstream job that must finish first.
-    struct Need: Equatable {
+    struct Dependency: Equatable {
         let name: String
         let job: UID
         let end: WantedEnd
@@ -13,7 +13,7 @@ package struct JobFlow: Equatable, Sendable {
         let first: UID?
     }
 
-    var needs: [Need] = []
+    var needs: [Dependency] = []
     /// How long to wait for `needs`; set only if the job has both needs and a schedule.
     var within: Duration?
     var followers: [UID] = []
@@ -40,7 +40,7 @@ package struct JobFlow: Equatable, Sendable {
         let flow = job.spec.flow
         needs = flow.after.sorted { $0.key < $1.key }.compactMap { name, end in
             job.links.after[name].map {
-                Need(name: name, job: $0, end: end, first: job.links.firsts[name])
+                Dependency(name: name, job: $0, end: end, first: job.links.firsts[name])
             }
         }
         within = needs.isEmpty || job.spec.isFollower ? nil : flow.within
@@ -58,7 +58,7 @@ package struct JobFlow: Equatable, Sendable {
 
     var isFollower: Bool { !needs.isEmpty && within == nil }
     /// Whether claiming a scheduled time creates triggers instead of starting a run.
-    var defers: Bool {
+    var defersStart: Bool {
         within != nil || shards != nil || pool != nil || isSerial || cooldown != nil
     }
 
@@ -85,7 +85,7 @@ extension JobFlow {
         writer.put(pausedUntil) { $0.put($1) }
         // Members before 0.3.0 stop reading here.
         writer.put(each: plannedPauses) { writer, pause in
-            for instant in [pause.since, pause.end] { writer.put(instant) }
+            for time in [pause.since, pause.end] { writer.put(time) }
         }
         writer.put(isSerial)
         let hasGrace = outageGrace > .zero
@@ -98,7 +98,7 @@ extension JobFlow {
     package init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         needs = try reader.list { reader throws(UnreadableValue) in
-            Need(
+            Dependency(
                 name: try reader.text(),
                 job: UID(try reader.text()),
                 end: try reader.choice(),

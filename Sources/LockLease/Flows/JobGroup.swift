@@ -17,7 +17,7 @@ package struct JobGroup: Equatable {
     mutating func add(_ fact: StoreFact) {
         switch fact {
         case .ledger(let key): ledgerKeys.insert(key)
-        case .job(let job), .work(let job), .past(let job, _): jobs.insert(job)
+        case .job(let job), .work(let job), .history(let job, _): jobs.insert(job)
         }
     }
 

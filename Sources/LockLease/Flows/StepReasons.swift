@@ -8,14 +8,14 @@ extension Reasons {
 
 /// Step reasons, stored as text, so their wording must not change; see ``StoredSentences``.
 package final class StepReasons: Catalogue {
-    package let startTakenBack = PlainSentence("start-taken-back", "its start was taken back")
+    package let startCancelled = PlainSentence("start-taken-back", "its start was taken back")
     package let stepPaused = PlainSentence("step-paused", "it was paused")
     package let stepBacklogged = PlainSentence(
         "step-backlogged",
         "too many of its instants were waiting"
     )
-    package let stepWithoutParts = PlainSentence("step-without-parts", "it has no parts")
-    package let endUnknown = Sentence<String>(
+    package let stepWithoutShards = PlainSentence("step-without-parts", "it has no parts")
+    package let outcomeUnknown = Sentence<String>(
         "precondition-unknown",
         "no end of {job} is known for that time: it has not run, or its record is no longer kept"
     )
@@ -23,8 +23,8 @@ package final class StepReasons: Catalogue {
 }
 
 extension FlowStep {
-    private static let stops = StoredSentences(of: Reasons.steps)
+    private static let storedReasons = StoredSentences(of: Reasons.steps)
 
     /// The step's ``reason`` as a coded reason, or `nil` if it is empty.
-    package var stop: Reason? { reason.isEmpty ? nil : Self.stops.reason(saying: reason) }
+    package var stopReason: Reason? { reason.isEmpty ? nil : Self.storedReasons.reason(saying: reason) }
 }

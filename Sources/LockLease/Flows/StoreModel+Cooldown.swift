@@ -30,8 +30,8 @@ package struct Cooldown {
     /// When a cooldown of `length` ends or ended.
     package func end(of length: Duration, at now: Instant) -> Instant {
         // A time written by a clock that was far ahead must not block the job until then.
-        let isAbsurd = now.duration(to: lastEnd) > length + .seconds(60)
-        return isAbsurd || lastEnd == .epoch ? .epoch : lastEnd.advanced(by: length)
+        let isImplausible = now.duration(to: lastEnd) > length + .seconds(60)
+        return isImplausible || lastEnd == .epoch ? .epoch : lastEnd.advanced(by: length)
     }
 }
 
@@ -79,7 +79,7 @@ extension StoreModel {
     }
 
     /// Records whether the latest start was a backfill, so that other starts get their turn.
-    mutating func noteTurn(of cause: Cause, _ job: JobCursor) {
+    mutating func recordStartKind(of cause: Cause, _ job: JobCursor) {
         guard job.gate.flow?.cooldown != nil, !cause.isPart else { return }
         var cooldown = cooldown(of: job)
         cooldown.wasBackfill = cause.isBackfill
@@ -88,7 +88,7 @@ extension StoreModel {
 
     /// Moves up starts that were deferred by a longer cooldown than `job` has now.
     mutating func shortenCooldown(of job: JobCursor, at now: Instant) {
-        guard job.gate.flow?.defers == true else { return }
+        guard job.gate.flow?.defersStart == true else { return }
         let end = cooldownEnd(of: job, at: now) ?? now
         let later = triggers(of: job.uid).filter {
             $0.notBefore > end && $0.cause != .after && !$0.cause.isPart
@@ -107,11 +107,11 @@ extension StoreModel {
     ///
     /// A job with a cooldown skips scheduled times that overlap another, which substitutes for
     /// them.
-    mutating func instant(standingFor due: Instant, of uid: UID, begun: [Instant]) -> Instant {
+    mutating func scheduledTime(substitutingFor due: Instant, of uid: UID, begun: [Instant]) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
-        let underWay = instantsUnderWay(of: uid) { !$0.isBackfill }.filter { $0 <= due }
-        guard !underWay.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }
-        return (underWay + begun).max() ?? due
+        let running = activeTimes(of: uid) { !$0.isBackfill }.filter { $0 <= due }
+        guard !running.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }
+        return (running + begun).max() ?? due
     }
 
     private mutating func cooldown(of job: JobCursor) -> Cooldown {

@@ -9,7 +9,7 @@ package enum StoreFact: Hashable {
     /// A job with its open runs and its triggers.
     case work(UID)
     /// A job's closed runs for one scheduled time.
-    case past(UID, Instant)
+    case history(UID, Instant)
 }
 
 /// The facts that a back end has loaded on request, and those the rules still lack.
@@ -17,7 +17,7 @@ package enum StoreFact: Hashable {
 /// A decision made with missing facts is discarded: the back end loads them and retries.
 package struct SliceFacts {
     package private(set) var loaded: Set<StoreFact> = []
-    package fileprivate(set) var lacking: Set<StoreFact> = []
+    package fileprivate(set) var missing: Set<StoreFact> = []
     /// The job whose claim or end is being decided.
     var subject: UID?
     /// The facts that the rules consulted for each subject, apart from that job itself.
@@ -34,11 +34,11 @@ extension Set<StoreFact> {
     package var ledgerKeys: [String] {
         compactMap { if case .ledger(let key) = $0 { key } else { nil } }
     }
-    package var works: [UID] { compactMap { if case .work(let job) = $0 { job } else { nil } } }
-    package var pasts: [RunKey] {
+    package var jobsWithWork: [UID] { compactMap { if case .work(let job) = $0 { job } else { nil } } }
+    package var historyKeys: [RunKey] {
         compactMap {
-            if case .past(let job, let instant) = $0 {
-                RunKey(job: job, instant: instant)
+            if case .history(let job, let time) = $0 {
+                RunKey(job: job, instant: time)
             } else {
                 nil
             }
@@ -47,7 +47,7 @@ extension Set<StoreFact> {
 
     /// The requested jobs that are not in `model`.
     package func jobs(besides model: StoreModel) -> [UID] {
-        let all = works + compactMap { if case .job(let job) = $0 { job } else { nil } }
+        let all = jobsWithWork + compactMap { if case .job(let job) = $0 { job } else { nil } }
         return Set<UID>(all).filter { model.jobs[$0] == nil }.sorted()
     }
 }
@@ -55,11 +55,11 @@ extension Set<StoreFact> {
 extension StoreModel {
     /// Returns whether `fact` is loaded, and requests it if not.
     @discardableResult
-    mutating func has(_ fact: StoreFact) -> Bool {
+    mutating func require(_ fact: StoreFact) -> Bool {
         isInFlow = true
         facts?.consult(fact)
         guard facts?.loaded.contains(fact) == false else { return true }
-        facts?.lacking.insert(fact)
+        facts?.missing.insert(fact)
         return false
     }
 
@@ -69,21 +69,21 @@ extension StoreModel {
     /// call that requests a fact.
     @discardableResult
     mutating func enterFlow(of job: JobCursor) -> Bool {
-        if job.gate.flow != nil { has(.ledger(StepIndex.key(job.uid))) }
+        if job.gate.flow != nil { require(.ledger(StepIndex.key(job.uid))) }
         return job.gate.flow != nil
     }
 
     /// Returns the job unless it is deleted, and requests it if it is not loaded.
     mutating func job(_ uid: UID) -> JobCursor? {
-        if jobs[uid] == nil { has(.job(uid)) } else { facts?.consult(.job(uid)) }
+        if jobs[uid] == nil { require(.job(uid)) } else { facts?.consult(.job(uid)) }
         return jobs[uid].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
     }
 
-    mutating func value(_ key: String) -> [UInt8]? { has(.ledger(key)) ? ledger[key] : nil }
+    mutating func value(_ key: String) -> [UInt8]? { require(.ledger(key)) ? ledger[key] : nil }
 
     /// A job's pending triggers, oldest first; its open runs are loaded with them.
     mutating func triggers(of job: UID) -> [Trigger] {
-        has(.work(job))
+        require(.work(job))
         return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted {
             ($0.notBefore, $0.id) < ($1.notBefore, $1.id)
         }
@@ -94,24 +94,24 @@ extension StoreModel {
     }
 
     /// Returns the stored step, or else one rebuilt from its runs, or else a blank one.
-    mutating func step(_ job: UID, _ instant: Instant) -> FlowStep {
-        let key = FlowStep.key(job, instant)
-        let isLoaded = [has(.ledger(key)), has(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
-        if let kept = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
-            return kept
+    mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
+        let key = FlowStep.key(job, time)
+        let isLoaded = [require(.ledger(key)), require(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
+        if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
+            return stored
         }
-        guard isLoaded, instant <= index(of: job)?.horizon ?? .endOfTime else { return FlowStep() }
-        return rebuiltStep(job, instant)
+        guard isLoaded, time <= index(of: job)?.horizon ?? .endOfTime else { return FlowStep() }
+        return rebuiltStep(job, time)
     }
 
     /// Rebuilds a step from the runs of a scheduled time, ignoring any stored step.
-    mutating func rebuiltStep(_ job: UID, _ instant: Instant) -> FlowStep {
-        has(.past(job, instant))
+    mutating func rebuiltStep(_ job: UID, _ time: Instant) -> FlowStep {
+        require(.history(job, time))
         let isWaiting = triggers(of: job).contains {
-            $0.key.instant == instant && $0.key.attempt > 1
+            $0.key.instant == time && $0.key.attempt > 1
         }
         let found = runs.values.map(\.record).filter {
-            $0.key.job == job && $0.key.instant == instant
+            $0.key.job == job && $0.key.instant == time
         }
         return FlowStep(
             rebuiltFrom: found.sorted { $0.fence < $1.fence },
@@ -120,12 +120,12 @@ extension StoreModel {
         )
     }
 
-    mutating func save(_ step: FlowStep, _ job: UID, _ instant: Instant, at now: Instant) {
+    mutating func save(_ step: FlowStep, _ job: UID, _ time: Instant, at now: Instant) {
         var index = index(of: job) ?? StepIndex(horizon: now)
-        ledger[FlowStep.key(job, instant)] = step.bytes
-        if let forgotten = index.put(instant, isOver: step.isOver) {
-            has(.ledger(FlowStep.key(job, forgotten)))
-            ledger[FlowStep.key(job, forgotten)] = nil
+        ledger[FlowStep.key(job, time)] = step.bytes
+        if let evicted = index.put(time, isFinished: step.isFinished) {
+            require(.ledger(FlowStep.key(job, evicted)))
+            ledger[FlowStep.key(job, evicted)] = nil
         }
         ledger[StepIndex.key(job)] = index.bytes
     }

@@ -5,16 +5,16 @@ internal import Vocabulary
 extension StoreModel {
     /// The job as its overlap policy sees it: a scheduled time counts once, even sharded or
     /// waiting.
-    mutating func overlapping(_ job: JobCursor) -> JobCursor {
-        guard job.gate.flow?.defers == true else { return job }
+    mutating func overlapView(_ job: JobCursor) -> JobCursor {
+        guard job.gate.flow?.defersStart == true else { return job }
         var job = job
         // With a cooldown any start can wait a long time, and more would pile up behind it.
         let countsAll = job.flow.cooldown != nil
         job.open =
-            instantsUnderWay(of: job.uid) { cause in
+            activeTimes(of: job.uid) { cause in
                 cause.isPart || cause == .schedule || countsAll && !cause.isBackfill
             }.count
-        if job.flow.isSerial, job.open == 0, busyInstant(inChainOf: job) != nil { job.open = 1 }
+        if job.flow.isSerial, job.open == 0, busyTime(inChainOf: job) != nil { job.open = 1 }
         return job
     }
 
@@ -27,7 +27,7 @@ extension StoreModel {
         at now: Instant
     ) {
         let end = hold(job, at: now)
-        guard end != nil || !divert(key, cause, of: job, snapshot, at: now) else { return }
+        guard end != nil || !holdOrShard(key, cause, of: job, snapshot, at: now) else { return }
         // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
         _ = add(
             key,
@@ -39,7 +39,7 @@ extension StoreModel {
     }
 
     /// The outcome of claiming `trigger` if it does not start a run; `nil` if it may start.
-    mutating func detour(
+    mutating func outcomeWithoutRun(
         of trigger: Trigger,
         _ job: JobCursor,
         by node: NodeName,
@@ -52,17 +52,17 @@ extension StoreModel {
             return trigger.notBefore.duration(to: now) < job.flow.startDeadline
                 ? .early(clock: now) : poolRefusal(of: trigger, job, at: now)
         }
-        guard job.hasRoom else { return .taken(cursor: job.at) }
+        guard job.hasCapacity else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
         guard !job.lacksNodes(in: snapshot) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
-            instantsUnderWay(of: job.uid, counting: \.isPart).count >= job.capacity
+            activeTimes(of: job.uid, counting: \.isPart).count >= job.capacity
         {
             return .taken(cursor: job.at)
         }
         if let refusal = cooldownRefusal(of: trigger, job, at: now) { return refusal }
         guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
-        guard divert(trigger.key, trigger.cause, of: job, snapshot, at: now) else {
+        guard holdOrShard(trigger.key, trigger.cause, of: job, snapshot, at: now) else {
             return poolRefusal(of: trigger, job, at: now)
         }
         pending[trigger.id] = nil
@@ -70,7 +70,7 @@ extension StoreModel {
     }
 
     /// Makes a step wait for upstream jobs, give up on them, or be sharded; returns whether it did.
-    private mutating func divert(
+    private mutating func holdOrShard(
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
@@ -81,7 +81,7 @@ extension StoreModel {
             return true
         }
         guard job.flow.shards != nil, !job.lacksNodes(in: snapshot) else { return false }
-        divide(key, cause, of: job, snapshot, at: now)
+        createShards(key, cause, of: job, snapshot, at: now)
         return true
     }
 
@@ -94,20 +94,20 @@ extension StoreModel {
         at now: Instant
     ) -> Bool {
         var step = step(job.uid, key.instant)
-        if cause.isBackfill, step.phase != .begun { renew(&step, of: job, key.instant, at: now) }
+        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.instant, at: now) }
         guard step.phase == .waiting || step.phase == .passed else { return false }
         guard cause != .after else {
-            pass(step, of: job, key.instant, because: .after, at: now)
+            skipStep(step, of: job, key.instant, because: .after, at: now)
             return true
         }
-        findNeeds(of: &step, job, key.instant, snapshot)
+        resolveDependencies(of: &step, job, key.instant, snapshot)
         // Manual starts do not wait for preconditions.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
-            if cause.isBackfill, !mayYetBeMet(step, of: job, key.instant, at: now) {
-                if let need = job.flow.needs.first(where: { step.heard[$0.name] == nil }) {
-                    step.reason = Reasons.steps.endUnknown(need.name).text
+            if cause.isBackfill, !canStillBeMet(step, of: job, key.instant, at: now) {
+                if let need = job.flow.needs.first(where: { step.upstreamStates[$0.name] == nil }) {
+                    step.reason = Reasons.steps.outcomeUnknown(need.name).text
                 }
-                pass(step, of: job, key.instant, because: .after, at: now)
+                skipStep(step, of: job, key.instant, because: .after, at: now)
             } else {
                 wait(step, of: job, key, at: now)
             }
@@ -119,17 +119,17 @@ extension StoreModel {
     }
 
     /// Whether a past step should wait: its deadline is still ahead, or upstream work is under way.
-    private mutating func mayYetBeMet(
+    private mutating func canStillBeMet(
         _ step: FlowStep,
         of job: JobCursor,
-        _ instant: Instant,
+        _ time: Instant,
         at now: Instant
     ) -> Bool {
-        guard now >= instant.advanced(by: job.flow.within ?? .zero) else { return true }
+        guard now >= time.advanced(by: job.flow.within ?? .zero) else { return true }
         return job.flow.needs.contains { need in
             guard let awaited = step.awaited[need.name] else { return false }
             return chain(from: need.first ?? need.job).contains { member in
-                instantsUnderWay(of: member.uid) { _ in true }.contains(awaited)
+                activeTimes(of: member.uid) { _ in true }.contains(awaited)
             }
         }
     }

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Determines the shards of `key`, and creates triggers for the first of them.
-    mutating func divide(
+    mutating func createShards(
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
@@ -14,16 +14,16 @@ extension StoreModel {
         let nodes = snapshot?.nodes ?? []
         let lastAttempt = step(job.uid, key.instant).attempt
         var step = begin(key, cause, of: job, snapshot, at: now)
-        (step.state, step.parts.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
+        (step.state, step.shards.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
-        case .count(let count): step.parts.count = count
-        case .nodes: (step.parts.count, step.parts.nodes) = (nodes.count, nodes)
+        case .count(let count): step.shards.count = count
+        case .nodes: (step.shards.count, step.shards.nodes) = (nodes.count, nodes)
         // Without executors, a single shard fails and reports the reason.
-        case .executors: step.parts.count = max(1, nodes.count)
+        case .executors: step.shards.count = max(1, nodes.count)
         case .input(let name):
             let text = step.inputs[name]
             if let count = text.flatMap({ Int($0.trimmed) }), (0...Sharding.limit).contains(count) {
-                step.parts.count = count
+                step.shards.count = count
             } else {
                 step.state = .failed
                 step.reason =
@@ -32,70 +32,70 @@ extension StoreModel {
             }
         case nil: break
         }
-        if step.parts.count == 0 {
-            if step.reason.isEmpty { step.reason = Reasons.steps.stepWithoutParts().text }
+        if step.shards.count == 0 {
+            if step.reason.isEmpty { step.reason = Reasons.steps.stepWithoutShards().text }
             put(.single(key.instant, because: .after), of: job.uid, at: now)
         }
-        issueParts(step, of: job, key.instant, at: now)
+        issueShards(step, of: job, key.instant, at: now)
     }
 
     /// Creates triggers for further shards, or ends the step after its last shard.
-    mutating func issueParts(
+    mutating func issueShards(
         _ step: FlowStep,
         of job: JobCursor,
-        _ instant: Instant,
+        _ time: Instant,
         at now: Instant
     ) {
         var step = step
-        while let number = step.parts.issue() {
+        while let number = step.shards.issue() {
             let key = RunKey(
                 job: job.uid,
-                instant: instant,
-                shard: Shard(index: number, of: step.parts.count),
-                attempt: step.parts.firstAttempt
+                instant: time,
+                shard: Shard(index: number, of: step.shards.count),
+                attempt: step.shards.firstAttempt
             )
-            let node = step.parts.nodes.dropFirst(number - 1).first
+            let node = step.shards.nodes.dropFirst(number - 1).first
             _ = add(key, of: job.name, .part(on: node), Lineage(), notBefore: now)
         }
-        guard step.parts.live.isEmpty else { return save(step, job.uid, instant, at: now) }
+        guard step.shards.live.isEmpty else { return save(step, job.uid, time, at: now) }
         step.phase = .ended
-        end(step, of: job, instant, at: now)
+        end(step, of: job, time, at: now)
     }
 
     /// Reruns the shards that failed or never finished, leaving the others unchanged.
-    mutating func resumeParts(
+    mutating func resumeShards(
         _ step: FlowStep,
         of job: JobCursor,
-        _ instant: Instant,
+        _ time: Instant,
         at now: Instant
     ) {
         var step = step
-        step.forgetValuesOfFailedParts()
-        step.parts.again = (step.parts.again + step.parts.failed + step.parts.live).sorted(by: >)
-        (step.parts.failed, step.parts.live, step.parts.isStopped) = ([], [], false)
-        step.parts.firstAttempt = step.attempt + 1
-        step.state = step.parts.ended > 0 ? .succeeded : .skipped
-        issueParts(step, of: job, instant, at: now)
+        step.clearFailedShardResults()
+        step.shards.toRerun = (step.shards.toRerun + step.shards.failed + step.shards.live).sorted(by: >)
+        (step.shards.failed, step.shards.live, step.shards.isStopped) = ([], [], false)
+        step.shards.firstAttempt = step.attempt + 1
+        step.state = step.shards.ended > 0 ? .succeeded : .skipped
+        issueShards(step, of: job, time, at: now)
     }
 
     /// Stops creating triggers for the remaining shards of a scheduled time.
-    mutating func haltParts(of job: UID, _ instant: Instant, at now: Instant) {
-        var step = step(job, instant)
-        guard step.phase == .begun, step.parts.count > 0 else { return }
-        (step.parts.isStopped, step.state) = (true, step.state.worse(.killed))
-        save(step, job, instant, at: now)
+    mutating func haltShards(of job: UID, _ time: Instant, at now: Instant) {
+        var step = step(job, time)
+        guard step.phase == .begun, step.shards.count > 0 else { return }
+        (step.shards.isStopped, step.state) = (true, step.state.worse(.killed))
+        save(step, job, time, at: now)
     }
 
     /// Withdraws all waiting starts of one scheduled time.
-    mutating func stop(_ job: JobCursor, _ instant: Instant, at now: Instant) {
-        haltParts(of: job.uid, instant, at: now)
-        for trigger in triggers(of: job.uid) where trigger.key.instant == instant {
+    mutating func stop(_ job: JobCursor, _ time: Instant, at now: Instant) {
+        haltShards(of: job.uid, time, at: now)
+        for trigger in triggers(of: job.uid) where trigger.key.instant == time {
             withdraw(trigger, at: now)
         }
     }
 
     /// The scheduled times that have an open run, or a trigger whose cause satisfies `counts`.
-    mutating func instantsUnderWay(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
+    mutating func activeTimes(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
         let waiting = triggers(of: job).filter { counts($0.cause) }.map(\.key.instant)
         return Set(waiting + open { $0.key.job == job }.map(\.record.key.instant)).sorted()
     }

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Keeps `run` open for another node if only its node is gone; returns whether it did.
-    mutating func leavePod(of run: StoredRun, _ end: Completion, at now: Instant) -> Bool {
+    mutating func releasePod(of run: StoredRun, _ end: Completion, at now: Instant) -> Bool {
         guard run.record.outlivesNode, end.state == .lost || end.state == .returned,
             !end.hasNoPod
         else { return false }
@@ -17,7 +17,7 @@ extension StoreModel {
     }
 
     /// Closes `run` as lost, when its Pod was never seen to finish.
-    mutating func giveUp(_ run: StoredRun, at now: Instant) {
+    mutating func abandon(_ run: StoredRun, at now: Instant) {
         let ending = RunEnding(Reasons.endings.podGone(), doubt: .serverSilent)
         var end = Completion(closing: run, as: .lost, ending.adding(note: ending.doubt?.note))
         end.hasNoPod = true
@@ -35,7 +35,7 @@ extension StoreModel {
         at now: Instant
     ) {
         let key = former.record.key
-        guard let fence = jobs[key.job]?.cursor.takeFence() else { return }
+        guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
         jobs[key.job]?.cursor.open -= 1
         var next = former.record
         next.id = id
@@ -53,7 +53,7 @@ extension StoreModel {
         next.kill = former.record.kill.map {
             KillOrder(run: id, author: $0.author, grace: $0.grace, requestedAt: $0.requestedAt)
         }
-        noteAttempt(next.key, at: now)
+        recordAttempt(next.key, at: now)
         var closed = former
         closed.record.values.pod?.successor = id
         let ending = RunEnding(Reasons.endings.podTakenOver(id, node))
@@ -61,6 +61,6 @@ extension StoreModel {
         amend(endOf: former.record.id, to: .attempt)
         runs[id] = StoredRun(record: next, lineage: former.lineage)
         openRuns.insert(id)
-        tell(.claimed(next), at: now)
+        emit(.claimed(next), at: now)
     }
 }

@@ -11,8 +11,8 @@ struct PoolName {
 
     fileprivate var limitKey: String { "pool/" + text }
     fileprivate var rateKey: String { "pool-rate/" + text }
-    fileprivate var useKey: String { "local/pool/" + text }
-    fileprivate var paceKey: String { "local/pool-pace/" + text }
+    fileprivate var usageKey: String { "local/pool/" + text }
+    fileprivate var limiterKey: String { "local/pool-pace/" + text }
     fileprivate var editKey: String { "local/pool-edit/" + text }
 }
 
@@ -42,21 +42,21 @@ extension LeaseStore {
     package func pacedUntil(of pool: ObjectKey, at now: Instant) async throws(StoreError) -> Instant
     {
         let name = PoolName(pool)
-        let stored = try await ledger(keys: [name.rateKey, name.paceKey])
+        let stored = try await ledger(keys: [name.rateKey, name.limiterKey])
         let rate = stored[name.rateKey].flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
-        return rate.map { StartPace($0, stored[name.paceKey], at: now).fullAt } ?? .epoch
+        return rate.map { StartRateLimiter($0, stored[name.limiterKey], at: now).fullAt } ?? .epoch
     }
 }
 
 /// The jobs that may be using a pool.
 ///
 /// Slot usage is derived from the jobs' open runs rather than from a counter, so none can leak.
-private struct PoolUse {
+private struct PoolUsage {
     /// How long a free slot is reserved for the next start in line, which no node may ever claim.
-    static let precedence = Duration.seconds(2)
+    static let reservationTime = Duration.seconds(2)
 
     /// How long a job gets no reservations after letting one expire.
-    static let lapse = Duration.seconds(30)
+    static let lapsePenalty = Duration.seconds(30)
 
     var jobs: [UID] = []
     var freedAt = Instant.epoch
@@ -96,8 +96,8 @@ private struct PoolUse {
     /// Returns how many of the starts `ahead` still have an unexpired reservation.
     ///
     /// The others lose their turn if `ahead` would fill all `free` slots.
-    mutating func honour(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
-        let late = ahead.filter { max($0.notBefore, freedAt).duration(to: now) >= Self.precedence }
+    mutating func countReservations(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
+        let late = ahead.filter { max($0.notBefore, freedAt).duration(to: now) >= Self.reservationTime }
         if ahead.count >= free {
             for rival in late { lapsed[rival.key.job.text] = now }
         }
@@ -113,7 +113,7 @@ private struct PoolUse {
         var kept = 0
         for (job, time) in due {
             let since = max(offered[job] ?? now, time)
-            if since.duration(to: now) < Self.precedence {
+            if since.duration(to: now) < Self.reservationTime {
                 offered[job] = since
                 kept += 1
             } else {
@@ -128,20 +128,20 @@ private struct PoolUse {
 extension StoreModel {
     /// Records that `job` waits for or holds a slot in its pool, or that it freed one at `now`.
     mutating func usePool(of job: UID, freeingAt now: Instant? = nil) {
-        guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.useKey
+        guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.usageKey
         else { return }
-        var use = PoolUse(value(key))
+        var use = PoolUsage(value(key))
         if !use.jobs.contains(job) { use.jobs.append(job) }
         use.freedAt = now ?? use.freedAt
         ledger[key] = use.bytes
     }
 
     /// Records that a timer freed a slot, and returns whether any job may be waiting for it.
-    mutating func free(placeIn pool: PoolName, at now: Instant) -> Bool {
-        var use = PoolUse(value(pool.useKey))
+    mutating func free(slotIn pool: PoolName, at now: Instant) -> Bool {
+        var use = PoolUsage(value(pool.usageKey))
         guard !use.jobs.isEmpty else { return false }
         use.freedAt = now
-        ledger[pool.useKey] = use.bytes
+        ledger[pool.usageKey] = use.bytes
         return true
     }
 
@@ -152,7 +152,7 @@ extension StoreModel {
         at now: Instant
     ) -> ClaimOutcome? {
         guard let pool = job.pool else { return nil }
-        var (free, ahead, use) = places(in: pool, for: job, at: now) { rival, priority in
+        var (free, ahead, use) = slots(in: pool, for: job, at: now) { rival, priority in
             guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
@@ -160,26 +160,26 @@ extension StoreModel {
         guard free > 0 else { return .taken(cursor: job.at) }
         if ahead.count >= free, let bytes = value(pool.editKey),
             let edited = Instant(rfc3339: String(decoding: bytes, as: UTF8.self)),
-            now.duration(to: edited) < PoolUse.precedence
+            now.duration(to: edited) < PoolUsage.reservationTime
         {
             // The edit time comes from a master's clock, and is ignored if it is far ahead.
             use.freedAt = max(use.freedAt, edited)
         }
-        guard free > use.honour(ahead, among: free, at: now) else {
+        guard free > use.countReservations(ahead, among: free, at: now) else {
             return .early(clock: now)
         }
-        if var pace = pace(of: pool, at: now) {
-            guard pace.room > 0 else {
+        if var pace = rateLimiter(of: pool, at: now) {
+            guard pace.available > 0 else {
                 // The claimant retries when the reported clock would reach the trigger's time.
-                let wait = now.duration(to: pace.refill)
+                let wait = now.duration(to: pace.halfFullAt)
                 return .early(clock: trigger.notBefore.advanced(by: .zero - wait))
             }
-            pace.take(1)
+            pace.consume(1)
             save(pace, of: pool)
         }
         use.lapsed[job.uid.text] = nil
         if use.offered.removeValue(forKey: job.uid.text) != nil { use.served.insert(job.uid.text) }
-        ledger[pool.useKey] = use.bytes
+        ledger[pool.usageKey] = use.bytes
         return nil
     }
 
@@ -188,59 +188,59 @@ extension StoreModel {
     /// One is left for each job of equal or higher priority with a due start. If there are too few,
     /// timers alternate with jobs of equal priority. `starts` is how many the rate limit allows
     /// now.
-    mutating func poolRoom(
+    mutating func poolCapacity(
         forTimersOf job: JobCursor,
         in pool: PoolName,
         starts: Int,
         _ call: inout TimerCall
     ) -> (free: Int, kept: Int) {
         let now = call.now
-        var (free, ahead, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
+        var (free, ahead, use) = slots(in: pool, for: job, at: now) { $1 >= job.flow.priority }
         if free <= 0 { use.offered = [:] }
-        let room = min(free, starts)
-        if Set(ahead.map(\.key.job)).count >= room {
+        let available = min(free, starts)
+        if Set(ahead.map(\.key.job)).count >= available {
             ahead.removeAll { rival in
                 use.served.contains(rival.key.job.text)
                     && jobs[rival.key.job]?.cursor.flow.priority == job.flow.priority
             }
         }
         let kept = starts > 0 ? use.offer(to: ahead, at: now) : 0
-        if room > kept { use.served = [] }
-        if let old = ledger[pool.useKey], old != use.bytes {
-            ledger[pool.useKey] = use.bytes
+        if available > kept { use.served = [] }
+        if let old = ledger[pool.usageKey], old != use.bytes {
+            ledger[pool.usageKey] = use.bytes
             call.outcome.hasChanged = true
         }
         return (free, kept)
     }
 
     /// The pool's rate limiter, or `nil` if it has no rate.
-    mutating func pace(of pool: PoolName, at now: Instant) -> StartPace? {
+    mutating func rateLimiter(of pool: PoolName, at now: Instant) -> StartRateLimiter? {
         let rate = value(pool.rateKey).flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
-        return rate.map { StartPace($0, value(pool.paceKey), at: now) }
+        return rate.map { StartRateLimiter($0, value(pool.limiterKey), at: now) }
     }
 
-    mutating func save(_ pace: StartPace, of pool: PoolName) { ledger[pool.paceKey] = pace.bytes }
+    mutating func save(_ pace: StartRateLimiter, of pool: PoolName) { ledger[pool.limiterKey] = pace.bytes }
 
     /// The free slots, the starts ahead of `job`, and the usage to store if `job` takes a slot.
     ///
     /// `goesFirst` decides whether a due start of a job with the given priority has precedence.
-    private mutating func places(
+    private mutating func slots(
         in pool: PoolName,
         for job: JobCursor,
         at now: Instant,
         goesFirst: (Trigger, _ priority: Int) -> Bool
-    ) -> (free: Int, ahead: [Trigger], use: PoolUse) {
-        var use = PoolUse(value(pool.useKey))
-        let whole = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
-        let limit = whole - TimerUse.count(value(TimerUse.key(pool)))
+    ) -> (free: Int, ahead: [Trigger], use: PoolUsage) {
+        var use = PoolUsage(value(pool.usageKey))
+        let total = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
+        let limit = total - TimerUsage.count(value(TimerUsage.key(pool)))
         // Request these in the same round trip as the rest.
-        has(.ledger(pool.rateKey))
-        has(.ledger(pool.editKey))
-        for uid in use.jobs { has(.work(uid)) }
+        require(.ledger(pool.rateKey))
+        require(.ledger(pool.editKey))
+        for uid in use.jobs { require(.work(uid)) }
         let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.pool?.text == pool.text }
         let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
         guard free > 0 else { return (free, [], use) }
-        use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
+        use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUsage.lapsePenalty }
         let ahead = dueTriggers(perJob: .max, at: now).filter { rival in
             members.contains(rival.key.job) && use.lapsed[rival.key.job.text] == nil
                 && goesFirst(rival, jobs[rival.key.job]?.cursor.flow.priority ?? 0)

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// The ranges of a job's past whose backfills may run in parallel in its chain.
-private struct ParallelStretches {
+private struct ParallelRanges {
     private static let limit = 100
 
     private var all: [ClosedRange<Instant>]
@@ -23,18 +23,18 @@ private struct ParallelStretches {
     var bytes: [UInt8]? {
         guard !all.isEmpty else { return nil }
         var writer = CompactWriter()
-        writer.put(each: all) { writer, stretch in
-            for instant in [stretch.lowerBound, stretch.upperBound] { writer.put(instant) }
+        writer.put(each: all) { writer, range in
+            for time in [range.lowerBound, range.upperBound] { writer.put(time) }
         }
         return writer.bytes
     }
 
-    func contains(_ instant: Instant) -> Bool { all.contains { $0.contains(instant) } }
+    func contains(_ time: Instant) -> Bool { all.contains { $0.contains(time) } }
 
-    /// Marks `stretch` parallel or serial; ranges evicted by `limit` become serial, which is safe.
-    mutating func set(_ stretch: ClosedRange<Instant>, isParallel: Bool) {
-        let before = stretch.lowerBound.advanced(by: .milliseconds(-1))
-        let after = stretch.upperBound.advanced(by: .milliseconds(1))
+    /// Marks `range` parallel or serial; ranges evicted by `limit` become serial, which is safe.
+    mutating func set(_ range: ClosedRange<Instant>, isParallel: Bool) {
+        let before = range.lowerBound.advanced(by: .milliseconds(-1))
+        let after = range.upperBound.advanced(by: .milliseconds(1))
         var kept: [ClosedRange<Instant>] = []
         for old in all {
             if old.lowerBound <= before {
@@ -42,27 +42,27 @@ private struct ParallelStretches {
             }
             if after <= old.upperBound { kept.append(max(old.lowerBound, after)...old.upperBound) }
         }
-        if isParallel { kept.append(stretch) }
+        if isParallel { kept.append(range) }
         all = kept.suffix(Self.limit)
     }
 }
 
 extension StoreModel {
-    /// Records whether the backfill of `instants` may run in parallel in the chain of `job`.
+    /// Records whether the backfill of `times` may run in parallel in the chain of `job`.
     ///
     /// Times in between that another backfill queued keep that backfill's setting.
-    mutating func noteBackfill(of job: JobCursor, _ instants: [Instant], isParallel: Bool) {
+    mutating func recordBackfill(of job: JobCursor, _ times: [Instant], isParallel: Bool) {
         guard leadsChain(job) else { return }
         let queued = pending.values.map(\.trigger).filter {
             $0.key.job == job.uid && $0.cause.isBackfill
         }
-        var stretches = ParallelStretches(value(ParallelStretches.key(job.uid)))
-        let others = Set(queued.map(\.key.instant)).subtracting(instants)
-            .filter { stretches.contains($0) != isParallel }
-        for own in others.union(instants).sorted().split(whereSeparator: others.contains) {
-            stretches.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
+        var ranges = ParallelRanges(value(ParallelRanges.key(job.uid)))
+        let others = Set(queued.map(\.key.instant)).subtracting(times)
+            .filter { ranges.contains($0) != isParallel }
+        for own in others.union(times).sorted().split(whereSeparator: others.contains) {
+            ranges.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
         }
-        ledger[ParallelStretches.key(job.uid)] = stretches.bytes
+        ledger[ParallelRanges.key(job.uid)] = ranges.bytes
     }
 
     /// Whether `job` has a downstream job without a schedule of its own.
@@ -70,28 +70,28 @@ extension StoreModel {
         job.flow.followers.map { self.job($0)?.flow.isFollower == true }.contains(true)
     }
 
-    mutating func isSerialBackfill(of job: JobCursor, _ instant: Instant) -> Bool {
+    mutating func isSerialBackfill(of job: JobCursor, _ time: Instant) -> Bool {
         leadsChain(job)
-            && !ParallelStretches(value(ParallelStretches.key(job.uid))).contains(instant)
+            && !ParallelRanges(value(ParallelRanges.key(job.uid))).contains(time)
     }
 
     /// Whether `trigger` would bring a second scheduled time into a serial chain.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
-        let instant = trigger.key.instant
+        let time = trigger.key.instant
         var isSerial = job.flow.isSerial
         if trigger.cause == .after {
-            let step = step(job.uid, instant)
+            let step = step(job.uid, time)
             // If the step has not begun, the trigger is its timeout and starts nothing.
             guard step.phase == .begun else { return false }
             isSerial = isSerial || step.isSerial
         } else if trigger.cause.isBackfill {
-            isSerial = isSerial || isSerialBackfill(of: job, instant)
+            isSerial = isSerial || isSerialBackfill(of: job, time)
         } else if case .manual = trigger.cause, trigger.key.attempt > 1 {
-            isSerial = isSerial || step(job.uid, instant).isSerial
+            isSerial = isSerial || step(job.uid, time).isSerial
         }
         guard isSerial else { return false }
-        let rival = busyInstant(inChainOf: job, besides: instant, regularThrough: trigger.notBefore)
+        let rival = busyTime(inChainOf: job, besides: time, regularThrough: trigger.notBefore)
         guard rival == nil else { return true }
         var writer = CompactWriter()
         writer.put(each: chain(from: job.uid)) { $0.put($1.uid.text) }
@@ -105,14 +105,14 @@ extension StoreModel {
     ///
     /// A chain that is not serial may never be idle, so its times after `regularThrough` count only
     /// if they belong to a serial backfill.
-    mutating func busyInstant(
+    mutating func busyTime(
         inChainOf first: JobCursor,
         besides own: Instant? = nil,
         regularThrough: Instant = .endOfTime
     ) -> Instant? {
         // Prefetch the chain's last known jobs, or each level would cost a round trip.
         var reader = CompactReader(value(Self.membersKey(first.uid)) ?? [])
-        for uid in ifValid({ try reader.texts() }) ?? [] { has(.work(UID(uid))) }
+        for uid in ifValid({ try reader.texts() }) ?? [] { require(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
         let waiting = pending.values.lazy.map(\.trigger).filter { trigger in
             trigger.key.job == first.uid
@@ -131,53 +131,53 @@ extension StoreModel {
     /// The other scheduled time, if any, that blocks a step in the middle of a serial chain.
     ///
     /// A first job's attempt waits for its turn instead, unless it resumes its shards.
-    mutating func rivalInstant(
+    mutating func blockingTime(
         of job: JobCursor,
-        _ instant: Instant,
+        _ time: Instant,
         evenAsFirst: Bool = false
     ) -> Instant? {
-        guard job.flow.isFollower || evenAsFirst, let path = path(to: job, at: instant),
+        guard job.flow.isFollower || evenAsFirst, let path = path(to: job, at: time),
             let first = path.last,
-            path.contains(where: { $0.flow.isSerial || step($0.uid, instant).isSerial })
+            path.contains(where: { $0.flow.isSerial || step($0.uid, time).isSerial })
         else { return nil }
-        return busyInstant(inChainOf: first, besides: instant, regularThrough: .startOfTime)
+        return busyTime(inChainOf: first, besides: time, regularThrough: .startOfTime)
     }
 
-    /// The last scheduled time that entered the serial chain of `step` after `instant`, if any.
+    /// The last scheduled time that entered the serial chain of `step` after `time`, if any.
     ///
     /// A first job is exempt because it regenerates its data, unless it keeps some successful
     /// shards or is only marked.
-    mutating func overtaker(
+    mutating func overtakingTime(
         of step: FlowStep,
         _ job: JobCursor,
-        _ instant: Instant,
+        _ time: Instant,
         isMark: Bool = false
     ) -> Instant? {
-        guard isMark || job.flow.isFollower || step.parts.ended > step.parts.failed.count,
-            let first = path(to: job, at: instant)?.last, first.flow.isSerial
+        guard isMark || job.flow.isFollower || step.shards.ended > step.shards.failed.count,
+            let first = path(to: job, at: time)?.last, first.flow.isSerial
         else { return nil }
-        if let last = index(of: first.uid)?.lastBegun, self.step(first.uid, instant).attempt > 0 {
-            return last == instant ? nil : last
+        if let last = index(of: first.uid)?.lastBegun, self.step(first.uid, time).attempt > 0 {
+            return last == time ? nil : last
         }
-        let later = (index(of: first.uid)?.over ?? []).reversed().prefix { $0 != instant }
+        let later = (index(of: first.uid)?.finished ?? []).reversed().prefix { $0 != time }
         return later.first { self.step(first.uid, $0).attempt > 0 }
     }
 
     /// Records which scheduled time's data a serial chain now holds.
     ///
     /// Completion order cannot show this, since a cancelled start changes it too.
-    mutating func noteBegun(_ instant: Instant, of job: JobCursor) {
-        let last = job.flow.isSerial ? instant : nil
+    mutating func recordBegun(_ time: Instant, of job: JobCursor) {
+        let last = job.flow.isSerial ? time : nil
         guard var index = index(of: job.uid), index.lastBegun != last else { return }
         index.lastBegun = last
         ledger[StepIndex.key(job.uid)] = index.bytes
     }
 
-    /// The jobs from `job` up to its chain's first; `nil` if `instant` was started mid-chain.
-    private mutating func path(to job: JobCursor, at instant: Instant) -> [JobCursor]? {
+    /// The jobs from `job` up to its chain's first; `nil` if `time` was started mid-chain.
+    private mutating func path(to job: JobCursor, at time: Instant) -> [JobCursor]? {
         var path = [job]
         while let last = path.last {
-            guard !step(last.uid, instant).isAlone else { return nil }
+            guard !step(last.uid, time).isStandalone else { return nil }
             guard last.flow.isFollower, let before = self.job(last.flow.needs[0].job) else { break }
             path.append(before)
         }

@@ -39,7 +39,7 @@ package struct HistoryCheckpoint: Equatable, Sendable {
     }
 
     /// Returns the later of two checkpoints of one store.
-    func further(_ other: Self) -> Self {
+    func merging(_ other: Self) -> Self {
         if other.revision.epoch != revision.epoch {
             return other.revision.epoch > revision.epoch ? other : self
         }

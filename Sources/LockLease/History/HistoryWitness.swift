@@ -13,16 +13,16 @@ package final class HistoryWitness: Sendable {
     /// arrive out of order.
     package struct View: Equatable, Sendable {
         package let seen: HistoryCheckpoint?
-        fileprivate let looks: Int
+        fileprivate let checkCount: Int
     }
 
     private struct State {
         var seen: HistoryCheckpoint?
         /// The number of times the store's history has been checked.
-        var looks = 0
+        var checkCount = 0
         var refusal: StoreError?
         /// Whether the store's history must be checked before the store is used.
-        var isInDoubt = true
+        var needsCheck = true
         /// Two generations of recent requests that the store has counted, or may have.
         private var sent: (newer: Set<RequestID>, older: Set<RequestID>) = ([], [])
 
@@ -61,16 +61,16 @@ package final class HistoryWitness: Sendable {
     }
 
     /// The current state, which must be captured before a request is sent.
-    package var view: View { state.withLock { View(seen: $0.seen, looks: $0.looks) } }
+    package var view: View { state.withLock { View(seen: $0.seen, checkCount: $0.checkCount) } }
 
-    package var isInDoubt: Bool { state.withLock { $0.isInDoubt } }
+    package var needsCheck: Bool { state.withLock { $0.needsCheck } }
 
     /// Makes the next caller check the store's history first.
     ///
     /// - Parameter request: The request whose response was lost, if it may have been applied.
-    package func doubt(_ request: RequestID? = nil) {
+    package func requireCheck(_ request: RequestID? = nil) {
         state.withLock { state in
-            state.isInDoubt = true
+            state.needsCheck = true
             if let request { _ = state.remember(request) }
         }
     }
@@ -81,10 +81,10 @@ package final class HistoryWitness: Sendable {
     }
 
     /// Records a commit that the store has acknowledged.
-    func saw(_ revision: Revision) {
+    func recordCommit(_ revision: Revision) {
         state.withLock { state in
             guard let seen = state.seen else { return }
-            state.seen = seen.further(
+            state.seen = seen.merging(
                 HistoryCheckpoint(storeID: seen.storeID, revision: revision, writes: seen.writes)
             )
         }
@@ -95,9 +95,9 @@ package final class HistoryWitness: Sendable {
     ///
     /// Writes sent before the latest check are skipped, since it may include them. So are resent
     /// requests, which the store counted only once.
-    package func wrote(_ request: RequestID, since view: View) {
+    package func recordWrite(_ request: RequestID, since view: View) {
         state.withLock { state in
-            guard state.remember(request), state.looks == view.looks,
+            guard state.remember(request), state.checkCount == view.checkCount,
                 let seen = state.seen
             else { return }
             state.seen = HistoryCheckpoint(
@@ -112,7 +112,7 @@ package final class HistoryWitness: Sendable {
     ///
     /// `writes` is the number of writes that the request itself made. Throws if the store is
     /// refused.
-    package func admit(
+    package func verify(
         _ found: HistoryCheckpoint,
         since view: View,
         after writes: Int64 = 0
@@ -129,23 +129,23 @@ package final class HistoryWitness: Sendable {
         } catch {
             throw state.withLock { state in
                 // Every caller must recheck, or the acceptance of the history would go unnoticed.
-                state.isInDoubt = true
+                state.needsCheck = true
                 let first = state.refusal ?? error
                 state.refusal = first
                 return first
             }
         }
-        let mark = state.withLock { state -> HistoryCheckpoint? in
+        let checkpoint = state.withLock { state -> HistoryCheckpoint? in
             let isNewEpoch = found.revision.epoch > (state.seen?.revision.epoch ?? 0)
-            let mark = state.seen?.further(found) ?? found
-            state.seen = mark
-            state.looks += 1
+            let checkpoint = state.seen?.merging(found) ?? found
+            state.seen = checkpoint
+            state.checkCount += 1
             if isNewEpoch { state.refusal = nil }
-            state.isInDoubt = state.refusal != nil
-            return state.refusal == nil ? mark : nil
+            state.needsCheck = state.refusal != nil
+            return state.refusal == nil ? checkpoint : nil
         }
-        guard let mark, let path else { return }
-        do throws(SystemError) { try FileStore.rewrite(path, with: Array("\(mark)\n".utf8)) } catch
+        guard let checkpoint, let path else { return }
+        do throws(SystemError) { try FileStore.rewrite(path, with: Array("\(checkpoint)\n".utf8)) } catch
         {
             log?.warning("history.not-saved", ["error": "\(error)"])
         }

@@ -35,18 +35,18 @@ package struct WitnessedStore: LeaseStore {
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         try ReadRequest.check()
-        if witness.isInDoubt {
+        if witness.needsCheck {
             do throws(StoreError) {
-                _ = try await look()
+                _ = try await checkHistory()
             } catch {
                 if error.isConnectivityFailure { throw error }
             }
         }
-        return try await noticing(name, isSlow: isSlow, call)
+        return try await detectingOutage(name, isSlow: isSlow, call)
     }
 
     /// Makes a read-only call, and updates the returned records to their jobs' current names.
-    private func readingNamed<Answer: NamedAfterJobs>(
+    private func readingNamed<Answer: HasJobNames>(
         _ name: String = #function,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
@@ -59,19 +59,19 @@ package struct WitnessedStore: LeaseStore {
         isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        ReadRequest.noteWrite()
-        if witness.isInDoubt { _ = try await look() }
+        ReadRequest.recordWrite()
+        if witness.needsCheck { _ = try await checkHistory() }
         try witness.check()
-        return try await noticing(name, isSlow: isSlow, call)
+        return try await detectingOutage(name, isSlow: isSlow, call)
     }
 
-    private func noticing<Answer>(
+    private func detectingOutage<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         do throws(StoreError) { return try await monitoring(name, isSlow: isSlow, call) } catch {
-            if error.isConnectivityFailure { witness.doubt() }
+            if error.isConnectivityFailure { witness.requireCheck() }
             throw error
         }
     }
@@ -79,33 +79,33 @@ package struct WitnessedStore: LeaseStore {
     private func monitoring<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
-        isOfFlows: Bool = false,
+        isFlowCall: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         // Flows may use separate connections, whose failures plain jobs' successes must not mask.
         let activity = Activity.storeCall(
-            isOfFlows ? "\(name.prefix { $0 != "(" }) of flows" : name
+            isFlowCall ? "\(name.prefix { $0 != "(" }) of flows" : name
         )
         let ticket = monitor?.begin(activity, isSlow: isSlow) ?? 0
         do throws(StoreError) {
             if InjectedFault.isEnabled {
                 do { try await InjectedFault.check(name) } catch { throw .unavailable("\(error)") }
             }
-            let answer = try await call(store)
+            let response = try await call(store)
             monitor?.end(ticket)
-            return answer
+            return response
         } catch {
-            monitor?.end(ticket, error: error.isFault ? "\(error)" : nil)
+            monitor?.end(ticket, error: error.isStoreFailure ? "\(error)" : nil)
             throw error
         }
     }
 
-    private func look() async throws(StoreError) -> StoreIdentity {
+    private func checkHistory() async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        let identity = try await noticing("identify()") { store async throws(StoreError) in
+        let identity = try await detectingOutage("identify()") { store async throws(StoreError) in
             try await store.identify()
         }
-        try witness.admit(HistoryCheckpoint(identity), since: view)
+        try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
 }
@@ -123,7 +123,7 @@ extension LeaseStore {
 
 extension StoreError {
     /// Whether the store does not work, as opposed to refusing a request by its rules.
-    fileprivate var isFault: Bool {
+    fileprivate var isStoreFailure: Bool {
         switch self {
         case .unavailable, .unknown, .full, .corrupt, .incompatible: self != .abandoned
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
@@ -147,7 +147,7 @@ extension StoreError {
 // MARK: - The calls
 
 extension WitnessedStore {
-    package func identify() async throws(StoreError) -> StoreIdentity { try await look() }
+    package func identify() async throws(StoreError) -> StoreIdentity { try await checkHistory() }
 
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         let view = witness.view
@@ -156,10 +156,10 @@ extension WitnessedStore {
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)
         }
-        let identity = try await noticing { store async throws(StoreError) in
+        let identity = try await detectingOutage { store async throws(StoreError) in
             try await store.acceptHistory(beyond: past)
         }
-        try witness.admit(HistoryCheckpoint(identity), since: view)
+        try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
 
@@ -170,19 +170,19 @@ extension WitnessedStore {
     }
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
-        if witness.isInDoubt { _ = try await look() }
+        if witness.needsCheck { _ = try await checkHistory() }
         try witness.check()
         let view = witness.view
-        let renewal = try await noticing { store async throws(StoreError) in
+        let renewal = try await detectingOutage { store async throws(StoreError) in
             try await store.renew(session)
         }
         if let seen = view.seen {
-            let mark = HistoryCheckpoint(
+            let checkpoint = HistoryCheckpoint(
                 storeID: seen.storeID,
                 revision: renewal.head.revision,
                 writes: renewal.writes
             )
-            try witness.admit(mark, since: view, after: 1)
+            try witness.verify(checkpoint, since: view, after: 1)
         }
         return renewal
     }
@@ -272,7 +272,7 @@ extension WitnessedStore {
         let batch = try await writing { store async throws(StoreError) in
             try await store.commit(edits, id: id, author: author, posting: writes)
         }
-        witness.saw(batch.position.revision)
+        witness.recordCommit(batch.position.revision)
         return batch
     }
 
@@ -305,19 +305,19 @@ extension WitnessedStore {
         id: RequestID,
         items: [ClaimItem]
     ) async throws(StoreError) -> [ClaimOutcome] {
-        if witness.isInDoubt { _ = try await look() }
+        if witness.needsCheck { _ = try await checkHistory() }
         try witness.check()
         let view = witness.view
         do throws(StoreError) {
-            let isOfFlows = items.first?.lane.tenant != nil
-            let outcomes = try await monitoring(isOfFlows: isOfFlows) {
+            let isFlowCall = items.first?.lane.tenant != nil
+            let outcomes = try await monitoring(isFlowCall: isFlowCall) {
                 store async throws(StoreError) in
                 try await store.claim(session, id: id, items: items)
             }
-            if outcomes.contains(where: \.isWon) { witness.wrote(id, since: view) }
+            if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
             return outcomes
         } catch {
-            if error.isConnectivityFailure { witness.doubt(id) }
+            if error.isConnectivityFailure { witness.requireCheck(id) }
             throw error
         }
     }

@@ -8,7 +8,7 @@ package import Vocabulary
 package struct BackfillRecord: Equatable, Sendable {
     package static let prefix = "local/backfill/"
     /// How long a backfill stays listed after it was requested.
-    package static let term = Duration.seconds(30 * 86_400)
+    package static let retention = Duration.seconds(30 * 86_400)
 
     package let id: String
     package var name: ObjectKey
@@ -40,11 +40,11 @@ package struct BackfillRecord: Equatable, Sendable {
         self.starts = starts
     }
 
-    fileprivate static func place(_ id: String?, in tenant: String) -> String {
+    fileprivate static func keyPrefix(_ id: String?, in tenant: String) -> String {
         prefix + tenant + " " + (id.map { $0 + "/" } ?? "")
     }
 
-    private var place: String { Self.place(id, in: name.tenant) }
+    private var keyPrefix: String { Self.keyPrefix(id, in: name.tenant) }
 
     var writes: [LedgerWrite] {
         var writer = CompactWriter()
@@ -57,14 +57,14 @@ package struct BackfillRecord: Equatable, Sendable {
             writer.put(Int64(start.attempt))
         }
         return [
-            .put(place + "\(starts[0].instant.unixMilliseconds)", writer.bytes),
-            .expire(place, at: created.advanced(by: Self.term)),
+            .put(keyPrefix + "\(starts[0].instant.unixMilliseconds)", writer.bytes),
+            .expire(keyPrefix, at: created.advanced(by: Self.retention)),
         ]
     }
 
     /// The write that records who cancelled the backfill.
     package func cancelling(by author: String) -> LedgerWrite {
-        .put(place + Self.cancellation, Array(author.utf8))
+        .put(keyPrefix + Self.cancellation, Array(author.utf8))
     }
 
     private init(_ bytes: [UInt8]) throws(UnreadableValue) {
@@ -90,7 +90,7 @@ package struct BackfillRecord: Equatable, Sendable {
         return Dictionary(grouping: pieces, by: \.id).values.compactMap { pieces in
             guard var whole = pieces.min(by: { $0.created < $1.created }) else { return nil }
             whole.starts = pieces.flatMap(\.starts).sorted { $0.instant < $1.instant }
-            whole.cancelledBy = values[whole.place + cancellation].map {
+            whole.cancelledBy = values[whole.keyPrefix + cancellation].map {
                 String(decoding: $0, as: UTF8.self)
             }
             return whole
@@ -105,7 +105,7 @@ extension LeaseStore {
         in tenant: String,
         id: String? = nil
     ) async throws(StoreError) -> [BackfillRecord] {
-        let entries = try await ledger(under: BackfillRecord.place(id, in: tenant))
+        let entries = try await ledger(under: BackfillRecord.keyPrefix(id, in: tenant))
         return await jobNames.applied(to: BackfillRecord.all(in: entries, of: self))
     }
 }

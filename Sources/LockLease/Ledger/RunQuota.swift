@@ -26,7 +26,7 @@ package struct RunQuota: Equatable, Sendable {
 
     /// The ledger keys that record the tenant's quota usage, apart from its open runs.
     package static func useKeys(_ tenant: String) -> [String] {
-        [StartWindow.key(tenant), TimerUse.key(tenant: tenant)]
+        [StartWindow.key(tenant), TimerUsage.key(tenant: tenant)]
     }
 
     /// The write that sets this quota for `tenant`; runs in progress are unaffected.

@@ -5,7 +5,7 @@ package import Vocabulary
 /// The totals of the runs that finished or were skipped on one UTC day.
 package struct RunTotals: Equatable, Sendable {
     /// For how many days sums are kept.
-    package static let keptDays = 90
+    package static let retentionDays = 90
 
     /// The count, sum and maximum of a set of durations, in milliseconds.
     package struct Times: Equatable, Sendable {
@@ -127,9 +127,9 @@ extension LedgerFeedReader {
         key: TotalsCheckpoint.key,
         position: { TotalsCheckpoint($0, epoch: $1).added },
         moved: { _, position in
-            var mark = TotalsCheckpoint(nil, epoch: position.epoch)
-            (mark.added, mark.head) = (position, position)
-            return mark.bytes
+            var checkpoint = TotalsCheckpoint(nil, epoch: position.epoch)
+            (checkpoint.added, checkpoint.head) = (position, position)
+            return checkpoint.bytes
         }
     )
 }
@@ -166,10 +166,10 @@ extension LeaseStore {
         return retention
     }
 
-    /// Removes the sums of days beyond ``RunTotals/keptDays``.
+    /// Removes the sums of days beyond ``RunTotals/retentionDays``.
     package func pruneTotals(at now: Instant) async throws(StoreError) {
         var range = LedgerRange(under: "totals/")
-        let oldest = now.advanced(by: .seconds(-86_400 * RunTotals.keptDays))
+        let oldest = now.advanced(by: .seconds(-86_400 * RunTotals.retentionDays))
         range.before = RunTotals.key(on: RunTotals.day(of: oldest), tenant: "")
         try await clear(range)
     }
@@ -177,13 +177,13 @@ extension LeaseStore {
     /// Adds one page of events to the totals, and returns whether there may be more.
     private func addUpPage(towards head: EventPosition) async throws(StoreError) -> Bool {
         let stored = try await ledger(TotalsCheckpoint.key)
-        var mark = TotalsCheckpoint(stored, epoch: head.epoch)
-        let batches = try await events(after: mark.added, limit: 500)
-        if batches == nil { mark.added = mark.added < mark.head ? mark.head : head }
-        mark.head = head
-        var news: [String: [RunEvent]] = [:]
-        for batch in batches ?? [] where news.count < 500 {
-            mark.added = batch.position
+        var checkpoint = TotalsCheckpoint(stored, epoch: head.epoch)
+        let batches = try await events(after: checkpoint.added, limit: 500)
+        if batches == nil { checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head }
+        checkpoint.head = head
+        var eventsByKey: [String: [RunEvent]] = [:]
+        for batch in batches ?? [] where eventsByKey.count < 500 {
+            checkpoint.added = batch.position
             for event in batch.events {
                 if case .claimed = event { continue }
                 for job in [nil, event.name.name] {
@@ -192,18 +192,18 @@ extension LeaseStore {
                         tenant: event.name.tenant,
                         job: job
                     )
-                    news[key, default: []].append(event)
+                    eventsByKey[key, default: []].append(event)
                 }
             }
         }
-        guard mark.bytes != stored else { return false }
-        let known = try await ledger(keys: Array(news.keys))
-        let sums = news.map { key, events in
+        guard checkpoint.bytes != stored else { return false }
+        let known = try await ledger(keys: Array(eventsByKey.keys))
+        let sums = eventsByKey.map { key, events in
             LedgerWrite.put(key, events.reduce(into: RunTotals(known[key])) { $0.add($1) }.bytes)
         }
         try await post(
-            [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, mark.bytes)] + sums
+            [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, checkpoint.bytes)] + sums
         )
-        return batches != [] && mark.added < head
+        return batches != [] && checkpoint.added < head
     }
 }

@@ -11,7 +11,7 @@ package final class UnreadableEntries: Sendable {
 
     package var keys: [String] { values.withLock { $0.keys.sorted() } }
 
-    fileprivate func note(_ key: String, _ bytes: [UInt8]) {
+    fileprivate func record(_ key: String, _ bytes: [UInt8]) {
         values.withLock { if $0.count < Self.limit || $0[key] != nil { $0[key] = bytes } }
     }
 }
@@ -27,7 +27,7 @@ extension LeaseStore {
     ) -> Decoded? {
         guard let bytes else { return nil }
         do { return try decode(bytes) } catch {
-            unreadableEntries?.note(key, bytes)
+            unreadableEntries?.record(key, bytes)
             return nil
         }
     }

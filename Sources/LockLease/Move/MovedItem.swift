@@ -72,6 +72,6 @@ extension StoreModel {
             case .events(let batch): events.append(batch)
             }
         }
-        count()
+        countWrite()
     }
 }

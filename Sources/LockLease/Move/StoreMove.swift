@@ -69,14 +69,14 @@ package struct StoreMove {
         }
         report(.retired)
         if id == ticket.text {
-            try await countAgain()
+            try await recount()
             try await target.activate(ticket)
         }
         report(.activated)
     }
 
     /// Recounts the copy, which a failover may have truncated since an earlier attempt verified it.
-    private func countAgain() async throws(StoreError) {
+    private func recount() async throws(StoreError) {
         for kind in MovedKind.allCases
         where try await target.count(moved: kind) < source.count(kind) {
             throw .incompatible(
@@ -92,10 +92,10 @@ package struct StoreMove {
         try await target.beginMove(header, replacing: found.id)
         // Timers' fencing tokens combine the accepted epoch with a counter local to each store, so
         // the epoch must advance. The acceptance time is kept, because no history is lost.
-        let accepted = Acceptance(try source.ledger(Acceptance.key))
-        let renewed = Acceptance(ofEpoch: header.head.revision.epoch, at: accepted.at)
+        let accepted = HistoryAcceptance(try source.ledger(HistoryAcceptance.key))
+        let renewed = HistoryAcceptance(ofEpoch: header.head.revision.epoch, at: accepted.at)
         for kind in MovedKind.allCases { try await copy(kind, header, accepted) }
-        try await write([.record(key: Acceptance.key, value: renewed.bytes)], header)
+        try await write([.record(key: HistoryAcceptance.key, value: renewed.bytes)], header)
         try await copyUnreadEvents(header)
         report(.verified)
         return header.ticket
@@ -117,7 +117,7 @@ package struct StoreMove {
     private func copy(
         _ kind: MovedKind,
         _ header: MoveHeader,
-        _ accepted: Acceptance
+        _ accepted: HistoryAcceptance
     ) async throws(StoreError) {
         let total = try source.count(kind)
         var page: [MovedItem] = []

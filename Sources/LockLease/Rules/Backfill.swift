@@ -9,31 +9,31 @@ package struct BackfillOrder: Equatable, Sendable {
 
     package let job: ObjectKey
     /// The scheduled times to run, in ascending order.
-    package let instants: [Instant]
+    package let scheduledTimes: [Instant]
     /// Whether to rerun scheduled times that have already run, or may have.
-    package let isAgain: Bool
+    package let isRerun: Bool
     /// Whether this is a dry run, which returns the verdicts without writing anything.
-    package let isPlan: Bool
+    package let isDryRun: Bool
     /// Whether the job's chain may run several of the scheduled times at once.
     package var isParallel = false
     /// The id of the backfill that this order belongs to, or `nil` if it is not to be listed.
     package var id: String?
     /// The ranges in which an earlier backfill may have had runs whose records are gone.
-    package var doubted: [ClosedRange<Instant>] = []
+    package var uncertainRanges: [ClosedRange<Instant>] = []
 
-    package init(job: ObjectKey, instants: [Instant], isAgain: Bool = false, isPlan: Bool = false) {
+    package init(job: ObjectKey, scheduledTimes: [Instant], isRerun: Bool = false, isDryRun: Bool = false) {
         self.job = job
-        self.instants = instants
-        self.isAgain = isAgain
-        self.isPlan = isPlan
+        self.scheduledTimes = scheduledTimes
+        self.isRerun = isRerun
+        self.isDryRun = isDryRun
     }
 
     /// Traps if the scheduled times exceed `limit` or are out of order, which no master may
     /// request.
     package func check() {
         precondition(
-            instants.count <= Self.limit && zip(instants, instants.dropFirst()).allSatisfy(<),
-            "a backfill of \(job) with \(instants.count) instants, or out of order"
+            scheduledTimes.count <= Self.limit && zip(scheduledTimes, scheduledTimes.dropFirst()).allSatisfy(<),
+            "a backfill of \(job) with \(scheduledTimes.count) instants, or out of order"
         )
     }
 }
@@ -47,9 +47,9 @@ package enum BackfillVerdict: Int64, CaseIterable, Hashable, Sendable {
     /// Left out because it has already run.
     case hasRun
     /// Left out because a run for it is in progress or waiting to start.
-    case isUnderWay
+    case isInProgress
     /// Left out because the nodes have not yet run or skipped it.
-    case isToCome
+    case isUpcoming
     /// Left out because it may have run: neither a run nor a skip is on record.
     case isUnknown
 
@@ -64,7 +64,7 @@ struct BackfillPlan: Equatable {
     private(set) var attempts: [Int] = []
 
     private struct Record {
-        var isUnderWay = false
+        var isInProgress = false
         var lastAttempt = 0
     }
 
@@ -84,40 +84,40 @@ struct BackfillPlan: Equatable {
         var records: [Instant: Record] = [:]
         for run in runs {
             var record = records[run.key.instant] ?? Record()
-            record.isUnderWay = record.isUnderWay || run.state.isOpen
+            record.isInProgress = record.isInProgress || run.state.isOpen
             record.lastAttempt = max(record.lastAttempt, run.key.attempt)
             records[run.key.instant] = record
         }
-        for instant in waiting.map(\.key.instant) + inChain {
-            records[instant, default: Record()].isUnderWay = true
+        for time in waiting.map(\.key.instant) + inChain {
+            records[time, default: Record()].isInProgress = true
         }
         // A `history` skip proves nothing, since the time may have run before the restore.
         var proofs = skips.filter { $0.reason != .history }[...]
-        for instant in order.instants {
-            while let skip = proofs.first, skip.through < instant { proofs.removeFirst() }
-            let isSkipped = proofs.first.map { $0.from < instant } ?? false
-            attempts.append((records[instant]?.lastAttempt ?? 0) + 1)
-            if let record = records[instant] {
+        for time in order.scheduledTimes {
+            while let skip = proofs.first, skip.through < time { proofs.removeFirst() }
+            let isSkipped = proofs.first.map { $0.from < time } ?? false
+            attempts.append((records[time]?.lastAttempt ?? 0) + 1)
+            if let record = records[time] {
                 verdicts.append(
-                    record.isUnderWay ? .isUnderWay : order.isAgain ? .startsAgain : .hasRun
+                    record.isInProgress ? .isInProgress : order.isRerun ? .startsAgain : .hasRun
                 )
-            } else if instant > cursor {
-                verdicts.append(.isToCome)
-            } else if isSkipped || instant <= createdAt,
-                !order.doubted.contains(where: { $0.contains(instant) })
+            } else if time > cursor {
+                verdicts.append(.isUpcoming)
+            } else if isSkipped || time <= createdAt,
+                !order.uncertainRanges.contains(where: { $0.contains(time) })
             {
                 verdicts.append(.starts)
             } else {
-                verdicts.append(order.isAgain ? .startsAgain : .isUnknown)
+                verdicts.append(order.isRerun ? .startsAgain : .isUnknown)
             }
         }
     }
 
     /// The triggers to write, oldest first.
     func triggers(_ order: BackfillOrder, of job: UID) -> [RunKey] {
-        guard !order.isPlan else { return [] }
-        return order.instants.indices.filter { verdicts[$0].isStart }
-            .map { RunKey(job: job, instant: order.instants[$0], attempt: attempts[$0]) }
+        guard !order.isDryRun else { return [] }
+        return order.scheduledTimes.indices.filter { verdicts[$0].isStart }
+            .map { RunKey(job: job, instant: order.scheduledTimes[$0], attempt: attempts[$0]) }
     }
 }
 
@@ -137,6 +137,6 @@ extension PackedReader {
             guard let verdict = number().flatMap(BackfillVerdict.init) else { return nil }
             verdicts.append(verdict)
         }
-        return verdicts.count == order.instants.count ? verdicts : nil
+        return verdicts.count == order.scheduledTimes.count ? verdicts : nil
     }
 }

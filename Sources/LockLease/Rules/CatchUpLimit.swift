@@ -21,12 +21,12 @@ package struct CatchUpLimit: Equatable, Sendable {
 
     /// Removes the catch-up runs beyond the limit from `runs`, and returns their skips.
     package func apply(to runs: inout [PlannedRun], _ progress: inout Progress?) -> [SkipRange] {
-        let missed = runs.filter { $0.cause == .catchUp }.map(\.instant)
+        let missed = runs.filter { $0.cause == .catchUp }.map(\.scheduledTime)
         var used = 0
         if let progress, missed.first ?? .startOfTime <= progress.through { used = progress.runs }
         let surplus = missed.dropFirst(max(0, limit - used))
         if let first = surplus.first {
-            runs.removeAll { $0.cause == .catchUp && $0.instant >= first }
+            runs.removeAll { $0.cause == .catchUp && $0.scheduledTime >= first }
         }
         progress = continuesThrough.map {
             Progress(runs: used + missed.count - surplus.count, through: $0)

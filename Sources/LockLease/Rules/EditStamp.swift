@@ -24,11 +24,11 @@ package struct EditStamp {
         to current: ObjectRecord?
     ) throws(StoreError) -> ObjectRecord {
         if let origin = edit.origin { return try origin.record(in: revision, replacing: current) }
-        let living = current?.isDeleted == false ? current : nil
+        let existing = current?.isDeleted == false ? current : nil
         let isExpected =
             switch edit.expecting {
-            case .absent: living == nil
-            case .version(let version): living?.version == version
+            case .absent: existing == nil
+            case .version(let version): existing?.version == version
             case .any: true
             case .renaming: false
             }
@@ -37,20 +37,20 @@ package struct EditStamp {
             case .put(let body, gate: _): body
             case .delete: nil
             }
-        guard isExpected, living != nil || body != nil else {
+        guard isExpected, existing != nil || body != nil else {
             throw .conflict(
-                EditConflict(key: edit.key, expected: edit.expecting, current: living)
+                EditConflict(key: edit.key, expected: edit.expecting, current: existing)
             )
         }
         return ObjectRecord(
             key: edit.key,
-            uid: living?.uid ?? edit.uid,
+            uid: existing?.uid ?? edit.uid,
             version: Version((current?.version.rawValue ?? 0) + 1),
             revision: revision,
             isDeleted: body == nil,
             body: body ?? [],
             digest: Hashing.digest(body ?? []),
-            createdAt: living?.createdAt ?? at,
+            createdAt: existing?.createdAt ?? at,
             updatedAt: at,
             author: author
         )
@@ -67,7 +67,7 @@ extension JobCursor {
         _ edit: ObjectEdit,
         _ record: ObjectRecord,
         before: Self?,
-        fenceFloor: Fence
+        minimumFence: Fence
     ) -> Self? {
         switch edit.change {
         case .delete:
@@ -77,16 +77,16 @@ extension JobCursor {
             return cursor
         case .put(body: _, let gate):
             guard let gate else { preconditionFailure("job \(edit.key) was put without a gate") }
-            let living = before?.uid == record.uid ? before : nil
+            let existing = before?.uid == record.uid ? before : nil
             return Self(
                 uid: record.uid,
                 name: record.key,
                 revision: record.revision,
                 gate: gate,
                 digest: record.digest,
-                at: living?.at ?? record.createdAt,
-                fence: living?.fence ?? max(fenceFloor, before?.fence ?? fenceFloor),
-                open: living?.open ?? 0,
+                at: existing?.at ?? record.createdAt,
+                fence: existing?.fence ?? max(minimumFence, before?.fence ?? minimumFence),
+                open: existing?.open ?? 0,
                 deletedAt: nil
             )
         }

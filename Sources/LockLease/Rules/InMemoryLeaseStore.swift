@@ -9,7 +9,7 @@ package import Vocabulary
 package actor InMemoryLeaseStore: LeaseStore {
     private var model: StoreModel
     private let clock: @Sendable () -> Instant
-    private var losesClaimAnswer = false
+    private var losesClaimResponse = false
 
     /// Creates an empty store.
     ///
@@ -42,8 +42,8 @@ package actor InMemoryLeaseStore: LeaseStore {
     }
 
     /// Makes the next claim take effect but lose its response.
-    package func loseNextClaimAnswer() {
-        losesClaimAnswer = true
+    package func loseNextClaimResponse() {
+        losesClaimResponse = true
     }
 
     /// Marks the process that owns `session` as known to be gone.
@@ -132,8 +132,8 @@ package actor InMemoryLeaseStore: LeaseStore {
         items: [ClaimItem]
     ) throws(StoreError) -> [ClaimOutcome] {
         let outcomes = try model.claim(session, id: id, items: items, at: clock())
-        guard !losesClaimAnswer else {
-            losesClaimAnswer = false
+        guard !losesClaimResponse else {
+            losesClaimResponse = false
             throw .unknown("the answer was lost on purpose")
         }
         return outcomes
@@ -195,7 +195,7 @@ package actor InMemoryLeaseStore: LeaseStore {
     ) throws(StoreError) -> TimerOutcome {
         let now = clock()
         return try model.posting(writes, at: now) { model throws(StoreError) in
-            try model.carryOut(order, at: now)
+            try model.execute(order, at: now)
         }
     }
 
@@ -274,6 +274,6 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func post(_ writes: [LedgerWrite]) throws(StoreError) {
         try model.apply(writes, at: clock())
-        model.count()
+        model.countWrite()
     }
 }

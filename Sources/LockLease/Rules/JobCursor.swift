@@ -51,7 +51,7 @@ package struct JobCursor: Equatable, Sendable {
         }
     }
 
-    var hasRoom: Bool { open < capacity }
+    var hasCapacity: Bool { open < capacity }
 
     /// Whether the job's pause state allows a trigger with this `cause` to start now.
     ///
@@ -60,7 +60,7 @@ package struct JobCursor: Equatable, Sendable {
     /// retries and backfills: a backfill is many runs, and a pause means that none are wanted.
     func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
 
-    mutating func takeFence() -> Fence {
+    mutating func issueFence() -> Fence {
         fence = Fence(fence.rawValue + 1)
         open += 1
         return fence
@@ -70,14 +70,14 @@ package struct JobCursor: Equatable, Sendable {
 /// A run's history across attempts, so that each retry policy counts its own attempts.
 package struct Lineage: Equatable, Sendable {
     /// Whether the first attempt was started by hand.
-    package var isByHand: Bool
+    package var isManual: Bool
     /// How many attempts followed a failure.
     package var retries: Int
     /// How many attempts followed the loss of a node.
     package var losses: Int
 
-    package init(isByHand: Bool = false, retries: Int = 0, losses: Int = 0) {
-        self.isByHand = isByHand
+    package init(isManual: Bool = false, retries: Int = 0, losses: Int = 0) {
+        self.isManual = isManual
         self.retries = retries
         self.losses = losses
     }

@@ -173,11 +173,11 @@ package struct ModelStore: Sendable {
         model.triggerOutlook(perJob: limit, at: now)
     }
 
-    package mutating func carryOut(
+    package mutating func execute(
         _ order: TimerOrder,
         at now: Instant
     ) throws(StoreError) -> TimerOutcome {
-        try model.carryOut(order, at: now)
+        try model.execute(order, at: now)
     }
 
     package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
@@ -227,8 +227,8 @@ package struct ModelStore: Sendable {
 
 /// Corrupts the store on purpose, to verify that tests detect a broken store.
 extension ModelStore {
-    package mutating func forgeCursor(of job: UID, at instant: Instant) {
-        model.jobs[job]?.cursor.at = instant
+    package mutating func forgeCursor(of job: UID, at time: Instant) {
+        model.jobs[job]?.cursor.at = time
     }
 
     /// Makes the job's next claim receive the fencing token `fence`.
@@ -250,8 +250,8 @@ extension ModelStore {
     }
 
     /// Marks an unfinished shard as succeeded.
-    package mutating func forgeEnd(ofPart key: RunKey, at now: Instant) {
-        model.conclude(key, .part(on: nil), as: .succeeded, at: now)
+    package mutating func forgeEnd(ofShard key: RunKey, at now: Instant) {
+        model.recordOutcome(key, .part(on: nil), as: .succeeded, at: now)
     }
 
     /// Drops a waiting trigger.
@@ -260,7 +260,7 @@ extension ModelStore {
     }
 
     /// Lets the job have any number of concurrent runs, regardless of its overlap policy.
-    package mutating func forgeRoom(of job: UID) {
+    package mutating func forgeCapacity(of job: UID) {
         model.jobs[job]?.cursor.gate.overlap = .allow(limit: nil)
     }
 }

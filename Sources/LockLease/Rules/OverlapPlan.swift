@@ -43,7 +43,7 @@ struct OverlapPlan: Equatable {
             if !isBusy {
                 open += 1
                 verdicts.append(.start)
-            } else if run.cause == .catchUp, queues || job.hasRoom {
+            } else if run.cause == .catchUp, queues || job.hasCapacity {
                 verdicts.append(.wait(.catchUp))
             } else if queues, !isQueued {
                 isQueued = true
@@ -65,25 +65,25 @@ struct OverlapPlan: Equatable {
 
 extension KillOrder {
     /// The author recorded on kill orders issued by the overlap policy `replace`.
-    package static let replacer = "overlap: replace"
+    package static let replaceAuthor = "overlap: replace"
 }
 
 extension SkipRange {
     /// Returns a range that covers a single scheduled time.
-    package static func single(_ instant: Instant, because reason: SkipReason) -> Self {
-        let before = Instant(unixMilliseconds: instant.unixMilliseconds - 1)
-        return Self(from: before, through: instant, count: 1, reason: reason)
+    package static func single(_ time: Instant, because reason: SkipReason) -> Self {
+        let before = Instant(unixMilliseconds: time.unixMilliseconds - 1)
+        return Self(from: before, through: time, count: 1, reason: reason)
     }
 }
 
 extension ClaimItem {
     /// Traps on an invalid plan, with scheduled times outside the range the cursor advances over.
     package func checkPlan() {
-        guard case .instants(let from, let to, let runs, let skips) = subject else { return }
+        guard case .scheduledTimes(let from, let to, let runs, let skips) = subject else { return }
         precondition(from < to, "claim of \(job) moves its cursor from \(from) to \(to)")
         precondition(
-            runs.allSatisfy { from < $0.instant && $0.instant <= to }
-                && zip(runs, runs.dropFirst()).allSatisfy { $0.instant < $1.instant },
+            runs.allSatisfy { from < $0.scheduledTime && $0.scheduledTime <= to }
+                && zip(runs, runs.dropFirst()).allSatisfy { $0.scheduledTime < $1.scheduledTime },
             "claim of \(job) plans runs out of order or outside of (\(from), \(to)]"
         )
         precondition(

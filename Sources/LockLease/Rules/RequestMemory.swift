@@ -12,11 +12,11 @@ package enum RememberedOutcome: Equatable {
 
     package struct Granted: Equatable {
         /// The index among the item's planned runs; 0 for a trigger.
-        package let place: Int
+        package let index: Int
         package let fence: Fence
 
-        package init(place: Int, fence: Fence) {
-            self.place = place
+        package init(index: Int, fence: Fence) {
+            self.index = index
             self.fence = fence
         }
     }
@@ -30,7 +30,7 @@ extension PackedBytes {
             put(grants.first?.digest ?? .zero)
             put(Int64(grants.count))
             for grant in grants {
-                put(Int64(item.place(of: grant.run)))
+                put(Int64(item.index(of: grant.run)))
                 put(grant.fence.rawValue)
             }
         case .taken(let cursor):
@@ -57,8 +57,8 @@ extension PackedReader {
             guard let digest = digest(), let count = number(), count >= 0 else { return nil }
             var granted: [RememberedOutcome.Granted] = []
             for _ in 0..<count {
-                guard let place = number(), let fence = number() else { return nil }
-                granted.append(.init(place: Int(place), fence: Fence(fence)))
+                guard let index = number(), let fence = number() else { return nil }
+                granted.append(.init(index: Int(index), fence: Fence(fence)))
             }
             return .won(digest, granted)
         case 1: return number().map { .other(.taken(cursor: Instant(unixMilliseconds: $0))) }
@@ -73,9 +73,9 @@ extension PackedReader {
 }
 
 extension ClaimItem {
-    fileprivate func place(of run: RunID) -> Int {
+    fileprivate func index(of run: RunID) -> Int {
         switch subject {
-        case .instants(from: _, to: _, let runs, skips: _):
+        case .scheduledTimes(from: _, to: _, let runs, skips: _):
             runs.firstIndex { $0.run == run } ?? 0
         case .trigger: 0
         }
@@ -84,7 +84,7 @@ extension ClaimItem {
     /// The ids of the runs that the item requests, in planned order.
     package var runIDs: [RunID] {
         switch subject {
-        case .instants(from: _, to: _, let runs, skips: _): runs.map(\.run)
+        case .scheduledTimes(from: _, to: _, let runs, skips: _): runs.map(\.run)
         case .trigger(_, let run): [run]
         }
     }
@@ -92,7 +92,7 @@ extension ClaimItem {
 
 extension PackedBytes {
     /// Encodes a request's outcome for retries; `items` are needed only for a claim.
-    package init(_ outcome: StoreModel.Remembered, of items: [ClaimItem]) {
+    package init(_ outcome: StoreModel.RequestOutcome, of items: [ClaimItem]) {
         self.init()
         switch outcome {
         case .claim(let outcomes):
@@ -148,7 +148,7 @@ extension PackedReader {
             case .won(let digest, let granted):
                 let ids = item.runIDs
                 let grants = granted.compactMap { one -> Grant? in
-                    guard ids.indices.contains(one.place), let run = runs[ids[one.place]] else {
+                    guard ids.indices.contains(one.index), let run = runs[ids[one.index]] else {
                         return nil
                     }
                     return Grant(
@@ -173,9 +173,9 @@ extension StoreModel {
     /// Whether the cursor or trigger is still in the state that `item` expects.
     ///
     /// Winning changes that state, so a claim whose items all match is not a repeated one.
-    package func isInPlace(_ item: ClaimItem) -> Bool {
+    package func isStillClaimable(_ item: ClaimItem) -> Bool {
         switch item.subject {
-        case .instants(let from, to: _, runs: _, skips: _): jobs[item.job]?.cursor.at == from
+        case .scheduledTimes(let from, to: _, runs: _, skips: _): jobs[item.job]?.cursor.at == from
         case .trigger(let id, run: _): pending[id] != nil
         }
     }

@@ -16,7 +16,7 @@ package struct StoreDelta: Equatable {
     /// A request with its outcome.
     package struct Request: Equatable {
         package let id: RequestID
-        package let outcome: StoreModel.Remembered
+        package let outcome: StoreModel.RequestOutcome
     }
 
     package let sessions: Changes<SessionID, StoreModel.Session>
@@ -125,11 +125,11 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
         // Hash each key and copy each value only once, since keys are long and values large.
         var changed: [(key: Key, place: [Key: Whole].Index, isNew: Bool)] = []
         changed.reserveCapacity(after.count)
-        for place in after.indices {
-            let key = after.keys[place]
+        for position in after.indices {
+            let key = after.keys[position]
             let old = before.index(forKey: key)
-            if let old, part(before.values[old]) == part(after.values[place]) { continue }
-            changed.append((key, place, old == nil))
+            if let old, part(before.values[old]) == part(after.values[position]) { continue }
+            changed.append((key, position, old == nil))
         }
         changed.sort { $0.key < $1.key }
         put = changed.map {

@@ -14,8 +14,8 @@ extension StoreModel {
             let job = jobs[record.uid]
         else { throw .noSuchJob(order.job) }
         let followers =
-            order.isAgain && leadsChain(job.cursor) ? chain(from: record.uid).dropFirst() : []
-        let inChain = followers.flatMap { instantsUnderWay(of: $0.uid) { _ in true } }
+            order.isRerun && leadsChain(job.cursor) ? chain(from: record.uid).dropFirst() : []
+        let inChain = followers.flatMap { activeTimes(of: $0.uid) { _ in true } }
         let plan = BackfillPlan(
             order,
             cursor: job.cursor.at,
@@ -29,9 +29,9 @@ extension StoreModel {
         guard !wanted.isEmpty else { return plan.verdicts }
         for key in wanted {
             let cause = Cause.backfill(by: author)
-            _ = add(key, of: order.job, cause, Lineage(isByHand: true), notBefore: now)
+            _ = add(key, of: order.job, cause, Lineage(isManual: true), notBefore: now)
         }
-        noteBackfill(of: job.cursor, wanted.map(\.instant), isParallel: order.isParallel)
+        recordBackfill(of: job.cursor, wanted.map(\.instant), isParallel: order.isParallel)
         if let name = order.id {
             let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
             let piece = BackfillRecord(
@@ -45,7 +45,7 @@ extension StoreModel {
             try apply(piece.writes, at: now)
         }
         remember(id, .backfill(plan.verdicts), at: now)
-        count(triggers: true)
+        countWrite(triggers: true)
         return plan.verdicts
     }
 }

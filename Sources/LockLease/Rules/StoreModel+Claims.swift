@@ -9,8 +9,8 @@ private struct Claim {
     let now: Instant
     let tolerance: Duration
 
-    func isEarly(_ instant: Instant) -> Bool {
-        instant > now.advanced(by: tolerance)
+    func isEarly(_ time: Instant) -> Bool {
+        time > now.advanced(by: tolerance)
     }
 }
 
@@ -56,7 +56,7 @@ extension StoreModel {
         }
         raiseBeat(of: session)
         remember(id, .claim(outcomes), at: now)
-        count(triggers: triggersBefore != counters.triggers, kills: hasKilled)
+        countWrite(triggers: triggersBefore != counters.triggers, kills: hasKilled)
         return outcomes
     }
 
@@ -70,7 +70,7 @@ extension StoreModel {
         facts?.subject = job.uid
         enterFlow(of: job)
         switch item.subject {
-        case .instants(let from, let to, var runs, var skips):
+        case .scheduledTimes(let from, let to, var runs, var skips):
             if let newer = staleCalendar(of: item, tenant: job.name.tenant) {
                 return .stale(current: newer)
             }
@@ -84,19 +84,19 @@ extension StoreModel {
             let isQueued = pending.values.contains {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
-            let plan = OverlapPlan(runs, job: overlapping(job), isQueued: isQueued)
-            let starts = job.gate.flow?.defers == true ? 0 : plan.verdicts.count { $0 == .start }
+            let plan = OverlapPlan(runs, job: overlapView(job), isQueued: isQueued)
+            let starts = job.gate.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
             if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
             if plan.killsOpen {
-                let killed = killOpenRuns(of: job.uid, author: KillOrder.replacer, at: claim.now)
+                let killed = killOpenRuns(of: job.uid, author: KillOrder.replaceAuthor, at: claim.now)
                 hasKilled = killed || hasKilled
             }
             shortenCooldown(of: job, at: claim.now)
             jobs[job.uid]?.cursor.at = to
-            return .won(settle(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim))
+            return .won(applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim))
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
@@ -115,7 +115,7 @@ extension StoreModel {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
         guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
-        if let outcome = detour(of: trigger, job, by: claim.node, snapshot, at: claim.now) {
+        if let outcome = outcomeWithoutRun(of: trigger, job, by: claim.node, snapshot, at: claim.now) {
             return outcome
         }
         guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
@@ -135,16 +135,16 @@ extension StoreModel {
 
     /// Returns the current revision of a calendar whose digest differs from that in `item`.
     private func staleCalendar(of item: ClaimItem, tenant: String) -> Revision? {
-        for mark in item.calendars {
-            let record = objects[ObjectKey(tenant: tenant, kind: .calendar, name: mark.name)]
-            guard let record, !record.isDeleted, record.digest == mark.digest else {
+        for calendar in item.calendars {
+            let record = objects[ObjectKey(tenant: tenant, kind: .calendar, name: calendar.name)]
+            guard let record, !record.isDeleted, record.digest == calendar.digest else {
                 return record?.revision ?? .zero
             }
         }
         return nil
     }
 
-    private mutating func settle(
+    private mutating func applyVerdicts(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
         _ snapshot: ClaimContext?,
@@ -152,9 +152,9 @@ extension StoreModel {
     ) -> [Grant] {
         var grants: [Grant] = []
         for (planned, verdict) in verdicts {
-            let key = RunKey(job: job.uid, instant: planned.instant)
+            let key = RunKey(job: job.uid, instant: planned.scheduledTime)
             switch verdict {
-            case .start where job.gate.flow?.defers == true:
+            case .start where job.gate.flow?.defersStart == true:
                 postpone(key, planned.cause, of: job, snapshot, at: claim.now)
             case .start:
                 grants.append(
@@ -171,7 +171,7 @@ extension StoreModel {
             case .wait(let cause):
                 _ = add(key, of: job.name, cause, Lineage(), notBefore: claim.now)
             case .skip(let reason):
-                put(.single(planned.instant, because: reason), of: job.uid, at: claim.now)
+                put(.single(planned.scheduledTime, because: reason), of: job.uid, at: claim.now)
             }
         }
         return grants
@@ -190,7 +190,7 @@ extension StoreModel {
         let hasStep = job.gate.flow != nil || cause.isPart
         let step = hasStep ? begin(key, cause, of: job, snapshot, at: claim.now) : nil
         let node = if case .part(let owner?) = cause { owner } else { claim.node }
-        let fence = job.takeFence()
+        let fence = job.issueFence()
         jobs[uid]?.cursor = job
         // A ping reports finished work, so its run is backdated to last as long as that work.
         let length = step?.inputs[PingTask.lengthInput].flatMap(DurationText.parse) ?? .zero
@@ -213,14 +213,14 @@ extension StoreModel {
         }
         runs[id] = StoredRun(record: record, lineage: lineage)
         openRuns.insert(id)
-        tell(.claimed(record), at: claim.now)
+        emit(.claimed(record), at: claim.now)
         return Grant(run: id, key: key, cause: cause, fence: fence, digest: job.digest)
     }
 
     mutating func put(_ skip: SkipRange, of job: UID, at now: Instant) {
         guard let name = jobs[job]?.cursor.name else { return }
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: now)
-        tell(.skipped(job, name, skip), at: now)
+        emit(.skipped(job, name, skip), at: now)
     }
 
     private mutating func supersedeWaiting(_ job: UID, at now: Instant) {
@@ -234,8 +234,8 @@ extension StoreModel {
     /// Orders the open runs of `job` killed; returns whether any run got a new order.
     private mutating func killOpenRuns(of job: UID, author: String, at now: Instant) -> Bool {
         if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
-            for instant in instantsUnderWay(of: job, counting: \.isPart) {
-                stop(cursor, instant, at: now)
+            for time in activeTimes(of: job, counting: \.isPart) {
+                stop(cursor, time, at: now)
             }
         }
         let running = open { $0.key.job == job && $0.kill == nil }
@@ -274,34 +274,34 @@ extension StoreModel {
             }
         }
         let trigger = add(
-            RunKey(job: job.uid, instant: freeInstant(of: job.uid, at: now)),
+            RunKey(job: job.uid, instant: unusedTime(of: job.uid, at: now)),
             of: name,
             .manual(by: author),
-            Lineage(isByHand: true),
+            Lineage(isManual: true),
             notBefore: now
         )
         if let flow = job.gate.flow {
             var step = step(job.uid, trigger.key.instant)
             step.inputs = inputs
             step.startParameters = inputs.under(InputName.parameterPrefix)
-            step.isAlone = flow.isFollower
+            step.isStandalone = flow.isFollower
             save(step, job.uid, trigger.key.instant, at: now)
         }
         remember(id, .trigger(trigger), at: now)
-        count(triggers: true, kills: hasKilled)
+        countWrite(triggers: true, kills: hasKilled)
         return trigger
     }
 
-    private func freeInstant(of job: UID, at now: Instant) -> Instant {
+    private func unusedTime(of job: UID, at now: Instant) -> Instant {
         let taken = Set(
             runs.values.map(\.record.key).filter { $0.job == job }.map(\.instant)
                 + pending.values.map(\.trigger.key).filter { $0.job == job }.map(\.instant)
         )
-        var instant = now
-        while instant.unixMilliseconds % 1_000 == 0 || taken.contains(instant) {
-            instant = instant.advanced(by: .milliseconds(1))
+        var time = now
+        while time.unixMilliseconds % 1_000 == 0 || taken.contains(time) {
+            time = time.advanced(by: .milliseconds(1))
         }
-        return instant
+        return time
     }
 
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
@@ -313,19 +313,19 @@ extension StoreModel {
 
     package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
-        if trigger.cause.isPart { haltParts(of: job, trigger.key.instant, at: now) }
+        if trigger.cause.isPart { haltShards(of: job, trigger.key.instant, at: now) }
         withdraw(trigger, at: now)
         if trigger.cause.isOfSchedule {
             put(.single(trigger.key.instant, because: .overlap), of: job, at: now)
         }
-        count(triggers: true)
+        countWrite(triggers: true)
         return trigger
     }
 
     package mutating func kill(_ order: KillOrder) -> RunRecord? {
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key
-        if jobs[key.job]?.cursor.gate.flow != nil { has(.work(key.job)) }
+        if jobs[key.job]?.cursor.gate.flow != nil { require(.work(key.job)) }
         let next = pending.values.filter { waiting in
             let other = waiting.trigger.key
             let isNextAttempt =
@@ -336,12 +336,12 @@ extension StoreModel {
                 case .schedule, .catchUp, .queued, .replacement, .backfill, .after, .timer: false
                 }
             return isNextAttempt && other.job == key.job && other.instant == key.instant
-                && other.shard == key.shard && waiting.lineage.isByHand == run.lineage.isByHand
+                && other.shard == key.shard && waiting.lineage.isManual == run.lineage.isManual
         }
         for waiting in next { withdraw(waiting.trigger, at: order.requestedAt) }
         let isNew = run.record.state.isOpen && run.record.kill == nil
         if isNew { runs[order.run]?.record.kill = order }
-        if isNew || !next.isEmpty { count(kills: isNew) }
+        if isNew || !next.isEmpty { countWrite(kills: isNew) }
         return runs[order.run]?.record
     }
 

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Adds `event` to the batch of the current call, which will be counted as one write.
-    mutating func tell(_ event: RunEvent, at now: Instant) {
+    mutating func emit(_ event: RunEvent, at now: Instant) {
         let event = event.withoutValues
         let commit = counters.writes + 1
         if events.last?.position.commit == commit {
@@ -28,11 +28,11 @@ extension StoreModel {
     }
 
     /// The position after the newest event.
-    var eventHead: EventPosition { events.last?.position ?? eventFloor }
+    var eventHead: EventPosition { events.last?.position ?? eventsPrunedThrough }
 
     /// Returns the batches after `position`, or `nil` if some of them are no longer kept.
     func events(after position: EventPosition, limit: Int) -> [RunEventBatch]? {
-        guard position.epoch == epoch, position >= eventFloor else { return nil }
+        guard position.epoch == epoch, position >= eventsPrunedThrough else { return nil }
         let first = events.lastIndex { $0.position <= position }.map { $0 + 1 } ?? 0
         return Array(events[first...].prefix(max(0, limit)))
     }
@@ -40,7 +40,7 @@ extension StoreModel {
     /// Removes the events older than `oldest`.
     mutating func pruneEvents(before oldest: Instant) {
         let old = events.prefix { $0.at < oldest }
-        if let last = old.last { eventFloor = last.position }
+        if let last = old.last { eventsPrunedThrough = last.position }
         events.removeFirst(old.count)
     }
 }

@@ -9,14 +9,14 @@ extension StoreModel {
 
     package mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
         epoch = max(epoch, head.revision.epoch, past) + 1
-        floor = head.revision.sequence
+        compactedThrough = head.revision.sequence
         head = Position(
-            revision: Revision(epoch: epoch, sequence: floor),
+            revision: Revision(epoch: epoch, sequence: compactedThrough),
             digest: head.digest
         )
         for (id, session) in sessions where session.view.isLive { end(id, at: now) }
         for run in open(where: { _ in true }) {
-            loseWithoutNext(run, because: StoreHistory.reason, at: now)
+            loseWithoutRetry(run, because: StoreHistory.reason, at: now)
         }
         for waiting in pending.values where waiting.trigger.cause.isOfSchedule {
             let skip = SkipRange.single(waiting.trigger.key.instant, because: .history)
@@ -29,14 +29,14 @@ extension StoreModel {
         }
         let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
         for uid in jobs.keys { jobs[uid]?.cursor.raiseFence(to: Fence(numbers)) }
-        counters.fenceFloor = max(counters.fenceFloor, Fence(numbers))
+        counters.minimumFence = max(counters.minimumFence, Fence(numbers))
         counters.sessions = max(counters.sessions, numbers)
         counters.triggers = max(counters.triggers, numbers)
-        ledger[Acceptance.key] = Acceptance(ofEpoch: epoch, at: now).bytes
-        count(triggers: true, kills: true)
+        ledger[HistoryAcceptance.key] = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
+        countWrite(triggers: true, kills: true)
         // Readers of the event feed have to list the runs again.
         events = []
-        eventFloor = EventPosition(epoch: epoch, commit: counters.writes)
+        eventsPrunedThrough = EventPosition(epoch: epoch, commit: counters.writes)
         return identity(at: now)
     }
 }
@@ -71,7 +71,7 @@ extension Cause {
 }
 
 extension JobCursor {
-    mutating func raiseFence(to floor: Fence) {
-        fence = max(fence, floor)
+    mutating func raiseFence(to minimum: Fence) {
+        fence = max(fence, minimum)
     }
 }

@@ -35,7 +35,7 @@ extension StoreModel {
         }
         let (id, key) = (run.record.id, run.record.key)
         facts?.subject = key.job
-        guard has(.work(key.job)), jobs[key.job] != nil else { return false }
+        guard require(.work(key.job)), jobs[key.job] != nil else { return false }
         runs[id]?.record.ending = ending
         let next = RunKey(
             job: key.job,
@@ -48,7 +48,7 @@ extension StoreModel {
             waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
         {
             replace(waiting, with: report, of: run, at: now)
-        } else if report.state == .returned, waiting == nil, mayStartAfterAll(run),
+        } else if report.state == .returned, waiting == nil, canStillStart(run),
             reopenStep(of: run.record, at: now)
         {
             let cause =
@@ -59,9 +59,9 @@ extension StoreModel {
     }
 
     /// Whether `run` has been neither killed nor followed by another attempt.
-    private mutating func mayStartAfterAll(_ run: StoredRun) -> Bool {
+    private mutating func canStillStart(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, run.record.kill == nil, has(.past(key.job, key.instant)) else {
+        guard run.retry == nil, run.record.kill == nil, require(.history(key.job, key.instant)) else {
             return false
         }
         let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)
@@ -77,43 +77,43 @@ extension StoreModel {
         guard let job = job(key.job) else { return false }
         guard job.gate.flow != nil || run.cause.isPart else { return true }
         var step = step(job.uid, key.instant)
-        guard !step.parts.isStopped else { return false }
+        guard !step.shards.isStopped else { return false }
         if run.cause.isPart {
             // Shards do not wait for `overlap`, so a later scheduled time may have taken their
             // slot.
             guard
-                !step.isOver
-                    || instantsUnderWay(of: job.uid, counting: \.isPart).count < job.capacity
+                !step.isFinished
+                    || activeTimes(of: job.uid, counting: \.isPart).count < job.capacity
             else { return false }
-            guard step.parts.firstAttempt <= key.attempt,
-                step.parts.count == key.shard.count, step.parts.failed.contains(key.shard.index)
+            guard step.shards.firstAttempt <= key.attempt,
+                step.shards.count == key.shard.count, step.shards.failed.contains(key.shard.index)
             else { return false }
         } else if step.phase != .ended || step.attempt != key.attempt {
             return false
         }
-        if step.isOver, !step.isAlone {
+        if step.isFinished, !step.isStandalone {
             guard !mayHaveFollowed(job, key.instant),
-                rivalInstant(of: job, key.instant, evenAsFirst: true) == nil,
-                overtaker(of: step, job, key.instant) == nil
+                blockingTime(of: job, key.instant, evenAsFirst: true) == nil,
+                overtakingTime(of: step, job, key.instant) == nil
             else { return false }
             reopenFollowers(of: job, key.instant, at: now)
         }
         step.phase = .begun
         if run.cause.isPart {
-            step.parts.failed.removeAll { $0 == key.shard.index }
-            step.parts.live.append(key.shard.index)
-            if step.parts.failed.isEmpty {
-                step.state = step.parts.ended > 0 ? .succeeded : .skipped
+            step.shards.failed.removeAll { $0 == key.shard.index }
+            step.shards.live.append(key.shard.index)
+            if step.shards.failed.isEmpty {
+                step.state = step.shards.ended > 0 ? .succeeded : .skipped
             }
         }
         save(step, job.uid, key.instant, at: now)
         return true
     }
 
-    /// Whether a later job may have started because `job` was lost at `instant`.
-    private mutating func mayHaveFollowed(_ job: JobCursor, _ instant: Instant) -> Bool {
+    /// Whether a later job may have started because `job` was lost at `time`.
+    private mutating func mayHaveFollowed(_ job: JobCursor, _ time: Instant) -> Bool {
         let members = chain(from: job.uid)
-        let steps = members.dropFirst().map { step($0.uid, instant) }
+        let steps = members.dropFirst().map { step($0.uid, time) }
         if steps.contains(where: { $0.phase == .begun || $0.phase == .ended }) { return true }
         // Jobs with schedules of their own keep their steps under other times.
         let scheduled = members.flatMap(\.flow.followers).compactMap { self.job($0) }.filter {
@@ -135,7 +135,7 @@ extension StoreModel {
         at now: Instant
     ) {
         let key = repetition.key
-        guard let fence = jobs[key.job]?.cursor.takeFence() else { return }
+        guard let fence = jobs[key.job]?.cursor.issueFence() else { return }
         pending[repetition.id] = nil
         var random = SeededGenerator(seed: Hashing.digest(Array(lost.record.id.text.utf8)).low)
         var record = RunRecord(
@@ -153,8 +153,8 @@ extension StoreModel {
         record.values = lost.record.values
         // A mark stands for all shards of its scheduled time.
         record.values.isMark = !repetition.cause.isPart
-        noteAttempt(key, at: now)
-        tell(.claimed(record), at: now)
+        recordAttempt(key, at: now)
+        emit(.claimed(record), at: now)
         let run = StoredRun(record: record, lineage: lost.lineage)
         var end = Completion(
             closing: run,

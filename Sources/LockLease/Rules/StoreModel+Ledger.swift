@@ -11,10 +11,10 @@ extension StoreModel {
     ) throws(StoreError) -> Answer {
         guard !writes.isEmpty else { return try call(&self) }
         var after = self
-        let answer = try call(&after)
+        let response = try call(&after)
         if after.counters != counters { try after.apply(writes, at: now) }
         self = after
-        return answer
+        return response
     }
 
     package mutating func apply(_ writes: [LedgerWrite], at now: Instant) throws(StoreError) {
@@ -37,8 +37,8 @@ extension StoreModel {
 
     /// Counts `count` more runs against the quota of `tenant`, unless they would exceed it.
     mutating func admit(_ count: Int, of tenant: String, at now: Instant) -> Bool {
-        guard count > 0, let room = quotaRoom(of: tenant, at: now) else { return true }
-        guard count <= room else { return false }
+        guard count > 0, let remaining = remainingQuota(of: tenant, at: now) else { return true }
+        guard count <= remaining else { return false }
         var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
         starts.add(count)
         ledger[StartWindow.key(tenant)] = starts.bytes
@@ -53,11 +53,11 @@ extension StoreModel {
     }
 
     /// Returns how many more runs `tenant` may start, or `nil` if it has no quota.
-    mutating func quotaRoom(of tenant: String, at now: Instant) -> Int? {
+    mutating func remainingQuota(of tenant: String, at now: Instant) -> Int? {
         guard let quota = runQuota(of: tenant) else { return nil }
         let others =
             runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
-        let running = others + TimerUse.count(ledger[TimerUse.key(tenant: tenant)])
+        let running = others + TimerUsage.count(ledger[TimerUsage.key(tenant: tenant)])
         facts?.consult(.ledger(StartWindow.key(tenant)))
         let starts = StartWindow(ledger[StartWindow.key(tenant)], at: now).count
         return min((quota.running ?? .max) - running, (quota.starts ?? .max) - starts)

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// How long a dead session without open runs is kept for inspection.
-package let deadSessionMemory = Duration.seconds(3_600)
+package let deadSessionRetention = Duration.seconds(3_600)
 
 extension StoreModel {
     package mutating func commit(
@@ -14,7 +14,7 @@ extension StoreModel {
     ) throws(StoreError) -> ChangeBatch {
         if case .commit(let sequence) = requests[id] {
             guard let kept = batches.first(where: { $0.position.revision.sequence == sequence })
-            else { throw .compacted(floor: floorRevision) }
+            else { throw .compacted(oldest: compactedRevision) }
             return kept
         }
         guard !edits.isEmpty else {
@@ -58,7 +58,7 @@ extension StoreModel {
         batches.append(batch)
         head = batch.position
         remember(id, .commit(revision.sequence), at: now)
-        count(triggers: moved)
+        countWrite(triggers: moved)
         return batch
     }
 
@@ -68,7 +68,7 @@ extension StoreModel {
         replacing current: ObjectRecord?
     ) -> Bool {
         let before = current.flatMap { jobs[$0.uid]?.cursor }
-        let after = JobCursor.after(edit, record, before: before, fenceFloor: counters.fenceFloor)
+        let after = JobCursor.after(edit, record, before: before, minimumFence: counters.minimumFence)
         guard let after
         else { preconditionFailure("job \(edit.key) is in the list and has no cursor") }
         // Other jobs may have been waiting for the slots that this job held in its old pool.
@@ -80,11 +80,11 @@ extension StoreModel {
         return moved
     }
 
-    private var floorRevision: Revision { Revision(epoch: epoch, sequence: floor) }
+    private var compactedRevision: Revision { Revision(epoch: epoch, sequence: compactedThrough) }
 
     package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
-        guard revision == .zero || revision.epoch == epoch, revision.sequence >= floor else {
-            throw .compacted(floor: floorRevision)
+        guard revision == .zero || revision.epoch == epoch, revision.sequence >= compactedThrough else {
+            throw .compacted(oldest: compactedRevision)
         }
         let later = batches.drop { $0.position.revision.sequence <= revision.sequence }
         return Array(later.prefix(max(0, limit)))
@@ -106,7 +106,7 @@ extension StoreModel {
             removed += (jobs[uid]?.skips.count ?? 0) - kept.count
             jobs[uid]?.skips = kept
         }
-        let oldestSession = now.advanced(by: .zero - deadSessionMemory)
+        let oldestSession = now.advanced(by: .zero - deadSessionRetention)
         for view in views() where !view.isLive && view.openRuns == 0 {
             guard let ended = sessions[view.id]?.endedAt, ended < oldestSession else { continue }
             sessions[view.id] = nil
@@ -116,8 +116,8 @@ extension StoreModel {
         removed += pruneTombstones(now.advanced(by: .zero - retention.tombstones))
         let first = Int64(clamping: head.revision.sequence) - Int64(max(1, retention.batches))
         if first > 0 {
-            floor = max(floor, UInt64(first))
-            let kept = batches.drop { $0.position.revision.sequence <= floor }
+            compactedThrough = max(compactedThrough, UInt64(first))
+            let kept = batches.drop { $0.position.revision.sequence <= compactedThrough }
             removed += batches.count - kept.count
             batches = Array(kept)
         }
@@ -129,9 +129,9 @@ extension StoreModel {
         var removed = 0
         for (uid, records) in Dictionary(grouping: closed, by: \.key.job) {
             guard let keep = jobs[uid]?.cursor.gate.keep else { continue }
-            var trim = RunTrim(keeping: keep.runs, for: keep.age, at: now)
+            var trim = RunPruner(keeping: keep.runs, for: keep.age, at: now)
             for run in records.sorted(by: { $0.id > $1.id })
-            where trim.drops(finishedAt: run.finishedAt ?? now, isFailure: !run.state.wentWell) {
+            where trim.shouldPrune(finishedAt: run.finishedAt ?? now, isFailure: !run.state.wentWell) {
                 runs[run.id] = nil
                 removed += 1
             }
@@ -142,7 +142,7 @@ extension StoreModel {
     private mutating func pruneTombstones(_ oldest: Instant) -> Int {
         for job in jobs.values.map(\.cursor) where job.open == 0 {
             guard let deletedAt = job.deletedAt, deletedAt < oldest else { continue }
-            counters.fenceFloor = max(counters.fenceFloor, job.fence)
+            counters.minimumFence = max(counters.minimumFence, job.fence)
             jobs[job.uid] = nil
             runs = runs.filter { $1.record.key.job != job.uid }
         }

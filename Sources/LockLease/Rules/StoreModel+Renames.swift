@@ -91,7 +91,7 @@ extension StoreModel {
         left.deletedAt = tombstone.updatedAt
         jobs[left.uid] = Job(cursor: left)
         let theirs = namesake.flatMap { jobs[$0.uid]?.cursor.fence }
-        let fence = max(left.fence, counters.fenceFloor, theirs ?? left.fence)
+        let fence = max(left.fence, counters.minimumFence, theirs ?? left.fence)
         jobs[job]?.cursor.fence = fence
     }
 }

@@ -7,7 +7,7 @@ struct ObjectOrigin: Equatable, Sendable {
     let saved: SavedObject
     /// The job's gate; `nil` unless the object is a job that is not deleted.
     let gate: JobGate?
-    let backup: BackupMark
+    let backup: BackupIdentity
 
     /// Returns the saved record with a revision of this store.
     ///
@@ -31,8 +31,8 @@ extension StoreModel {
     mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin, at now: Instant) {
         var job = JobCursor(absent: record.uid, record.key, since: record.updatedAt)
         // This store's clock may be behind the old one's.
-        job.at = max(now, origin.backup.madeAt, origin.saved.cursor)
-        job.fence = max(counters.fenceFloor, origin.backup.fenceFloor(at: now))
+        job.at = max(now, origin.backup.createdAt, origin.saved.cursor)
+        job.fence = max(counters.minimumFence, origin.backup.minimumFence(at: now))
         job.revision = record.revision
         job.digest = record.digest
         if let gate = origin.gate { (job.gate, job.deletedAt) = (gate, nil) }
@@ -52,7 +52,7 @@ extension StoreModel {
                 jobs[job]?.skips[range.through] = StoredSkip(range: range, at: now)
             }
         }
-        if !past.isEmpty { count() }
+        if !past.isEmpty { countWrite() }
     }
 
     private mutating func restore(_ saved: RunRecord, at now: Instant) {

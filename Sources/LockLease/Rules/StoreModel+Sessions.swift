@@ -43,7 +43,7 @@ extension StoreModel {
             openRuns: 0
         )
         sessions[id] = Session(view: view)
-        count()
+        countWrite()
         return id
     }
 
@@ -71,7 +71,7 @@ extension StoreModel {
     package mutating func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         guard isLive(session) == true else { throw .sessionLost }
         let beat = raiseBeat(of: session)
-        count()
+        countWrite()
         let orders = open { $0.session == session }.compactMap(\.record.kill)
         return Renewal(beat: beat, head: head, writes: counters.writes, kills: orders)
     }
@@ -81,7 +81,7 @@ extension StoreModel {
             return false
         }
         end(session, at: now)
-        count()
+        countWrite()
         return true
     }
 
@@ -94,7 +94,7 @@ extension StoreModel {
             let reason = Reasons.endings.sessionClosed(run.record.node)
             moved = lose(run, because: reason, at: now) || moved
         }
-        count(triggers: moved)
+        countWrite(triggers: moved)
     }
 
     package mutating func takeOver(
@@ -113,7 +113,7 @@ extension StoreModel {
             moved =
                 lose(run, because: Reasons.endings.nodeLost(run.record.node), at: now) || moved
         }
-        count(triggers: moved)
+        countWrite(triggers: moved)
         return lost.compactMap { runs[$0.record.id]?.record }
     }
 
@@ -140,7 +140,7 @@ extension StoreModel {
             hasChanged = true
             return .recorded(retry: retry)
         }
-        if hasChanged { count(triggers: moved) }
+        if hasChanged { countWrite(triggers: moved) }
         return outcomes
     }
 
@@ -162,7 +162,7 @@ extension StoreModel {
         sessions[session]?.endedAt = now
     }
 
-    mutating func loseWithoutNext(_ run: StoredRun, because reason: Reason, at now: Instant) {
+    mutating func loseWithoutRetry(_ run: StoredRun, because reason: Reason, at now: Instant) {
         jobs[run.record.key.job]?.cursor.open -= 1
         // The SQL stores close all these runs in one statement, which writes only the reason's
         // text.
@@ -190,7 +190,7 @@ extension StoreModel {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
-        if leavePod(of: run, completion, at: now) { return (nil, false) }
+        if releasePod(of: run, completion, at: now) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
             let next = run.lineage.next(
@@ -221,7 +221,7 @@ extension StoreModel {
         if run.retry == nil {
             // Only a kill or a deletion keeps a returned run from its next attempt.
             let state = completion.state == .returned ? .killed : completion.state
-            conclude(
+            recordOutcome(
                 key,
                 run.record.cause,
                 as: state,
@@ -230,7 +230,7 @@ extension StoreModel {
                 dropped: completion.dropped,
                 at: now
             )
-            if run.record.cause.isPart { recordShardConsequence(behind: run.record) }
+            if run.record.cause.isPart { recordShardConsequence(after: run.record) }
         }
         return (run.retry, hasPending(key.job))
     }
@@ -250,15 +250,15 @@ extension StoreModel {
         }
         runs[run.record.id] = run
         openRuns.remove(run.record.id)
-        tell(.ended(run.record, run.retry == nil ? .over(completion.state) : .attempt), at: now)
+        emit(.ended(run.record, run.retry == nil ? .finished(completion.state) : .attempt), at: now)
     }
 
-    /// Adds the overall state of the scheduled time to the end event just recorded for `part`.
-    private mutating func recordShardConsequence(behind part: RunRecord) {
+    /// Adds the overall state of the scheduled time to the end event just recorded for `shard`.
+    private mutating func recordShardConsequence(after shard: RunRecord) {
         // A deleted job has no steps.
-        guard jobs[part.key.job]?.cursor.isDeleted == false else { return }
-        let step = step(part.key.job, part.key.instant)
-        amend(endOf: part.id, to: step.isOver ? .over(step.state) : .parts)
+        guard jobs[shard.key.job]?.cursor.isDeleted == false else { return }
+        let step = step(shard.key.job, shard.key.instant)
+        amend(endOf: shard.id, to: step.isFinished ? .finished(step.state) : .shardsPending)
     }
 }
 

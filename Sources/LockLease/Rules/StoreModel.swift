@@ -30,7 +30,7 @@ package struct StoreModel {
         }
     }
 
-    package enum Remembered: Equatable {
+    package enum RequestOutcome: Equatable {
         case claim([ClaimOutcome])
         case commit(UInt64)
         case trigger(Trigger)
@@ -56,7 +56,7 @@ package struct StoreModel {
     package var epoch: UInt32 = 1
     package var head = Position.start
     package var counters = StoreCounters()
-    package var floor: UInt64 = 0
+    package var compactedThrough: UInt64 = 0
 
     package var objects: [ObjectKey: ObjectRecord] = [:]
     package var batches: [ChangeBatch] = []
@@ -76,7 +76,7 @@ package struct StoreModel {
     /// The run events, in one batch per call, oldest first.
     package var events: [RunEventBatch] = []
     /// The position up to which events have been discarded.
-    var eventFloor = EventPosition(epoch: 1, commit: 0)
+    var eventsPrunedThrough = EventPosition(epoch: 1, commit: 0)
 
     package var ledger: [String: [UInt8]] = [:]
     /// The number of open runs of each tenant with a quota, for a slice that lacks some runs.
@@ -85,7 +85,7 @@ package struct StoreModel {
     package var facts: SliceFacts?
     /// Whether the current call involves a ``JobFlow``, and so must advance the trigger pulse.
     var isInFlow = false
-    package var requests: [RequestID: Remembered] = [:]
+    package var requests: [RequestID: RequestOutcome] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 
     package init(storeID: String, tolerance: Duration, requestMemory: Duration) {
@@ -95,14 +95,14 @@ package struct StoreModel {
     }
 
     /// Counts one write; the pulses move by at most one per call.
-    package mutating func count(triggers: Bool = false, kills: Bool = false) {
+    package mutating func countWrite(triggers: Bool = false, kills: Bool = false) {
         counters.writes += 1
         if triggers || isInFlow { counters.triggerPulse += 1 }
         isInFlow = false
         if kills { counters.killPulse += 1 }
     }
 
-    mutating func remember(_ id: RequestID, _ outcome: Remembered, at now: Instant) {
+    mutating func remember(_ id: RequestID, _ outcome: RequestOutcome, at now: Instant) {
         let oldest = now.advanced(by: .zero - requestMemory)
         for old in requestAges.prefix(2).prefix(while: { $0.at < oldest }) {
             requests[old.id] = nil
@@ -156,5 +156,5 @@ package struct StoreCounters: Equatable, Sendable {
     /// The id of the newest session.
     package var sessions: Int64 = 0
     /// The highest fencing token of any job that pruning removed.
-    package var fenceFloor = Fence(0)
+    package var minimumFence = Fence(0)
 }

@@ -13,9 +13,9 @@ extension StoreModel {
         _ call: inout TimerCall
     ) {
         let now = call.now
-        let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.floor }
-        let due = waiting.filter { claim.turn(at: $0.place) <= now }.prefix(max(0, claim.limit))
-        let candidates = sift(due, by: claim.deadline, &call)
+        let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.earliest }
+        let due = waiting.filter { claim.claimableTime(at: $0.place) <= now }.prefix(max(0, claim.limit))
+        let candidates = selectStartable(due, by: claim.deadline, &call)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
         let fence = Fence(first + (timerFacts.number ?? counters.writes) + 1)
@@ -31,15 +31,15 @@ extension StoreModel {
             attempt.node = node
             attempt.session = claim.session
             attempt.claimedAt = now
-            attempt.places = admission.places
+            attempt.places = admission.usageKeys
             attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
             timer.begin(attempt)
             save(timer, &call)
             call.outcome.grants.append(Grant(attempt, of: timer, digest: job.digest))
         }
-        call.outcome.obstacle = admission.obstacle
+        call.outcome.blocker = admission.blocker
         let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.place)
-        let turns = (left + timerFacts.ahead).map(claim.turn)
+        let turns = (left + timerFacts.ahead).map(claim.claimableTime)
         // A slice that reached the limit may be missing timers that are due.
         let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
         call.outcome.next =
@@ -48,14 +48,14 @@ extension StoreModel {
     }
 
     /// Ends the `due` timers that must not start; returns as many of the rest as fit one commit.
-    private mutating func sift(
+    private mutating func selectStartable(
         _ due: some Sequence<TimerRecord>,
         by deadline: Duration?,
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
         // Two timers with the same `mark` would get the same run id.
-        var marks: Set<TimerHash> = []
+        var hashes: Set<TimerHash> = []
         var bytes = 0
         for found in due where bytes < Self.claimBytes {
             guard var timer = timer(found.id, call) else { continue }
@@ -66,7 +66,7 @@ extension StoreModel {
             }
             if timer.state != .waiting {
                 save(timer, &call)
-            } else if marks.insert(timer.id.mark).inserted {
+            } else if hashes.insert(timer.id.mark).inserted {
                 candidates.append(timer)
             }
         }

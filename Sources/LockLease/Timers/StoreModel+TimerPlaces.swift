@@ -6,7 +6,7 @@ package import Vocabulary
 ///
 /// Each run records the keys that count it, and the commit that ends it decrements them. So editing
 /// a job or a quota cannot leak a slot.
-package enum TimerUse {
+package enum TimerUsage {
     private static let poolPrefix = "local/pool-timers/"
 
     package static func key(tenant: String) -> String { "local/running-timers/" + tenant }
@@ -34,19 +34,19 @@ package enum TimerUse {
 struct TimerAdmission {
     var count: Int
     /// The ledger keys under which the admitted timers were counted.
-    var places: [String] = []
+    var usageKeys: [String] = []
     /// The limit that blocks the remaining timers; `retry` is when to ask again.
-    var obstacle: TimerOutcome.Obstacle?
+    var blocker: TimerOutcome.Blocker?
     var retry: Instant?
 
     fileprivate mutating func limit(
-        to room: Int,
-        by obstacle: TimerOutcome.Obstacle,
+        to available: Int,
+        by blocker: TimerOutcome.Blocker,
         until: Instant
     ) {
-        guard room < count else { return }
-        count = max(0, room)
-        self.obstacle = obstacle
+        guard available < count else { return }
+        count = max(0, available)
+        self.blocker = blocker
         retry = until
     }
 }
@@ -66,50 +66,50 @@ extension StoreModel {
         var admission = TimerAdmission(count: wanted)
         guard wanted > 0 else { return admission }
         let tenant = job.name.tenant
-        if let room = quotaRoom(of: tenant, at: now) {
-            let key = TimerUse.key(tenant: tenant)
-            let share = runQuota(of: tenant)?.running.map(TimerUse.share) ?? .max
-            let own = share - TimerUse.count(value(key))
-            admission.places.append(key)
+        if let available = remainingQuota(of: tenant, at: now) {
+            let key = TimerUsage.key(tenant: tenant)
+            let share = runQuota(of: tenant)?.running.map(TimerUsage.share) ?? .max
+            let own = share - TimerUsage.count(value(key))
+            admission.usageKeys.append(key)
             admission.limit(
-                to: min(room, own),
+                to: min(available, own),
                 by: .quota,
                 until: now.advanced(by: Self.quotaPollInterval)
             )
         }
         if let pool = job.pool {
-            admission.places.append(TimerUse.key(pool))
-            let pace = pace(of: pool, at: now)
-            let (free, kept) = poolRoom(
+            admission.usageKeys.append(TimerUsage.key(pool))
+            let pace = rateLimiter(of: pool, at: now)
+            let (free, kept) = poolCapacity(
                 forTimersOf: job,
                 in: pool,
-                starts: pace?.room ?? .max,
+                starts: pace?.available ?? .max,
                 &call
             )
-            let look = now.advanced(by: Self.poolPollInterval)
-            admission.limit(to: free - kept, by: .pool, until: look)
+            let nextPoll = now.advanced(by: Self.poolPollInterval)
+            admission.limit(to: free - kept, by: .pool, until: nextPoll)
             if var pace {
-                let room = max(0, pace.room - kept)
-                pace.take(min(room, admission.count))
+                let available = max(0, pace.available - kept)
+                pace.consume(min(available, admission.count))
                 // The bucket may be full, with all its tokens reserved for other jobs.
-                admission.limit(to: room, by: .rate, until: pace.refill > now ? pace.refill : look)
+                admission.limit(to: available, by: .rate, until: pace.halfFullAt > now ? pace.halfFullAt : nextPoll)
                 if admission.count > 0 { save(pace, of: pool) }
             }
         }
         guard admission.count > 0 else { return admission }
         _ = admit(admission.count, of: tenant, at: now)
-        for key in admission.places { add(admission.count, to: key) }
+        for key in admission.usageKeys { add(admission.count, to: key) }
         return admission
     }
 
     /// Decrements the count under `key`; returns whether other jobs may be waiting for the slot.
-    mutating func leave(_ key: String, at now: Instant) -> Bool {
+    mutating func releaseSlot(_ key: String, at now: Instant) -> Bool {
         add(-1, to: key)
-        return TimerUse.pool(of: key).map { free(placeIn: $0, at: now) } ?? false
+        return TimerUsage.pool(of: key).map { free(slotIn: $0, at: now) } ?? false
     }
 
     private mutating func add(_ number: Int, to key: String) {
-        let count = TimerUse.count(value(key)) + number
+        let count = TimerUsage.count(value(key)) + number
         ledger[key] = count > 0 ? Array("\(count)".utf8) : nil
     }
 }

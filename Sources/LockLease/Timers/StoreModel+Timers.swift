@@ -2,7 +2,8 @@
 
 package import Vocabulary
 
-/// The data that a back end reads for an order besides its timers, job and ``Acceptance/key``.
+/// The data that a back end reads for an order besides its timers, job and
+/// ``HistoryAcceptance/key``.
 package struct TimerFacts {
     /// For a claim, a number greater than at any earlier claim of the same timers.
     package var number: Int64?
@@ -11,7 +12,7 @@ package struct TimerFacts {
 }
 
 /// When a restored store was last accepted.
-package struct Acceptance {
+package struct HistoryAcceptance {
     package static let key = "local/accepted"
 
     var epoch: UInt32 = 0
@@ -41,17 +42,17 @@ package struct Acceptance {
 
 extension StoreModel {
     /// Carries out `order`; see ``LeaseStore/timers(_:posting:)``.
-    package mutating func carryOut(
+    package mutating func execute(
         _ order: TimerOrder,
         at now: Instant
     ) throws(StoreError) -> TimerOutcome {
         let job = jobs[order.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
-        var call = TimerCall(Acceptance(ledger[Acceptance.key]), at: now)
+        var call = TimerCall(HistoryAcceptance(ledger[HistoryAcceptance.key]), at: now)
         switch order.action {
-        case .change(let changes, let revision, let room):
+        case .change(let changes, let revision, let capacity):
             guard let job else { return TimerOutcome(.gone, at: now) }
             guard job.revision == revision else { return TimerOutcome(.stale, at: now) }
-            for change in changes { make(change, of: job.uid, room: room, &call) }
+            for change in changes { apply(change, of: job.uid, capacity: capacity, &call) }
         case .claim(let claim):
             guard let view = sessions[claim.session]?.view, view.isLive else { throw .sessionLost }
             guard let job else { return TimerOutcome(.gone, at: now) }
@@ -75,7 +76,7 @@ extension StoreModel {
         }
         // Nodes query triggers only if one may have been waiting for the slots just freed.
         isInFlow = false
-        if call.outcome.hasChanged || call.outcome.removed > 0 { count(triggers: call.freesPool) }
+        if call.outcome.hasChanged || call.outcome.removed > 0 { countWrite(triggers: call.freesPool) }
         return call.outcome
     }
 
@@ -84,14 +85,14 @@ extension StoreModel {
         guard var timer = timers[id] else { return nil }
         let accepted = call.acceptance
         if timer.state == .waiting, timer.epoch < accepted.epoch, timer.at <= accepted.at {
-            timer.doubt(at: call.now)
+            timer.failUnconfirmed(at: call.now)
         }
         return timer
     }
 
     mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
         if timer.state == .waiting, timer.at <= call.now.advanced(by: TimerClaim.horizon) {
-            call.outcome.soon.append(timer.place)
+            call.outcome.dueSoon.append(timer.place)
         }
         let old = timers[timer.id]
         guard timer != old else { return }
@@ -103,23 +104,23 @@ extension StoreModel {
         if old == nil { call.outcome.added += 1 }
     }
 
-    private mutating func make(
+    private mutating func apply(
         _ change: TimerChange,
         of job: UID,
-        room: Int,
+        capacity: Int,
         _ call: inout TimerCall
     ) {
         let id = TimerID(change.key, of: job)
         let now = call.now
         var timer = timer(id, call)
         if let result = timer?.earlierResult(of: change) {
-            return call.outcome.answers.append(TimerAnswer(result: result, timer: timer))
+            return call.outcome.responses.append(TimerResponse(result: result, timer: timer))
         }
-        let result: TimerAnswer.Result
+        let result: TimerResponse.Result
         switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
-        case .set where timer == nil && call.outcome.added >= room,
-            .cancel where timer == nil && call.outcome.added >= room:
+        case .set where timer == nil && call.outcome.added >= capacity,
+            .cancel where timer == nil && call.outcome.added >= capacity:
             result = .overQuota
         case .set(let setting):
             result = timer?.set(setting, at: now) ?? .created
@@ -130,7 +131,7 @@ extension StoreModel {
         }
         timer?.remember(result, of: change)
         if let timer { save(timer, &call) }
-        call.outcome.answers.append(TimerAnswer(result: result, timer: timers[id]))
+        call.outcome.responses.append(TimerResponse(result: result, timer: timers[id]))
     }
 
     private mutating func finish(
@@ -152,8 +153,8 @@ extension StoreModel {
                 isRepeated ? .recorded(retry: nil) : .stale(attempt.state)
             )
         }
-        for place in attempt.places {
-            call.freesPool = leave(place, at: call.now) || call.freesPool
+        for key in attempt.places {
+            call.freesPool = releaseSlot(key, at: call.now) || call.freesPool
         }
         // The lost history may have finished this run, and may have run the next round too.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
@@ -161,7 +162,7 @@ extension StoreModel {
         timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
         if let span = RunSpan(lastOf: timer, link: link) { call.outcome.spans.append(span) }
         if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
-            timer.doubt(at: call.now)
+            timer.failUnconfirmed(at: call.now)
         }
         save(timer, &call)
         call.outcome.ends.append(.recorded(retry: nil))
@@ -173,19 +174,19 @@ extension StoreModel {
             let reason = Reasons.endings.openInBackup()
             timer.end(Completion(losing: run, because: reason), under: nil, at: call.now)
         }
-        if timer.state == .waiting, timer.at <= call.now { timer.doubt(at: call.now) }
+        if timer.state == .waiting, timer.at <= call.now { timer.failUnconfirmed(at: call.now) }
         save(timer, &call)
     }
 }
 
 /// The state accumulated while one timer order is applied.
 struct TimerCall {
-    let acceptance: Acceptance
+    let acceptance: HistoryAcceptance
     var outcome: TimerOutcome
     /// Whether the order has freed slots in a pool that other jobs use.
     var freesPool = false
 
-    init(_ acceptance: Acceptance, at now: Instant) {
+    init(_ acceptance: HistoryAcceptance, at now: Instant) {
         self.acceptance = acceptance
         outcome = TimerOutcome(at: now)
     }

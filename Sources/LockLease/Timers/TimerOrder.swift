@@ -5,8 +5,8 @@ package import Vocabulary
 /// One change to timers of one job; the store makes it in one commit.
 package struct TimerOrder: Equatable, Sendable {
     package enum Action: Equatable, Sendable {
-        /// Applies changes in order; `room` is how many more timers may be created.
-        case change([TimerChange], revision: Revision, room: Int)
+        /// Applies changes in order; `capacity` is how many more timers may be created.
+        case change([TimerChange], revision: Revision, capacity: Int)
         case claim(TimerClaim)
         case finish([TimerEnd])
         /// Records a kill order for a run in progress, or drops the attempt waiting to follow it.
@@ -57,18 +57,18 @@ package struct TimerOrder: Equatable, Sendable {
             )
         }
         return switch action {
-        case .change(let changes, let revision, let room):
-            split(changes) { .change($0, revision: revision, room: room) }
+        case .change(let changes, let revision, let capacity):
+            split(changes) { .change($0, revision: revision, capacity: capacity) }
         case .finish(let ends): split(ends, Action.finish)
         case .restore(let timers): split(timers, Action.restore)
         case .claim, .kill, .purge: nil
         }
     }
 
-    /// Returns the order with its `room` reduced by the timers that `outcome` added.
+    /// Returns the order with its `capacity` reduced by the timers that `outcome` added.
     package func following(_ outcome: TimerOutcome) -> Self {
-        guard case .change(let changes, let revision, let room) = action else { return self }
-        return Self(.change(changes, revision: revision, room: room - outcome.added), of: job)
+        guard case .change(let changes, let revision, let capacity) = action else { return self }
+        return Self(.change(changes, revision: revision, capacity: capacity - outcome.added), of: job)
     }
 }
 
@@ -99,7 +99,7 @@ package struct TimerSetting: Equatable, Sendable {
         /// A delay, measured on the store's clock.
         case after(Duration)
 
-        func instant(from now: Instant) -> Instant {
+        func resolved(from now: Instant) -> Instant {
             switch self {
             case .at(let instant): instant
             case .after(let duration): now.advanced(by: duration)
@@ -126,7 +126,7 @@ package struct TimerSetting: Equatable, Sendable {
 }
 
 /// The result of one ``TimerChange``.
-package struct TimerAnswer: Equatable, Sendable {
+package struct TimerResponse: Equatable, Sendable {
     package enum Result: Equatable, Sendable {
         case created, replaced
         /// A timer with this key already exists, and is unchanged.
@@ -156,11 +156,12 @@ package struct TimerClaim: Equatable, Sendable {
     package var revision: Revision
     package var nonce: ClaimNonce
     package var limit: Int
-    /// The lanes in which the node goes first; in the others it claims timers late by `patience`.
+    /// The lanes in which the node goes first; in the others it claims timers late by
+    /// `takeoverDelay`.
     package var lanes = TimerLanes.all
-    package var patience = Duration.zero
+    package var takeoverDelay = Duration.zero
     /// The node's lower bound on the times of waiting timers; stores need not scan before it.
-    package var floor = Instant.epoch
+    package var earliest = Instant.epoch
     /// How late a first attempt may be.
     package var deadline: Duration?
 
@@ -174,13 +175,13 @@ package struct TimerClaim: Equatable, Sendable {
     /// Returns where to find the first timer not yet claimable, in the node's lanes and in the
     /// rest.
     package func probes(at now: Instant) -> [(lanes: TimerLanes, after: Instant)] {
-        [(lanes, now), (TimerLanes.all.subtracting(lanes), now.advanced(by: .zero - patience))]
+        [(lanes, now), (TimerLanes.all.subtracting(lanes), now.advanced(by: .zero - takeoverDelay))]
             .filter { !$0.0.isEmpty }
     }
 
-    /// Returns when the node may claim the timer that waits at `place`.
-    package func turn(at place: TimerPlace) -> Instant {
-        lanes.has(place.mark) ? place.at : place.at.advanced(by: patience)
+    /// Returns when the node may claim the timer that waits at `position`.
+    package func claimableTime(at position: TimerPlace) -> Instant {
+        lanes.has(position.mark) ? position.at : position.at.advanced(by: takeoverDelay)
     }
 }
 
@@ -198,16 +199,16 @@ package struct TimerEnd: Equatable, Sendable {
 /// The result of a ``TimerOrder``.
 package struct TimerOutcome: Equatable, Sendable {
     /// Why nothing was done, or why a claim has left timers that are due.
-    package enum Obstacle: Equatable, Sendable {
+    package enum Blocker: Equatable, Sendable {
         case gone
         /// The job's revision differs from that in the order.
         case stale
         case paused, pool, rate, quota
     }
 
-    package var obstacle: Obstacle?
+    package var blocker: Blocker?
     /// The result of each change; empty if there is an obstacle.
-    package var answers: [TimerAnswer] = []
+    package var responses: [TimerResponse] = []
     package var grants: [Grant] = []
     /// The result of each reported end of a run.
     package var ends: [FinishOutcome] = []
@@ -219,26 +220,26 @@ package struct TimerOutcome: Equatable, Sendable {
     /// Whether the order wrote anything other than removals.
     package var hasChanged = false
     /// The timers that the order left waiting and that are due within ``TimerClaim/horizon``.
-    package var soon: [TimerPlace] = []
+    package var dueSoon: [TimerPlace] = []
     /// When repeating the claim may win more timers; `nil` if not within the horizon.
     package var next: Instant?
     /// The store's clock.
     package var clock: Instant
 
-    package init(_ obstacle: Obstacle? = nil, at clock: Instant) {
-        self.obstacle = obstacle
+    package init(_ blocker: Blocker? = nil, at clock: Instant) {
+        self.blocker = blocker
         self.clock = clock
     }
 
     /// Merges in the outcome of the second half of a split order.
     package mutating func append(_ other: Self) {
-        obstacle = obstacle ?? other.obstacle
-        answers += other.answers
+        blocker = blocker ?? other.blocker
+        responses += other.responses
         ends += other.ends
         spans += other.spans
         added += other.added
         hasChanged = hasChanged || other.hasChanged
-        soon += other.soon
+        dueSoon += other.dueSoon
         clock = other.clock
     }
 }

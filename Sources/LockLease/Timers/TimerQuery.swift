@@ -5,7 +5,7 @@ package import Vocabulary
 /// Which timers to read.
 package enum TimerQuery: Equatable, Sendable {
     /// The timers of any job that have this hash.
-    case marked(TimerHash)
+    case withHash(TimerHash)
     /// A page of a job's timers in one state, ordered by ``TimerPlace``.
     case page(UID, TimerState, after: TimerPlace?, limit: Int)
     /// A page of the timers of all jobs, in an order that is stable under changes.
@@ -55,7 +55,7 @@ package struct TimerSummary: Equatable, Sendable {
 /// Open runs of one job's timers, and which sessions were alive after those were read.
 package struct RunningTimers: Sendable {
     package var runs: [(key: TimerKey, attempt: TimerAttempt)] = []
-    package var living: Set<SessionID> = []
+    package var liveSessions: Set<SessionID> = []
     /// The runs that must end before a pending replacement of their timer takes effect.
     package private(set) var replaced: Set<RunID> = []
 
@@ -72,7 +72,7 @@ package struct RunningTimers: Sendable {
 
     /// The completions that close as lost the runs whose node is gone.
     package var lost: [TimerEnd] {
-        runs.filter { !living.contains($1.session) }.map { key, attempt in
+        runs.filter { !liveSessions.contains($1.session) }.map { key, attempt in
             let reason = Reasons.endings.nodeLost(attempt.node)
             return TimerEnd(Completion(losing: attempt, because: reason), of: key)
         }
@@ -81,13 +81,13 @@ package struct RunningTimers: Sendable {
 
 extension LeaseStore {
     package func timer(_ id: TimerID) async throws(StoreError) -> TimerRecord? {
-        try await timers(.marked(id.mark)).first { $0.id == id }
+        try await timers(.withHash(id.mark)).first { $0.id == id }
     }
 
     /// The timer that keeps `run` among its attempts.
     package func timer(of run: RunID) async throws(StoreError) -> TimerRecord? {
-        guard let mark = TimerHash(of: run) else { return nil }
-        return try await timers(.marked(mark)).first { $0.attempts.contains { $0.run == run } }
+        guard let hash = TimerHash(of: run) else { return nil }
+        return try await timers(.withHash(hash)).first { $0.attempts.contains { $0.run == run } }
     }
 
     /// Returns a run of any kind; a timer's run is found only while the timer retains the attempt.
@@ -112,7 +112,7 @@ extension LeaseStore {
             after = page.count == 200 ? page.last?.place : nil
         } while after.map({ $0.at <= through }) == true
         guard !found.runs.isEmpty else { return found }
-        found.living = Set(try await sessions().filter(\.isLive).map(\.id))
+        found.liveSessions = Set(try await sessions().filter(\.isLive).map(\.id))
         return found
     }
 
@@ -184,8 +184,8 @@ extension LeaseStore {
 extension StoreModel {
     func timers(_ query: TimerQuery) -> [TimerRecord] {
         switch query {
-        case .marked(let mark):
-            return timers.values.filter { $0.id.mark == mark }.sorted { $0.id < $1.id }
+        case .withHash(let hash):
+            return timers.values.filter { $0.id.mark == hash }.sorted { $0.id < $1.id }
         case .all(let after, let limit):
             let rest = timers.values.filter { timer in after.map { $0 < timer.id } ?? true }
             return Array(rest.sorted { $0.id < $1.id }.prefix(max(0, limit)))

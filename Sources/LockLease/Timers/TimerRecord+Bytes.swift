@@ -77,7 +77,7 @@ extension TimerRecord {
             next?.link = nextLink
         }
         for index in attempts.indices where !reader.isAtEnd {
-            attempts[index].ending = try reader.ending(saying: attempts[index].ending.text)
+            attempts[index].ending = try reader.ending(withText: attempts[index].ending.text)
         }
         for index in attempts.indices where !reader.isAtEnd {
             attempts[index].outageGrace = try reader.duration()

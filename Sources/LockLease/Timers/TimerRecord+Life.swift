@@ -22,7 +22,7 @@ extension TimerRecord {
     }
 
     /// Applies `setting` to a timer whose key already exists.
-    mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
+    mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
         if state == .expired, let keep = setting.keep, at.advanced(by: keep) <= now {
             self = Self(id, setting, at: now)
             return .created
@@ -57,14 +57,14 @@ extension TimerRecord {
     }
 
     /// Returns the original result of a repeated cancel or retry; `nil` for a new request.
-    func earlierResult(of change: TimerChange) -> TimerAnswer.Result? {
+    func earlierResult(of change: TimerChange) -> TimerResponse.Result? {
         guard let request = change.stamp else { return nil }
         if remembers(~request) { return .started }
         return remembers(request) ? (change.request == .retry ? .retried : .cancelled) : nil
     }
 
     /// Records the request's stamp, inverted for a cancel that came too late, to save a field.
-    mutating func remember(_ result: TimerAnswer.Result, of change: TimerChange) {
+    mutating func remember(_ result: TimerResponse.Result, of change: TimerChange) {
         guard let request = change.stamp, result != .nothingToRetry else { return }
         remember(result == .started ? ~request : request)
     }
@@ -79,7 +79,7 @@ extension TimerRecord {
     }
 
     /// Prevents any further start; a run in progress continues.
-    mutating func cancel(at now: Instant) -> TimerAnswer.Result {
+    mutating func cancel(at now: Instant) -> TimerResponse.Result {
         next = nil
         switch state {
         case .running: isStopped = true
@@ -90,7 +90,7 @@ extension TimerRecord {
     }
 
     /// Requeues a failed or expired timer and resets its retry counts.
-    mutating func retry(at now: Instant) -> TimerAnswer.Result {
+    mutating func retry(at now: Instant) -> TimerResponse.Result {
         guard state == .failed || state == .expired else { return .nothingToRetry }
         retries = 0
         losses = 0
@@ -165,7 +165,7 @@ extension TimerRecord {
     }
 
     /// Fails a timer that may or may not have run, which is safer than starting it twice.
-    mutating func doubt(at now: Instant) {
+    mutating func failUnconfirmed(at now: Instant) {
         isInDoubt = true
         enter(.failed, at: now)
     }
@@ -189,8 +189,8 @@ extension TimerRecord {
 extension TimerPlan {
     /// Creates the plan for `setting`; a `latest` time from an earlier setting takes precedence.
     fileprivate init(_ setting: TimerSetting, at now: Instant, latest fixed: Instant? = nil) {
-        let latest = fixed ?? setting.latest?.instant(from: now)
-        let due = setting.time.instant(from: now)
+        let latest = fixed ?? setting.latest?.resolved(from: now)
+        let due = setting.time.resolved(from: now)
         self.init(due: min(due, latest ?? due), latest: latest, data: setting.data)
         link = setting.link
     }

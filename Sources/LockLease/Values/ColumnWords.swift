@@ -3,7 +3,7 @@
 package import Vocabulary
 
 extension OverlapPolicy {
-    package var word: String {
+    package var columnValue: String {
         switch self {
         case .forbid: "forbid"
         case .queue: "queue"
@@ -19,8 +19,8 @@ extension OverlapPolicy {
         }
     }
 
-    package init?(word: String, limit: Int?) {
-        switch word {
+    package init?(columnValue: String, limit: Int?) {
+        switch columnValue {
         case "forbid": self = .forbid
         case "queue": self = .queue
         case "allow": self = .allow(limit: limit)

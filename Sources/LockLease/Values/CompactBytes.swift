@@ -137,7 +137,7 @@ package struct CompactReader {
     }
 
     package mutating func digest() throws(UnreadableValue) -> Digest {
-        Digest(high: try word(), low: try word())
+        Digest(high: try uint64(), low: try uint64())
     }
 
     package mutating func revision() throws(UnreadableValue) -> Revision {
@@ -161,10 +161,10 @@ package struct CompactReader {
         return values
     }
 
-    private mutating func word() throws(UnreadableValue) -> UInt64 {
-        var word: UInt64 = 0
-        for _ in 0..<8 { word = word << 8 | UInt64(try next()) }
-        return word
+    private mutating func uint64() throws(UnreadableValue) -> UInt64 {
+        var uint64: UInt64 = 0
+        for _ in 0..<8 { uint64 = uint64 << 8 | UInt64(try next()) }
+        return uint64
     }
 
     private mutating func next() throws(UnreadableValue) -> UInt8 {

@@ -55,7 +55,7 @@ extension RunEvent {
 }
 
 /// The code of a consequence, written after its run, where members before 0.3.0 stop reading.
-private enum ConsequenceCode: UInt64 { case attempt, parts, over }
+private enum ConsequenceCode: UInt64 { case attempt, shardsPending, finished }
 
 extension CompactWriter {
     fileprivate mutating func put(run: RunRecord) {
@@ -65,11 +65,11 @@ extension CompactWriter {
 
     fileprivate mutating func put(_ consequence: RunConsequence) {
         switch consequence {
-        case .untold: break
+        case .unrecorded: break
         case .attempt: put(ConsequenceCode.attempt.rawValue)
-        case .parts: put(ConsequenceCode.parts.rawValue)
-        case .over(let state):
-            put(ConsequenceCode.over.rawValue)
+        case .shardsPending: put(ConsequenceCode.shardsPending.rawValue)
+        case .finished(let state):
+            put(ConsequenceCode.finished.rawValue)
             put(state.rawValue)
         }
     }
@@ -77,11 +77,11 @@ extension CompactWriter {
 
 extension CompactReader {
     fileprivate mutating func consequence() throws(UnreadableValue) -> RunConsequence {
-        guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else { return .untold }
+        guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else { return .unrecorded }
         return switch code {
         case .attempt: .attempt
-        case .parts: .parts
-        case .over: RunState(rawValue: try text()).map(RunConsequence.over) ?? .untold
+        case .shardsPending: .shardsPending
+        case .finished: RunState(rawValue: try text()).map(RunConsequence.finished) ?? .unrecorded
         }
     }
 

@@ -39,14 +39,14 @@ extension CompactReader {
     private static let nestingLimit = 32
 
     /// Reads the facts of the ending whose text is `sentence`.
-    mutating func ending(saying sentence: String) throws(UnreadableValue) -> RunEnding {
+    mutating func ending(withText sentence: String) throws(UnreadableValue) -> RunEnding {
         guard try flag() else { return RunEnding(legacyText: sentence) }
-        let word = try text()
+        let rawValue = try text()
         // An unknown value from a later release still means that the end is unconfirmed.
-        let doubt = word.isEmpty ? nil : UnconfirmedEnd(rawValue: word) ?? .nodeSilent
+        let unconfirmedEnd = rawValue.isEmpty ? nil : UnconfirmedEnd(rawValue: rawValue) ?? .nodeSilent
         let reason = Reason(code: try text(), values: try members(depth: 0), text: sentence)
         let isRelayed = reason.code == Reasons.general.relayed.code
-        return RunEnding(isRelayed ? .relaying(sentence) : reason, doubt: doubt)
+        return RunEnding(isRelayed ? .relaying(sentence) : reason, doubt: unconfirmedEnd)
     }
 
     private mutating func members(depth: Int) throws(UnreadableValue) -> [String: Value] {

@@ -53,7 +53,7 @@ extension RunRecord {
                 values.pod?.leftAt = try reader.flag() ? reader.instant() : nil
             }
             guard !reader.isAtEnd else { return }
-            ending = try reader.ending(saying: ending.text)
+            ending = try reader.ending(withText: ending.text)
             if !reader.isAtEnd { values.outageGrace = try reader.duration() }
         } catch { values = RunValues() }
     }

@@ -17,7 +17,7 @@ extension CompactWriter {
     }
 
     mutating func put(_ lineage: Lineage) {
-        put(lineage.isByHand)
+        put(lineage.isManual)
         put(Int64(lineage.retries))
         put(Int64(lineage.losses))
     }
@@ -68,7 +68,7 @@ extension CompactReader {
     }
 
     mutating func lineage() throws(UnreadableValue) -> Lineage {
-        Lineage(isByHand: try flag(), retries: Int(try number()), losses: Int(try number()))
+        Lineage(isManual: try flag(), retries: Int(try number()), losses: Int(try number()))
     }
 
     mutating func killOrder(of run: RunID) throws(UnreadableValue) -> KillOrder {

@@ -38,7 +38,7 @@ package enum Limits {
     package static let nodes = 1_000
     package static let manifestEntries = 10_000
     /// The number of days of run totals that can be queried, which is as many as stores keep.
-    package static let daysOfTotals = RunTotals.keptDays
+    package static let daysOfTotals = RunTotals.retentionDays
     /// The size limit of a stored body, with room for command, input, request body and escapes.
     package static let storedBodyBytes = 16 << 20
     /// The limit on the total size of the bodies that one commit writes and replaces.

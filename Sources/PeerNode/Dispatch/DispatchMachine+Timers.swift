@@ -82,7 +82,7 @@ extension DispatchMachine {
             timers.queues.fail(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
         case .audited(let job, var running):
-            let living = running.living
+            let living = running.liveSessions
             running.runs.removeAll { _, run in
                 !living.contains(run.session)
                     && timers.endedSessions.age(of: run.session, at: now.monotonic)
@@ -129,7 +129,7 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
-        let share = TimerUse.share(of: slots) - timers.runs.count - timers.queues.reserved
+        let share = TimerUsage.share(of: slots) - timers.runs.count - timers.queues.reserved
         var room = min(share, scheduler.spareSlots)
         var actions: [Action] = []
         for (index, job) in jobs.enumerated() where room > 0 {
@@ -222,7 +222,7 @@ extension DispatchMachine {
         timers.firstAnswer = min(timers.firstAnswer, outcome.clock)
         timers.queues.conclude(job, outcome, in: places)
         scheduler.count(timerRuns: outcome.grants.count, of: job)
-        var actions: [Action] = outcome.obstacle == .stale ? [.refresh([job])] : []
+        var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {
             timers.runs[grant.run] = job
             openRuns[grant.run] = OpenRun(

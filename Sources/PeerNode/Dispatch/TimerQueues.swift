@@ -19,7 +19,7 @@ struct TimerQueues: Sendable {
         var next: Instant?
         var floor: Instant?
         /// The obstacle that limited the last claim, and the time until which to hold off.
-        var hold: (obstacle: TimerOutcome.Obstacle?, until: Instant)?
+        var hold: (obstacle: TimerOutcome.Blocker?, until: Instant)?
         /// The claim size, reduced under a pool or quota, where most of a full claim would be read
         /// in vain.
         var limit = batchLimit
@@ -106,8 +106,8 @@ struct TimerQueues: Sendable {
         var queue = queues[job] ?? Queue()
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
-        claim.patience = claim.lanes.isEmpty ? Self.longPatience : Self.patience
-        claim.floor = queue.floor ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
+        claim.takeoverDelay = claim.lanes.isEmpty ? Self.longPatience : Self.patience
+        claim.earliest = queue.floor ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
         queue.next = nil
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
@@ -124,9 +124,9 @@ struct TimerQueues: Sendable {
         queue.hold = nil
         queue.limit = Self.batchLimit
         var next = outcome.next
-        if outcome.obstacle == .stale { next = outcome.clock.advanced(by: Self.pauseAfterFailure) }
-        if outcome.obstacle != nil, let next {
-            queue.hold = (outcome.obstacle, next)
+        if outcome.blocker == .stale { next = outcome.clock.advanced(by: Self.pauseAfterFailure) }
+        if outcome.blocker != nil, let next {
+            queue.hold = (outcome.blocker, next)
             queue.limit = min(Self.batchLimit, 4 * outcome.grants.count + 16)
         }
         queue.next = [queue.next, next].compactMap(\.self).min()

@@ -113,7 +113,7 @@ extension JobMemory.Known {
 extension ClaimItem {
     fileprivate var isPlain: Bool {
         switch subject {
-        case .instants: calendars.isEmpty && catchUp == nil
+        case .scheduledTimes: calendars.isEmpty && catchUp == nil
         case .trigger: false
         }
     }

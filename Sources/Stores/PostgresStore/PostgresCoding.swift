@@ -104,7 +104,7 @@ extension JobCursor {
         let isEnabled = columns.flag()
         let word = columns.text()
         let limit = columns.optionalInteger().map { Int($0) }
-        guard let overlap = OverlapPolicy(word: word, limit: limit) else { return nil }
+        guard let overlap = OverlapPolicy(columnValue: word, limit: limit) else { return nil }
         var retries = RetryPolicy()
         retries.limit = Int(columns.integer())
         let losses = columns.optionalInteger().map { Int($0) }
@@ -212,7 +212,7 @@ extension KillOrder {
 extension Lineage {
     fileprivate init(_ columns: inout RowReader) {
         self.init(
-            isByHand: columns.flag(),
+            isManual: columns.flag(),
             retries: Int(columns.integer()),
             losses: Int(columns.integer())
         )

@@ -119,7 +119,7 @@ extension JobCursor {
     var row: [Parameter] {
         [
             .text(uid), .text(name.tenant), .text(name.name), .epoch(revision),
-            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.word),
+            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.columnValue),
             .integer(gate.overlap.limit.map { Int64($0) }), .integer(gate.retries.limit),
             .integer(gate.nodeLoss.limit.map { Int64($0) }), .integer(gate.keep.runs),
             .integer(gate.keep.age.milliseconds), .digest(digest), .instant(at),
@@ -159,7 +159,7 @@ extension PendingTrigger {
             .integer(trigger.id.rawValue), .text(key.job), .instant(key.instant),
             .integer(key.shard.index), .integer(key.shard.count), .integer(key.attempt),
             .text(name.tenant), .text(name.name), .text(cause.word), .text(cause.detail),
-            .flag(lineage.isByHand), .integer(lineage.retries), .integer(lineage.losses),
+            .flag(lineage.isManual), .integer(lineage.retries), .integer(lineage.losses),
             .instant(trigger.notBefore),
         ]
     }
@@ -192,7 +192,7 @@ extension StoredRun {
             .text(record.id.text), .text(key.job), .instant(key.instant),
             .integer(key.shard.index), .integer(key.shard.count), .integer(key.attempt),
             .text(name.tenant), .text(name.name), .text(cause.word), .text(cause.detail),
-            .flag(lineage.isByHand), .integer(lineage.retries), .integer(lineage.losses),
+            .flag(lineage.isManual), .integer(lineage.retries), .integer(lineage.losses),
             .integer(record.fence.rawValue), .epoch(record.revision), .sequence(record.revision),
             .text(record.node.text), .integer(record.session), .text(record.state.rawValue),
             .instant(record.claimedAt),

@@ -106,7 +106,7 @@ extension PostgresLeaseStore {
         }
         if let view = slice.model.sessions[session]?.view { memory.remember(view) }
         let memory = answers[first + 1].first?.bytes(1)
-        let isInPlace = items.allSatisfy { slice.model.isInPlace($0) }
+        let isInPlace = items.allSatisfy { slice.model.isStillClaimable($0) }
         if memory != nil || !isInPlace { try recall(memory, session, id, items, &slice, deadline) }
         if !slice.isRepeated {
             try addQuotas(answers[steps.count - 1], holding, &slice, deadline)
@@ -323,7 +323,7 @@ extension Slice {
 extension ClaimItem {
     fileprivate var trigger: TriggerID? {
         switch subject {
-        case .instants: nil
+        case .scheduledTimes: nil
         case .trigger(let id, run: _): id
         }
     }

@@ -62,9 +62,9 @@ extension PostgresLeaseStore {
                     SliceQuery.cursors(where: "uid=ANY($1)", .looking),
                     [.texts(facts.jobs(besides: slice.model))]
                 ),
-                Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.works)]),
-                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.works)]),
-            ] + facts.pasts.map { Step(Self.pastRuns, [.text($0.job), .instant($0.instant)]) },
+                Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
+                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
+            ] + facts.historyKeys.map { Step(Self.pastRuns, [.text($0.job), .instant($0.instant)]) },
             until: deadline
         )
         try link.decoding { () throws(StoreError) in

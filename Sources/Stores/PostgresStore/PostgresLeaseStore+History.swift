@@ -61,8 +61,8 @@ extension PostgresLeaseStore {
             let begun = try link.round([beginning], until: deadline)
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
-            let note = Acceptance(ofEpoch: epoch, at: now).bytes
-            let noting = Step(DeltaWriter.putLedger, [.texts([Acceptance.key]), .blobs([note])])
+            let note = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
+            let noting = Step(DeltaWriter.putLedger, [.texts([HistoryAcceptance.key]), .blobs([note])])
             _ = try link.commit(Self.acceptance(at: now, numbers) + [noting], until: deadline)
         } catch {
             link.rollBack()

@@ -26,7 +26,7 @@ extension PostgresLeaseStore {
 
     package func post(_ writes: [LedgerWrite]) throws(StoreError) {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, _ in model.count() }
+        let call = WriteCall(counter: .store, writes: writes) { model, _ in model.countWrite() }
         try write(call, until: deadline) { _ throws(LinkFailure) in
             _ = try link.round([Step.begin], until: deadline)
             return Slice(settings: settings)

@@ -83,8 +83,8 @@ extension PostgresLeaseStore {
         let revision = columns.revision()
         slice.model.head = Position(revision: revision, digest: columns.digest())
         slice.model.epoch = UInt32(clamping: columns.integer())
-        slice.model.floor = UInt64(clamping: columns.integer())
-        slice.model.counters.fenceFloor = Fence(columns.integer())
+        slice.model.compactedThrough = UInt64(clamping: columns.integer())
+        slice.model.counters.minimumFence = Fence(columns.integer())
         return slice
     }
 
@@ -109,7 +109,7 @@ extension PostgresLeaseStore {
         let floor = try answers[0].first("the store") { $0.revision() } ?? .zero
         let isOfThisHistory = revision == .zero || revision.epoch == floor.epoch
         guard isOfThisHistory, revision.sequence >= floor.sequence else {
-            throw .compacted(floor: floor)
+            throw .compacted(oldest: floor)
         }
         return try Self.batches(answers[1], answers[2])
     }

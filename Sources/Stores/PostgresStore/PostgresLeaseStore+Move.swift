@@ -17,7 +17,7 @@ extension PostgresLeaseStore: MoveTarget {
                 """,
                 [
                     .text(header.ticket.text), .epoch(revision), .sequence(revision),
-                    .digest(header.head.digest), .integer(counters.fenceFloor.rawValue),
+                    .digest(header.head.digest), .integer(counters.minimumFence.rawValue),
                 ]
             ),
             .once(

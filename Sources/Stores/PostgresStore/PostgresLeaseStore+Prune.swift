@@ -21,7 +21,7 @@ extension PostgresLeaseStore {
         var count = attempt(try pruneRuns(at: now))
         let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
         count += attempt(try sweepAll(oldSkips, from: "skip", before: ago(retention.skips)))
-        count += attempt(try pruneSessions(ago(deadSessionMemory)))
+        count += attempt(try pruneSessions(ago(deadSessionRetention)))
         count += attempt(try pruneTombstones(ago(retention.tombstones)))
         count += attempt(try pruneBatches(keeping: retention.batches))
         attempt(try sweep([Self.forgetEvents(before: ago(retention.events))]))
@@ -69,7 +69,7 @@ extension PostgresLeaseStore {
     ) throws(StoreError) -> Int {
         let step = Step.once(
             "DELETE FROM \(table) WHERE \(condition)",
-            [.instant(oldest), .integer(RunUpkeep.page)]
+            [.instant(oldest), .integer(RunPruneSchedule.pageSize)]
         )
         var count = 0
         while case let removed = try sweep([.planByValues, step]), removed > 0 { count += removed }
@@ -87,7 +87,7 @@ extension PostgresLeaseStore {
             ),
         ])[1].all("a job") { $0.text() }
         let slice = try link.read(
-            "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunUpkeep.slice)",
+            "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(runUpkeep.last)]
         ).all("a job") { $0.text() }
         let sql = """
@@ -98,14 +98,14 @@ extension PostgresLeaseStore {
                         ORDER BY id DESC) AS own_place
                 FROM closed_run WHERE closed_run.uid=cursor.uid) AS run
             WHERE cursor.uid=ANY($2) AND (finished_at<$1-keep_ms OR place>keep_runs
-                AND (is_good OR own_place>least(keep_runs, \(RunTrim.keptFailures))))
+                AND (is_good OR own_place>least(keep_runs, \(RunPruner.keptFailures))))
             """
         var count = 0
         for jobs in runUpkeep.advance(over: slice, active: active) {
             let ids = try link.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
                 .all("a run") { $0.text() }
-            for start in stride(from: 0, to: ids.count, by: RunUpkeep.page) {
-                let some = Array(ids[start..<min(start + RunUpkeep.page, ids.count)])
+            for start in stride(from: 0, to: ids.count, by: RunPruneSchedule.pageSize) {
+                let some = Array(ids[start..<min(start + RunPruneSchedule.pageSize, ids.count)])
                 count += try sweep([
                     Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
                 ])

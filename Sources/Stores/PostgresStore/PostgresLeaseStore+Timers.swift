@@ -51,7 +51,7 @@ extension PostgresLeaseStore {
         let deadline = link.deadline()
         let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
         var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
-            try model.carryOut(order, at: now)
+            try model.execute(order, at: now)
         }
         switch order.action {
         // Only an optimization: it saves the attempt that would discover that the lock is needed.
@@ -73,7 +73,7 @@ extension PostgresLeaseStore {
             Step.begin,
             Step(SliceQuery.shareList, [lockSpace]),
             Step(SliceQuery.cursors(where: "uid=ANY($1)", .looking), [jobs]),
-            Step(Self.values, [.texts([Acceptance.key])]),
+            Step(Self.values, [.texts([HistoryAcceptance.key])]),
             Step(Self.limitedTenants, [jobs]),
             TimerStatements.lock(for: order, clock: clock),
             Step("SELECT \(SliceQuery.clock(1))", [clock]),

@@ -26,7 +26,7 @@ private struct Decision<Answer> {
     let delta: StoreDelta
     let after: StoreModel
 
-    var lacking: Set<StoreFact> { after.facts?.lacking ?? [] }
+    var lacking: Set<StoreFact> { after.facts?.missing ?? [] }
     var isInFlow: Bool { !lacking.isEmpty || after.facts?.loaded.isEmpty == false }
 }
 

@@ -30,7 +30,7 @@ package actor PostgresLeaseStore: LeaseStore {
     let settings: PostgresStoreSettings
     let pulses: PulseLane
     var memory = JobMemory()
-    var runUpkeep = RunUpkeep()
+    var runUpkeep = RunPruneSchedule()
     /// The transaction that the feed of events is waiting for.
     var eventHoldUp: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane

@@ -29,7 +29,7 @@ enum TimerStatements {
 
     static func step(for query: TimerQuery) -> Step {
         switch query {
-        case .marked(let mark):
+        case .withHash(let mark):
             Step("\(select) WHERE mark=$1 ORDER BY job, key", [.integer(mark.rawValue)])
         case .all(let after, let limit):
             Step(
@@ -56,8 +56,8 @@ enum TimerStatements {
                 """,
                 [
                     .text(order.job), .integer(Int64(claim.lanes.rawValue)), clock,
-                    .instant(claim.floor),
-                    .integer(claim.patience.milliseconds), .integer(max(0, claim.limit)),
+                    .instant(claim.earliest),
+                    .integer(claim.takeoverDelay.milliseconds), .integer(max(0, claim.limit)),
                 ]
             )
         case .purge(let state, _, let limit):

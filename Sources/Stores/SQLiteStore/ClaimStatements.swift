@@ -53,7 +53,7 @@ struct ClaimStatements {
             values.put(record.name.name)
             values.put(record.cause.word)
             values.put(record.cause.detail)
-            values.put(lineage.isByHand ? 1 : 0)
+            values.put(lineage.isManual ? 1 : 0)
             values.put(lineage.retries)
             values.put(lineage.losses)
             values.put(record.fence.rawValue)

@@ -115,7 +115,7 @@ extension JobCursor {
         let isEnabled = columns.integer(row) != 0
         let word = columns.text(row)
         let limit = columns.optionalInteger(row).map(Int.init)
-        guard let overlap = OverlapPolicy(word: word, limit: limit) else { return nil }
+        guard let overlap = OverlapPolicy(columnValue: word, limit: limit) else { return nil }
         var retries = RetryPolicy()
         retries.limit = Int(columns.integer(row))
         let losses = columns.optionalInteger(row).map(Int.init)
@@ -157,7 +157,7 @@ extension JobCursor {
             }
         return [
             .text(uid.text), .text(name.tenant), .text(name.name), .epoch(revision),
-            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.word),
+            .sequence(revision), .flag(gate.isEnabled), .text(gate.overlap.columnValue),
             .optional(gate.overlap.limit.map(Int64.init)), .integer(gate.retries.limit),
             .optional(losses), .integer(gate.keep.runs), .integer(gate.keep.age.milliseconds),
             .digest(digest), .instant(at), .integer(fence.rawValue), .integer(open),
@@ -217,13 +217,13 @@ extension PendingTrigger {
 extension Lineage {
     fileprivate init(_ columns: inout ColumnReader, _ row: borrowing Row) {
         self.init(
-            isByHand: columns.integer(row) != 0,
+            isManual: columns.integer(row) != 0,
             retries: Int(columns.integer(row)),
             losses: Int(columns.integer(row))
         )
     }
 
-    var values: [SQLValue] { [.flag(isByHand), .integer(retries), .integer(losses)] }
+    var values: [SQLValue] { [.flag(isManual), .integer(retries), .integer(losses)] }
 }
 
 extension RunKey {

@@ -38,7 +38,7 @@ extension StoreFile {
         into model: inout StoreModel
     ) throws(StoreError) {
         guard let job = try loadJob(named: order.job, into: &model),
-            let first = order.instants.first, let last = order.instants.last
+            let first = order.scheduledTimes.first, let last = order.scheduledTimes.last
         else { return }
         let values: [SQLValue] = [.text(job.uid.text), .instant(first), .instant(last)]
         try loadRuns(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)

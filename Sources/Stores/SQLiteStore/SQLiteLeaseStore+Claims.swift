@@ -20,7 +20,7 @@ extension SQLiteLeaseStore {
                 try file.loadQuotas(into: &model)
                 // A won item no longer matches the store's state, so only a mismatch can mean a
                 // retry.
-                guard items.contains(where: { !model.isInPlace($0) }) else { return }
+                guard items.contains(where: { !model.isStillClaimable($0) }) else { return }
                 if let kept = try file.outcomes(of: id, by: session, items, model) {
                     model.requests[id] = .claim(kept)
                 }

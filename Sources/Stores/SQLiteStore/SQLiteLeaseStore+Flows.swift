@@ -26,7 +26,7 @@ extension StoreFile {
     func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws(StoreError) {
         for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
         for job in facts.jobs(besides: model) { try load(job: job, into: &model) }
-        for job in facts.works {
+        for job in facts.jobsWithWork {
             try loadTriggers(where: "uid=?", [.text(job.text)], into: &model)
             guard model.jobs[job]?.cursor.open != 0 else { continue }
             try loadRuns(
@@ -36,7 +36,7 @@ extension StoreFile {
                 into: &model
             )
         }
-        for key in facts.pasts {
+        for key in facts.historyKeys {
             try loadRuns(
                 where: "uid=? AND instant=?",
                 [.text(key.job.text), .instant(key.instant)],

@@ -28,7 +28,7 @@ extension SQLiteLeaseStore {
             )
             try file.run(
                 "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
-                [.text(Acceptance.key), .blob(Acceptance(ofEpoch: epoch, at: now).bytes)]
+                [.text(HistoryAcceptance.key), .blob(HistoryAcceptance(ofEpoch: epoch, at: now).bytes)]
             )
             try file.forgetTriggers(at: now)
             try file.moveCursors(to: now)

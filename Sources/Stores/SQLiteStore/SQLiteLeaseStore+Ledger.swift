@@ -27,7 +27,7 @@ extension SQLiteLeaseStore {
                 at: settings.clock(),
                 posting: writes,
                 load: { _ in },
-                call: { $0.count() }
+                call: { $0.countWrite() }
             )
         }
     }

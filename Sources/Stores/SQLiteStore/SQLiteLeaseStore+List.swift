@@ -41,7 +41,7 @@ extension SQLiteLeaseStore {
             let meta = try file.meta()
             let isOfThisHistory = revision == .zero || revision.epoch == meta.epoch
             guard isOfThisHistory, revision.sequence >= meta.floor.sequence else {
-                throw .compacted(floor: meta.floor)
+                throw .compacted(oldest: meta.floor)
             }
             return try file.batches(
                 where: "sequence>? ORDER BY sequence LIMIT ?",

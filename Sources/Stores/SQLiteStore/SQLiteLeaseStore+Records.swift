@@ -135,7 +135,7 @@ extension SQLiteLeaseStore {
             [.text(RunID.first(at: since))]
         ) { $0.text(0) }
         let slice = try file().rows(
-            "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunUpkeep.slice)",
+            "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(runUpkeep.last)]
         ) { $0.text(0) }
         var (count, read) = (0, 0)
@@ -145,14 +145,14 @@ extension SQLiteLeaseStore {
             var last: String?
             repeat {
                 let page = try file().closedRuns(of: job, before: last)
-                for run in page where trim.drops(finishedAt: run.end, isFailure: run.isFailure) {
+                for run in page where trim.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
                     surplus.append(run.id)
                 }
-                last = page.count < RunUpkeep.page ? nil : page.last?.id
+                last = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id
                 read += page.count + 1
-                guard read >= RunUpkeep.page else { continue }
+                guard read >= RunPruneSchedule.pageSize else { continue }
                 read = 0
-                if surplus.count >= RunUpkeep.page {
+                if surplus.count >= RunPruneSchedule.pageSize {
                     count += try file().remove(runs: exchange(&surplus, with: []))
                 }
                 await Task.yield()
@@ -163,9 +163,9 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func trim(of job: String, at now: Instant) throws(StoreError) -> RunTrim? {
+    fileprivate func trim(of job: String, at now: Instant) throws(StoreError) -> RunPruner? {
         try first("SELECT keep_runs, keep_ms FROM cursor WHERE uid=?", [.text(job)]) {
-            RunTrim(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
+            RunPruner(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
         }
     }
 
@@ -179,7 +179,7 @@ extension StoreFile {
             SELECT id, finished_at, state<>'succeeded' AND state<>'skipped' FROM run
             INDEXED BY run_closed WHERE uid=? AND id<? AND state<>'open' ORDER BY id DESC LIMIT ?
             """,
-            [.text(job), .text(id ?? "\u{10FFFF}"), .integer(RunUpkeep.page)]
+            [.text(job), .text(id ?? "\u{10FFFF}"), .integer(RunPruneSchedule.pageSize)]
         ) { ($0.text(0), Instant(unixMilliseconds: $0.integer(1)), $0.integer(2) != 0) }
     }
 
@@ -201,7 +201,7 @@ extension StoreFile {
             SELECT id FROM session WHERE live=0 AND ended_at<? AND NOT EXISTS(
                 SELECT 1 FROM run WHERE run.session=session.id AND state='open')
             """,
-            [.instant(now.advanced(by: .zero - deadSessionMemory))]
+            [.instant(now.advanced(by: .zero - deadSessionRetention))]
         ) { SessionID($0.integer(0)) }
     }
 

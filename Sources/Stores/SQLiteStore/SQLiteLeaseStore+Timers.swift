@@ -15,7 +15,7 @@ extension SQLiteLeaseStore {
             return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 try file.load(for: order, at: now, into: &model)
             } call: { model throws(StoreError) in
-                try model.carryOut(order, at: now)
+                try model.execute(order, at: now)
             }
         }
     }
@@ -56,9 +56,9 @@ extension StoreFile {
         into model: inout StoreModel
     ) throws(StoreError) {
         try load(job: order.job, into: &model)
-        model.ledger[Acceptance.key] = try ledger(Acceptance.key)
+        model.ledger[HistoryAcceptance.key] = try ledger(HistoryAcceptance.key)
         var found: [TimerRecord] = []
-        for id in order.ids { found += try timers(.marked(id.mark)) }
+        for id in order.ids { found += try timers(.withHash(id.mark)) }
         if case .purge(let state, _, let limit) = order.action {
             found = try timers(.page(order.job, state, after: nil, limit: limit))
         }
@@ -74,7 +74,7 @@ extension StoreFile {
 
     fileprivate func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
         switch query {
-        case .marked(let mark):
+        case .withHash(let mark):
             try timers("WHERE mark=? ORDER BY job, key", [.integer(mark.rawValue)])
         case .all(let after, let limit):
             try timers(
@@ -103,9 +103,9 @@ extension StoreFile {
             ORDER BY at, mark LIMIT ?
             """,
             [
-                .text(job.text), .integer(TimerState.waiting.code), .instant(claim.floor),
+                .text(job.text), .integer(TimerState.waiting.code), .instant(claim.earliest),
                 .instant(now),
-                .instant(now.advanced(by: .zero - claim.patience)),
+                .instant(now.advanced(by: .zero - claim.takeoverDelay)),
                 .integer(Int64(claim.lanes.rawValue)), .integer(max(0, claim.limit)),
             ]
         )

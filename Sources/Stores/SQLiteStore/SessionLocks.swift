@@ -11,8 +11,8 @@ internal import Vocabulary
 /// gone. A stopped process (SIGSTOP) keeps its lock; the session's term covers that case.
 ///
 /// `<id>.hold` is locked by the runner that supervises the session's runs after that process is
-/// gone. While it is locked, and during its ``HoldTerm``, the session is not known to be dead, just
-/// as on other stores.
+/// gone. While it is locked, and during its ``HoldDeadline``, the session is not known to be dead,
+/// just as on other stores.
 struct SessionLocks: ~Copyable {
     private let folder: String
     private var held: [SessionID: FileLock] = [:]
@@ -65,7 +65,7 @@ struct SessionLocks: ~Copyable {
             ifSuccessful({ try FileLock.isHeld(path: file(of: session)) }) == false
         else { return false }
         return ifSuccessful { try FileLock.isHeld(path: holdFile(of: session)) != true } == true
-            && HoldTerm(ofHoldFile: holdFile(of: session)).isOver(at: SystemClock.monotonic)
+            && HoldDeadline(ofHoldFile: holdFile(of: session)).hasPassed(at: SystemClock.monotonic)
     }
 
     /// Deletes the files of an ended session, whichever process created them.
@@ -81,7 +81,7 @@ struct SessionLocks: ~Copyable {
     private func remove(_ session: SessionID) {
         FileSystemKind.remove(file(of: session))
         FileSystemKind.remove(holdFile(of: session))
-        FileSystemKind.remove(HoldTerm(ofHoldFile: holdFile(of: session)).path)
+        FileSystemKind.remove(HoldDeadline(ofHoldFile: holdFile(of: session)).path)
     }
 
     private func file(of session: SessionID) -> String {

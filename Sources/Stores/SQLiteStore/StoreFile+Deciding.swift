@@ -32,7 +32,7 @@ extension StoreFile {
         for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
         var answer = try after.posting(writes, at: now, with: call)
-        while let lacking = after.facts?.lacking, !lacking.isEmpty {
+        while let lacking = after.facts?.missing, !lacking.isEmpty {
             try self.load(lacking, into: &before)
             after = before
             answer = try after.posting(writes, at: now, with: call)
@@ -175,7 +175,7 @@ extension StoreFile {
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values
         ) { $0.integer(0) }
-        try open(StoredRun(record: saved.record, lineage: Lineage(isByHand: twin != nil)))
+        try open(StoredRun(record: saved.record, lineage: Lineage(isManual: twin != nil)))
         try update(saved)
     }
 

@@ -81,8 +81,8 @@ extension StoreFile {
         let meta = try meta()
         model.epoch = meta.epoch
         model.head = meta.head
-        model.floor = meta.floor.sequence
-        model.counters.fenceFloor = meta.fenceFloor
+        model.compactedThrough = meta.floor.sequence
+        model.counters.minimumFence = meta.fenceFloor
         model.counters.writes = meta.writes
     }
 }

@@ -41,13 +41,13 @@ private final class DoubtfulStore: PartialStore {
             return sizes.count == 1
         }
         return items.enumerated().map { place, item in
-            guard case .instants(_, _, let runs, _) = item.subject else { return .gone }
+            guard case .scheduledTimes(_, _, let runs, _) = item.subject else { return .gone }
             let digest = isFirst && place == 0 ? Digest(high: 9, low: 9) : .zero
             return .won(
                 runs.map { run in
                     Grant(
                         run: run.run,
-                        key: RunKey(job: item.job, instant: run.instant),
+                        key: RunKey(job: item.job, instant: run.scheduledTime),
                         cause: run.cause,
                         fence: Fence(1),
                         digest: digest

@@ -99,8 +99,8 @@ struct TimerNode {
                 TimerKey("\(elapsed) \(delay) \($0)")
             )
         }
-        let outcome = try order(.change(changes, revision: revision, room: .max))
-        if isTold, let hint = TimerHint(outcome.soon, of: Self.uid) {
+        let outcome = try order(.change(changes, revision: revision, capacity: .max))
+        if isTold, let hint = TimerHint(outcome.dueSoon, of: Self.uid) {
             try handle(.timers(.hint(hint)))
         }
     }
@@ -114,7 +114,7 @@ struct TimerNode {
 
     @discardableResult
     mutating func order(_ action: TimerOrder.Action) throws -> TimerOutcome {
-        try store.carryOut(TimerOrder(action, of: Self.uid), at: clock)
+        try store.execute(TimerOrder(action, of: Self.uid), at: clock)
     }
 
     mutating func wait(_ time: Duration) throws {
@@ -153,7 +153,7 @@ struct TimerNode {
     }
 
     private mutating func finish(_ end: TimerEnd) throws -> [TimerEvent] {
-        let hint = TimerHint(try order(.finish([end])).soon, of: Self.uid)
+        let hint = TimerHint(try order(.finish([end])).dueSoon, of: Self.uid)
         return [.recorded(Self.uid)] + [hint].compactMap { $0.map(TimerEvent.hint) }
     }
 
@@ -175,7 +175,7 @@ struct TimerNode {
         case .audit(let job, let through):
             var running = RunningTimers()
             running.add(timers(.running), through: through)
-            running.living = Set(store.sessions.filter(\.isLive).map(\.id))
+            running.liveSessions = Set(store.sessions.filter(\.isLive).map(\.id))
             return [.audited(job, running)]
         }
         return []

@@ -16,7 +16,7 @@ import Vocabulary
     private mutating func claim(
         _ job: UID,
         wins: Bool = false,
-        heldBy obstacle: TimerOutcome.Obstacle,
+        heldBy obstacle: TimerOutcome.Blocker,
         in places: TimerQueues.Places = .init(tenant: "shop", pool: "db")
     ) {
         let draft = TimerClaim(

@@ -124,7 +124,7 @@ final class NotifierFixture {
     }
 
     func end(_ state: RunState, of name: String = "etl", job: JobSpec = NotifierFixture.job) {
-        tell(.ended(RunEnd(run(state, of: name), .over(state), job: job)))
+        tell(.ended(RunEnd(run(state, of: name), .finished(state), job: job)))
     }
 
     func skip(_ reason: SkipReason, of name: String = "etl") {

@@ -462,7 +462,7 @@ import Vocabulary
                     == (policy == nil ? [.approval] : [.approval, .tooLong])
             )
             run.state = .succeeded
-            fixture.tell(.ended(RunEnd(run, .over(.succeeded), job: NotifierFixture.job)))
+            fixture.tell(.ended(RunEnd(run, .finished(.succeeded), job: NotifierFixture.job)))
             fixture.pass(seconds: 2)
             #expect(fixture.incidents.isEmpty)
         }
@@ -528,7 +528,7 @@ import Vocabulary
             snapshot.runs = []
             run.state = state
             run.finishedAt = fixture.now
-            fixture.tell(.ended(RunEnd(run, .over(state), job: NotifierFixture.job)))
+            fixture.tell(.ended(RunEnd(run, .finished(state), job: NotifierFixture.job)))
             fixture.pass(seconds: 10)
         }
         #expect(fixture.arrived.map { $0.title.prefix(4) } == ["TOO ", "RECO", "UNST", "CLOS"])
@@ -537,7 +537,7 @@ import Vocabulary
     @Test func `finds a failure of which no event has told, and tells it once`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         var snapshot = ScanSnapshot()
-        snapshot.failures = [RunEnd(fixture.run(.failed), .over(.failed), job: NotifierFixture.job)]
+        snapshot.failures = [RunEnd(fixture.run(.failed), .finished(.failed), job: NotifierFixture.job)]
         fixture.snapshot = { _ in snapshot }
         fixture.pass(seconds: 20)
         #expect(fixture.arrived.count == 1 && fixture.incidents.map(\.count) == [1])

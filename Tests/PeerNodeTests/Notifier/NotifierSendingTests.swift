@@ -130,7 +130,7 @@ import Vocabulary
         fixture.pass(seconds: 3)
         var run = fixture.run(.failed)
         run.finishedAt = NotifierFixture.beginning
-        fixture.tell(.ended(RunEnd(run, .over(.failed), job: NotifierFixture.job)))
+        fixture.tell(.ended(RunEnd(run, .finished(.failed), job: NotifierFixture.job)))
         fixture.pass(seconds: 1)
         fixture.end(.succeeded)
         fixture.pass(seconds: 1)

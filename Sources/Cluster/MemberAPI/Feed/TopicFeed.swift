@@ -86,7 +86,7 @@ package struct TopicFeed: Sendable {
         do throws(StoreError) {
             if let place = start.nextCommits {
                 guard try await runs.isKept(place) else {
-                    throw .compacted(floor: start.list)
+                    throw .compacted(oldest: start.list)
                 }
             } else {
                 start.runs = try await runs.now()

@@ -80,7 +80,7 @@ package struct TimerRoutes: Sendable {
     }
 
     /// Whether the payload of `item` was too large as sent, and was stored in compact form.
-    private func isCompacted(_ item: TimerItem, in answer: TimerAnswer) -> Bool {
+    private func isCompacted(_ item: TimerItem, in answer: TimerResponse) -> Bool {
         guard answer.result != .kept, case .verbatim(let sent)? = item.request.payload,
             var data = (answer.timer?.next ?? answer.timer?.plan)?.data
         else { return false }
@@ -89,7 +89,7 @@ package struct TimerRoutes: Sendable {
     }
 
     /// Warns if the timer's last run may still be alive when the next one begins.
-    private func overlapWarnings(after answer: TimerAnswer, of job: String) -> [Reason] {
+    private func overlapWarnings(after answer: TimerResponse, of job: String) -> [Reason] {
         guard answer.result == .replaced || answer.result == .retried,
             let last = answer.timer?.attempts.last
         else { return [] }

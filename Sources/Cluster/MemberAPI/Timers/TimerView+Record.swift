@@ -60,7 +60,7 @@ extension TimerRecord {
 }
 
 extension TimerChangeView {
-    init(_ answer: TimerAnswer, key: String) {
+    init(_ answer: TimerResponse, key: String) {
         self.init()
         self.key = key
         let told: Result =

@@ -67,7 +67,7 @@ struct BackupRoutes: Sendable {
             var entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
             if next == nil { entries = try await backup.omissions() }
-            let page = BackupContents { $0.ledger = BackupForm.text(of: entries) }
+            let page = BackupContents { $0.ledger = BackupCodec.text(of: entries) }
             return (page, next ?? .timers(after: nil))
         case .timers(let last):
             let timers = try await backup.timers(after: last)
@@ -76,13 +76,13 @@ struct BackupRoutes: Sendable {
                 return try await contents(at: .skips(.init(job: nil)), of: backup)
             }
             var page = BackupContents()
-            page.timers = BackupForm.text(of: timers)
+            page.timers = BackupCodec.text(of: timers)
             page.counts = ["timers": timers.count]
             return (page, .timers(after: last.id))
         case .skips(let place):
             let (skips, next) = try await backup.skips(at: place)
             var page = BackupContents()
-            page.history = BackupForm.text(of: skips)
+            page.history = BackupCodec.text(of: skips)
             page.counts = ["skips": skips.count]
             return (page, next.map { .skips($0) } ?? .runs(before: nil))
         case .runs(let last):
@@ -104,7 +104,7 @@ struct BackupRoutes: Sendable {
     }
 
     private static func page(of objects: [SavedObject]) throws(Problem) -> BackupContents {
-        let text = BackupForm.text(of: objects)
+        let text = BackupCodec.text(of: objects)
         let records = objects.map(\.record).filter { !$0.isDeleted }
         if text.utf8.count > textLimit, let large = records.last {
             throw Refusals.routes.tooLargeToRestore("\(large.key)", large.body.count)

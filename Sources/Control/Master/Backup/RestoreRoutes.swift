@@ -31,8 +31,8 @@ struct RestoreRoutes: Sendable {
     ) async throws(Problem) -> OversizeView {
         let restore = try master.operations.restore(as: master.caller(request.call))
         let pieces = try await restore.oversized(
-            Self.read(request.body.objects, by: BackupForm.objects),
-            Self.read(request.body.ledger, by: BackupForm.ledger)
+            Self.read(request.body.objects, by: BackupCodec.objects),
+            Self.read(request.body.ledger, by: BackupCodec.ledger)
         )
         var view = OversizeView()
         view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
@@ -46,7 +46,7 @@ struct RestoreRoutes: Sendable {
         let call = request.call
         let restore = try master.operations.restore(as: master.caller(call))
         guard request.body.pageFormat == BackupRoutes.format,
-            let mark = request.body.identity.flatMap(BackupMark.init)
+            let mark = request.body.identity.flatMap(BackupIdentity.init)
         else { throw Self.unreadable }
         // A cluster without nodes is refused before anything is changed.
         _ = try LogRestore(master.logs)
@@ -61,11 +61,11 @@ struct RestoreRoutes: Sendable {
         let restore = try master.operations.restore(as: master.caller(request.call))
         let mark = try await restore.backup(request.path)
         let page = request.body
-        let past = try Self.read(page.history, by: BackupForm.past)
+        let past = try Self.read(page.history, by: BackupCodec.history)
         let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
-        let objects = try Self.read(page.objects, by: BackupForm.objects)
-        let ledger = try Self.read(page.ledger, by: BackupForm.ledger)
-        let timers = try Self.read(page.timers, by: BackupForm.timers)
+        let objects = try Self.read(page.objects, by: BackupCodec.objects)
+        let ledger = try Self.read(page.ledger, by: BackupCodec.ledger)
+        let timers = try Self.read(page.timers, by: BackupCodec.timers)
         if !timers.isEmpty { try await restore.add(timers) }
         if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }

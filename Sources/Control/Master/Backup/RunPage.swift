@@ -33,7 +33,7 @@ struct RunPage {
     var contents: BackupContents {
         let past = runs.map { $0.state.isOpen ? RunEvent.claimed($0) : .ended($0) }
         return BackupContents { page in
-            page.history = BackupForm.text(of: past)
+            page.history = BackupCodec.text(of: past)
             page.logs = logs
             page.missing = missing.map(Encoded.init)
             page.counts = counts

@@ -76,7 +76,7 @@ struct GraphViewer {
             graph.members[$0]?.uid
         }
         return try await steps(of: jobs, at: run.key.instant).steps.count {
-            $0?.phase == .passed && $0?.isCut == false
+            $0?.phase == .passed && $0?.isSkippedByPause == false
         }
     }
 
@@ -99,7 +99,7 @@ struct GraphViewer {
         let steps = try await master.ask { store async throws(StoreError) in
             try await store.steps(of: jobs.map { RunKey(job: $0, instant: instant) })
         }
-        let goesOn = steps.contains { $0?.isOver == false && $0?.isAlone == false }
+        let goesOn = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
         return (steps, goesOn)
     }
 
@@ -149,7 +149,7 @@ struct GraphViewer {
         filter.through = instant
         filter.limit = 1
         // For a sharded step, pick a run that explains why the whole step failed.
-        if let step, step.phase == .ended, step.parts.count > 0 { filter.states = [step.state] }
+        if let step, step.phase == .ended, step.shards.count > 0 { filter.states = [step.state] }
         let run = try await master.runs(filter).first
         var item = item
         item.run = .some(
@@ -172,8 +172,8 @@ struct GraphViewer {
         }
         item.note = item.reasons.map(\.text).joined(separator: "; ")
         item.results = step.results
-        item.pausedAt = isDroppedTail(item.name) ? nil : step.cutAt
-        if step.parts.count > 0 { item.shards = GraphView.Parts(step.parts) }
+        item.pausedAt = isDroppedTail(item.name) ? nil : step.pausedAt
+        if step.shards.count > 0 { item.shards = GraphView.Parts(step.shards) }
         return item
     }
 }
@@ -202,7 +202,7 @@ extension StepState {
         self =
             switch step.phase {
             case .waiting: .waiting
-            case .begun: run?.state == .open || step.parts.ended > 0 ? .run(.open) : .waiting
+            case .begun: run?.state == .open || step.shards.ended > 0 ? .run(.open) : .waiting
             case .ended: .run(step.state)
             case .passed: .notRun
             }

@@ -70,7 +70,7 @@ extension MasterParts {
         }
         let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
         let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
-        let keys = pools.map { TimerUse.key(pool: $0.key) }
+        let keys = pools.map { TimerUsage.key(pool: $0.key) }
         let timers = try await ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
@@ -87,7 +87,7 @@ extension MasterParts {
             view.status = PoolStatus { status in
                 status.running =
                     (running[pool.key.name]?.count ?? 0)
-                    + TimerUse.count(timers[TimerUse.key(pool: pool.key)])
+                    + TimerUsage.count(timers[TimerUsage.key(pool: pool.key)])
                 status.waiting = waiting[pool.key.name]?.count ?? 0
                 status.timersDueSince = due[pool.key.name]
             }

@@ -51,10 +51,10 @@ struct RunViewer {
             var found: [RunKey: RunView.Parts] = [:]
             for (key, kept) in zip(keys, try await store.steps(of: keys)) {
                 let step = kept == nil ? try await store.dividedStep(of: key) : kept
-                guard let step, step.parts.count > 0 else { continue }
+                guard let step, step.shards.count > 0 else { continue }
                 var parts = RunView.Parts()
-                parts.counts = GraphView.Parts(step.parts)
-                parts.state = OpenEnum(step.isOver ? step.state : .open)
+                parts.counts = GraphView.Parts(step.shards)
+                parts.state = OpenEnum(step.isFinished ? step.state : .open)
                 parts.failedRun = try await store.failedPart(of: step, key)?.id
                 found[key] = parts
             }
@@ -92,7 +92,7 @@ struct RunViewer {
 }
 
 extension GraphView.Parts {
-    init(_ parts: StepParts) {
+    init(_ parts: StepShards) {
         self.init()
         count = parts.count
         ended = parts.ended

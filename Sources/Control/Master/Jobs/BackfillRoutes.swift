@@ -135,8 +135,8 @@ extension BackfillVerdict {
         case .starts: .start
         case .startsAgain: .startAgain
         case .hasRun: .hasRun
-        case .isUnderWay: .underWay
-        case .isToCome: .toCome
+        case .isInProgress: .underWay
+        case .isUpcoming: .toCome
         case .isUnknown: .unknown
         }
     }

@@ -47,16 +47,16 @@ package struct Backup: Sendable {
     /// Starts a backup and returns its identity.
     ///
     /// - Throws: If a restore is unfinished, since the backup would be partial but look complete.
-    package func begin() async throws(Problem) -> BackupMark {
+    package func begin() async throws(Problem) -> BackupIdentity {
         if let unfinished = try await operations.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
         let identity = try await operations.ask { store async throws(StoreError) in
             try await store.identify()
         }
-        return BackupMark(
+        return BackupIdentity(
             id: RequestID.random.text,
-            madeAt: operations.clock.now,
+            createdAt: operations.clock.now,
             revision: identity.head.revision
         )
     }

@@ -14,11 +14,11 @@ extension Operations {
     }
 
     /// The backup whose restore is unfinished, and the marker object that records this.
-    func unfinishedRestore() async throws(Problem) -> (mark: BackupMark, record: ObjectRecord)? {
+    func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)? {
         let record = try await ask { store async throws(StoreError) in
             try await store.object(Restore.key)
         }
-        guard let record, let body = JSON.parseIfValid(record.body), let mark = BackupMark(body)
+        guard let record, let body = JSON.parseIfValid(record.body), let mark = BackupIdentity(body)
         else { return nil }
         return (mark, record)
     }
@@ -28,7 +28,7 @@ extension Operations {
         guard let record = try await editor.replica.object(Restore.key), !record.isDeleted,
             let body = JSON.parseIfValid(record.body)
         else { return nil }
-        return BackupMark(body).map { .unfinished($0) }
+        return BackupIdentity(body).map { .unfinished($0) }
     }
 }
 
@@ -48,7 +48,7 @@ package struct Restore: Sendable {
     /// Begins or resumes the restore of `backup`, in an epoch that its original cluster never had.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
-    package func begin(_ backup: BackupMark) async throws(Problem) {
+    package func begin(_ backup: BackupIdentity) async throws(Problem) {
         if let unfinished = try await operations.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
@@ -95,7 +95,7 @@ package struct Restore: Sendable {
     /// The backup with `id` that is being restored.
     ///
     /// - Throws: If its restore has not begun, or is over.
-    package func backup(_ id: String) async throws(Problem) -> BackupMark {
+    package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
         guard let mark = try await operations.unfinishedRestore()?.mark, mark.id == id else {
             throw Refusals.restores.noRestoreUnderWay()
         }
@@ -137,7 +137,7 @@ package struct Restore: Sendable {
     /// - Returns: The keys that other objects already use in this cluster; those objects stay.
     package func add(
         _ objects: [SavedObject],
-        from backup: BackupMark
+        from backup: BackupIdentity
     ) async throws(Problem) -> [ObjectKey] {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
@@ -157,7 +157,7 @@ package struct Restore: Sendable {
         }
         var until = operations.clock.now
         // An earlier call has committed the page, and its jobs have been running since.
-        if let earlier { until = try await restoreTime(of: earlier) ?? backup.madeAt }
+        if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do throws(Problem) {
             if !edits.isEmpty {
@@ -166,7 +166,7 @@ package struct Restore: Sendable {
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
-        try await noteMissedTimes(of: objects, since: backup.madeAt, until: until)
+        try await noteMissedTimes(of: objects, since: backup.createdAt, until: until)
         return taken
     }
 
@@ -263,7 +263,7 @@ package struct Restore: Sendable {
 
 extension Problem {
     /// The error for a request that must wait until a restore has finished.
-    static func unfinished(_ backup: BackupMark) -> Self {
-        Refusals.restores.restoreUnfinished(backup.id, backup.madeAt)
+    static func unfinished(_ backup: BackupIdentity) -> Self {
+        Refusals.restores.restoreUnfinished(backup.id, backup.createdAt)
     }
 }

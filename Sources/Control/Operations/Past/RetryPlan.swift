@@ -13,7 +13,7 @@ package struct RetryPlan: Equatable, Sendable {
     package private(set) var following: [String] = []
     /// The jobs that would run but are skipped because they are paused.
     package private(set) var paused: [String] = []
-    /// For a retry of a single job, the attempt number; `parts` is the shard count if not all run.
+    /// For a retry of a single job, the attempt number; `shards` is the shard count if not all run.
     package let attempt: Int?
     package let parts: Int?
 
@@ -26,21 +26,21 @@ package struct RetryPlan: Equatable, Sendable {
     ) {
         self.instant = instant
         attempt = outcome.attempt
-        parts = outcome.parts
+        parts = outcome.shards
         // The final state of each affected job, assuming that every run succeeds.
         var ends: [String: RunState] = [:]
         for name in graph.order {
             guard let job = graph.members[name]?.job else { continue }
             let needs = job.spec.isFollower ? job.spec.flow.after : [:]
-            let isBehind = needs.keys.contains { ends[$0] != nil && steps[$0]?.isAlone != true }
+            let isBehind = needs.keys.contains { ends[$0] != nil && steps[$0]?.isStandalone != true }
             guard isBehind || outcome.jobs.contains(name) else { continue }
             let isMet = needs.allSatisfy { before, wanted in
                 // Assume success for a step that is in progress or no longer retained.
-                let known = steps[before].flatMap { $0.isOver ? $0.state : nil }
+                let known = steps[before].flatMap { $0.isFinished ? $0.state : nil }
                 return wanted.isMet(by: ends[before] ?? known ?? .succeeded)
             }
             let passesPause =
-                !isBehind && (attempt != nil || needs.isEmpty || steps[name]?.isAlone == true)
+                !isBehind && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
             ends[name] = .skipped
             guard isMet || !isBehind else { continue }
             guard passesPause || !graph.isPaused(name, at: now) else {

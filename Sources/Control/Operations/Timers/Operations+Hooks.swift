@@ -12,7 +12,7 @@ extension Operations {
     package func deliver(
         _ delivery: HookDelivery,
         to job: ObjectKey
-    ) async throws(Problem) -> TimerAnswer? {
+    ) async throws(Problem) -> TimerResponse? {
         var source: RefusedRequests.Source?
         do throws(Problem) {
             let answer = try await changeTimers(of: job) { spec async throws(Problem) in

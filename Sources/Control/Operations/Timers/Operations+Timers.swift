@@ -30,7 +30,7 @@ extension Operations {
         as caller: Caller,
         stamp: UInt64? = nil,
         link: TraceContext? = nil
-    ) async throws(Problem) -> [TimerAnswer] {
+    ) async throws(Problem) -> [TimerResponse] {
         if caller.role != .worker { try caller.demand(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Refusals.timers.timerBatchSize(TimerBatchRequest.limit))
@@ -132,8 +132,8 @@ extension Operations {
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
         _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
-    ) async throws(Problem) -> [TimerAnswer] {
-        var answers: [TimerAnswer] = []
+    ) async throws(Problem) -> [TimerResponse] {
+        var answers: [TimerResponse] = []
         for attempt in 0..<4 {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord

@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// Keeps one commit per job in flight, and batches requests that arrive meanwhile into the next.
 final class TimerBatcher: Sendable {
-    private typealias Result = Swift.Result<[TimerAnswer], Problem>
+    private typealias Result = Swift.Result<[TimerResponse], Problem>
 
     private struct Request {
         let changes: [TimerChange]
@@ -65,7 +65,7 @@ final class TimerBatcher: Sendable {
         _ changes: [TimerChange],
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerAnswer] {
+    ) async throws(Problem) -> [TimerResponse] {
         let line = Line(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else { return try await commit(changes, line, posting: writes) }
         let result: Result = await withCheckedContinuation { answer in
@@ -122,16 +122,16 @@ final class TimerBatcher: Sendable {
         _ changes: [TimerChange],
         _ line: Line,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerAnswer] {
+    ) async throws(Problem) -> [TimerResponse] {
         let room = try await room(of: line.tenant)
-        let order = TimerOrder(.change(changes, revision: line.revision, room: room), of: line.job)
+        let order = TimerOrder(.change(changes, revision: line.revision, capacity: room), of: line.job)
         let outcome: TimerOutcome
         do throws(StoreError) {
             outcome = try await editor.store.timers(order, posting: writes)
         } catch { throw Problem(error) }
         rooms.withLock { $0[line.tenant]?.count -= outcome.added }
-        if let hint = TimerHint(outcome.soon, of: line.job) { await editor.fleet.tell(hint) }
-        return outcome.answers
+        if let hint = TimerHint(outcome.dueSoon, of: line.job) { await editor.fleet.tell(hint) }
+        return outcome.responses
     }
 
     /// The remaining timer quota of `tenant`; other members' additions show up a second later.

@@ -230,7 +230,7 @@ extension Operations {
         for options in owed + [unexplained].compactMap(\.self) {
             let trial = try await backfill(name, options, as: caller, .trial)
             let verdicts = trial.items.map(\.verdict)
-            guard !verdicts.contains(.isToCome) else { return false }
+            guard !verdicts.contains(.isUpcoming) else { return false }
             guard trial.next == nil else {
                 throw Refusals.windows.outgrown(name, options.from, options.to)
             }

@@ -34,9 +34,9 @@ package struct RunEnd: Sendable {
     /// Whether all work for the run's scheduled time has finished successfully.
     var isSuccess: Bool {
         switch consequence {
-        case .over(let state): state.wentWell
-        case .attempt, .parts: false
-        case .untold: run.state.wentWell
+        case .finished(let state): state.wentWell
+        case .attempt, .shardsPending: false
+        case .unrecorded: run.state.wentWell
         }
     }
 
@@ -44,15 +44,15 @@ package struct RunEnd: Sendable {
     var isFailure: Bool {
         guard RunState.troubles.contains(run.state) else { return false }
         return switch consequence {
-        case .over, .parts: true
+        case .finished, .shardsPending: true
         case .attempt: false
-        case .untold: !seemsRetried
+        case .unrecorded: !seemsRetried
         }
     }
 
     /// Whether all work for the run's scheduled time has finished, with the outcome killed.
     var isKill: Bool {
-        consequence == .over(.killed) || consequence == .untold && run.state == .killed
+        consequence == .finished(.killed) || consequence == .unrecorded && run.state == .killed
     }
 
     /// Guesses whether a retry follows, since a 0.2.0 member does not report it.
@@ -141,9 +141,9 @@ extension AlertMachine {
         {
             recover(run.topic(.notStarted), at: end.time)
         }
-        let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replacer
-        let count = isReplaced && end.consequence != .parts ? (replaced[run.name] ?? 0) + 1 : nil
-        if end.consequence != .parts { replaced[run.name] = count }
+        let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
+        let count = isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
+        if end.consequence != .shardsPending { replaced[run.name] = count }
         if let count, count >= Self.replacementLimit {
             fail(end, reason: Reasons.incidents.alwaysReplaced(count).text)
         } else if end.isDrained {
@@ -194,7 +194,7 @@ extension AlertMachine {
                 continue
             }
             // A 0.2.0 member does not report the state of the other shards.
-            if end.consequence == .untold, let part = incident[.shard],
+            if end.consequence == .unrecorded, let part = incident[.shard],
                 part != run.key.shard.description,
                 part.hasSuffix("/\(run.key.shard.count)")
             {
@@ -291,10 +291,10 @@ extension AlertMachine {
     ///
     /// An upstream job with a different outcome is a branch not taken, or has its own incident.
     private func troubleOfChain(in skip: SkippedInstants, _ job: JobSpec) -> Incident? {
-        guard let step = skip.step, step.isOver else { return nil }
+        guard let step = skip.step, step.isFinished else { return nil }
         if step.state == .failed { return skip.incident(.failed, step.reason) }
         guard step.phase == .passed, step.state != .killed,
-            let slow = job.flow.after.keys.sorted().first(where: { step.heard[$0] == nil })
+            let slow = job.flow.after.keys.sorted().first(where: { step.upstreamStates[$0] == nil })
         else { return nil }
         let instant = skip.range.through
         let reason =

@@ -33,7 +33,7 @@ package struct PolicySimulation {
             let open = alerts.open.count
             if let next = rest.first, next.end <= now {
                 let run = rest.removeFirst().run
-                alerts.ended(RunEnd(run, consequences[run.id] ?? .untold, job: jobs[run.key.job]))
+                alerts.ended(RunEnd(run, consequences[run.id] ?? .unrecorded, job: jobs[run.key.job]))
             }
             if open != alerts.open.count || alerts.noticeCount > 0 || now >= look {
                 tell(at: now, offset)
@@ -86,11 +86,11 @@ extension RunConsequence {
                 part.max { $0.key.attempt < $1.key.attempt }
             }
             for run in attempts { consequences[run.id] = .attempt }
-            for run in lasts { consequences[run.id] = .parts }
+            for run in lasts { consequences[run.id] = .shardsPending }
             guard lasts.allSatisfy({ !$0.state.isOpen }),
                 let last = lasts.max(by: { $0.finishedAt ?? .epoch < $1.finishedAt ?? .epoch })
             else { continue }
-            consequences[last.id] = .over(lasts.first { !$0.state.wentWell }?.state ?? last.state)
+            consequences[last.id] = .finished(lasts.first { !$0.state.wentWell }?.state ?? last.state)
         }
         return consequences
     }

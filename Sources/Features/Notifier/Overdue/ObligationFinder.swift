@@ -76,9 +76,9 @@ struct ObligationFinder {
                 }
                 if !job.spec.isFollower, !job.links.followers.isEmpty,
                     case .chainBusy(let other)? = try await host.store.steer(
-                        .askTurn(uid),
+                        .checkChainIdle(uid),
                         posting: []
-                    ).obstacle
+                    ).blocker
                 {
                     due.timeInChain = other
                 }

@@ -118,7 +118,7 @@ struct ClaimAttempt {
         _ slice: EtcdSlice
     ) -> ClaimOutcome? {
         guard !granted.isEmpty else {
-            guard case .instants(from: _, let to, runs: _, skips: _) = item.subject,
+            guard case .scheduledTimes(from: _, let to, runs: _, skips: _) = item.subject,
                 let cursor = slice.storedJobs[item.job]?.cursor, cursor.at >= to
             else { return nil }
             return .won([])
@@ -126,8 +126,8 @@ struct ClaimAttempt {
         let ids = item.runIDs
         var grants: [Grant] = []
         for one in granted {
-            guard ids.indices.contains(one.place),
-                let run = slice.model.runs[ids[one.place]]?.record, run.session == session
+            guard ids.indices.contains(one.index),
+                let run = slice.model.runs[ids[one.index]]?.record, run.session == session
             else { return nil }
             grants.append(
                 Grant(

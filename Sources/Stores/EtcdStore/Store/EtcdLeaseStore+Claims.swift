@@ -138,7 +138,7 @@ extension EtcdLeaseStore {
         let isRecoverable =
             form == .flat && attempt.dedupKey == nil
             && dedupKeys.allSatisfy { slice.revisions[$0, default: 0] == 0 }
-            && StoreModel.Remembered.claim(decided).isRecoverableFromRuns
+            && StoreModel.RequestOutcome.claim(decided).isRecoverableFromRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.liveSession(attempt.session))])
         if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions(keys)
@@ -264,7 +264,7 @@ extension EtcdLeaseStore {
         // Only a single-job claim can be recovered from its runs alone.
         let model = slice.model
         guard Set(attempt.openItems.map(\.job)).count == 1,
-            !attempt.openItems.allSatisfy({ model.isInPlace($0) })
+            !attempt.openItems.allSatisfy({ model.isStillClaimable($0) })
         else { return }
         let ids = attempt.openItems.flatMap(\.runIDs)
         try await load(runs: ids, at: revision, into: &slice)
@@ -307,7 +307,7 @@ extension EtcdLeaseStore {
             else { continue }
             switch item.subject {
             case .trigger(let id, run: _): triggers.append(keys.waiting(id, of: item.job))
-            case .instants:
+            case .scheduledTimes:
                 triggers += cursor.overlapTriggers.map { keys.waiting($0, of: item.job) }
                 if gate.gate.overlap == .replace {
                     wanted += try await openRuns(of: item.job, in: slice, at: revision)
@@ -379,7 +379,7 @@ extension ClaimItem {
     fileprivate func isDecidable(of cursor: CursorValue, _ gate: GateValue) -> Bool {
         switch subject {
         case .trigger: false
-        case .instants:
+        case .scheduledTimes:
             gate.gate.flow == nil && catchUp == nil && cursor.overlapTriggers.isEmpty
                 && (gate.gate.overlap != .replace || cursor.open.count == 0)
         }

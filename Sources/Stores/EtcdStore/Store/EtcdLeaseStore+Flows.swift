@@ -35,7 +35,7 @@ extension EtcdLeaseStore {
             var model = slice.model
             let response = try call(&model)
             let count = model.counters.triggers - slice.model.counters.triggers
-            if let lacking = model.facts?.lacking, !lacking.isEmpty {
+            if let lacking = model.facts?.missing, !lacking.isEmpty {
                 try await load(lacking, into: &slice)
             } else if triggerIDs.take(count) {
                 return (model, response)
@@ -50,8 +50,8 @@ extension EtcdLeaseStore {
     {
         let names = facts.ledgerKeys
         let jobs = facts.jobs(besides: slice.model)
-        let works = facts.works
-        let pasts = Dictionary(grouping: facts.pasts, by: \.job).sorted { $0.key < $1.key }
+        let works = facts.jobsWithWork
+        let pasts = Dictionary(grouping: facts.historyKeys, by: \.job).sorted { $0.key < $1.key }
         var ranges = slice.isInFlow ? [] : [reservationRange]
         ranges += names.map { .one(keys.ledger($0)) }
         ranges += jobs.map { .all(under: keys.job($0)) }

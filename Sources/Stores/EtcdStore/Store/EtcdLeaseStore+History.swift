@@ -199,7 +199,7 @@ extension EtcdLeaseStore {
                     .put(keys.head, slice.headValue(of: model).bytes),
                     .put(keys.sessionCount, countBytes(model.counters.sessions)),
                     .put(keys.counters, counters.bytes),
-                    .put(keys.ledger(Acceptance.key), model.ledger[Acceptance.key] ?? []),
+                    .put(keys.ledger(HistoryAcceptance.key), model.ledger[HistoryAcceptance.key] ?? []),
                     .delete(keys.accepting),
                 ]
             )
@@ -216,8 +216,8 @@ extension EtcdSlice {
         HeadValue(
             epoch: model.epoch,
             head: model.head,
-            prunedThrough: model.floor,
-            fenceFloor: model.counters.fenceFloor
+            prunedThrough: model.compactedThrough,
+            fenceFloor: model.counters.minimumFence
         )
     }
 }

@@ -28,7 +28,7 @@ extension EtcdLeaseStore {
             while true {
                 var slice = slice()
                 var model = slice.model
-                model.count()
+                model.countWrite()
                 try await post(writes, &slice, &model)
                 if try await write(slice, model, .whole, in: &turn) != nil { return }
                 try await wait(for: &turn)

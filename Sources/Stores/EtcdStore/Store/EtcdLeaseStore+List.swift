@@ -40,7 +40,7 @@ extension EtcdLeaseStore {
         _ id: RequestID,
         head: HeadValue
     ) async throws(StoreError) -> ChangeBatch {
-        let gone = StoreError.compacted(floor: Revision(epoch: head.epoch, sequence: head.prunedThrough))
+        let gone = StoreError.compacted(oldest: Revision(epoch: head.epoch, sequence: head.prunedThrough))
         // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {

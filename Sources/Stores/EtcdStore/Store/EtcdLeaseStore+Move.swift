@@ -10,7 +10,7 @@ extension EtcdLeaseStore: MoveTarget {
             epoch: header.head.revision.epoch,
             head: header.head,
             prunedThrough: header.head.revision.sequence,
-            fenceFloor: header.counters.fenceFloor
+            fenceFloor: header.counters.minimumFence
         )
         let own: [EtcdKey: [UInt8]] = [
             keys.identity: IdentityValue(id: ticket).bytes,

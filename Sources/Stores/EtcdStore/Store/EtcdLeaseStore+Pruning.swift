@@ -59,7 +59,7 @@ extension EtcdLeaseStore {
         at now: Instant
     ) async throws(StoreError) -> Int {
         var removed = 0
-        var current: (job: UID, trim: RunTrim)?
+        var current: (job: UID, trim: RunPruner)?
         try await pages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
             var operations: [KeyOperation] = []
             for entry in entries {
@@ -70,9 +70,9 @@ extension EtcdLeaseStore {
                 let (_, summary) = try closedRun(entry)
                 guard let keep = jobs[uid]?.gate?.gate.keep else { continue }
                 if current?.job != uid {
-                    current = (uid, RunTrim(keeping: keep.runs, for: keep.age, at: now))
+                    current = (uid, RunPruner(keeping: keep.runs, for: keep.age, at: now))
                 }
-                let isExpired = current?.trim.drops(
+                let isExpired = current?.trim.shouldPrune(
                     finishedAt: summary.finishedAt,
                     isFailure: summary.isFailure
                 )
@@ -102,7 +102,7 @@ extension EtcdLeaseStore {
 
     /// Deletes sessions that ended long ago and have no open runs, a state that cannot change.
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
-        let oldest = now.advanced(by: .zero - deadSessionMemory)
+        let oldest = now.advanced(by: .zero - deadSessionRetention)
         var old: [KeyEntry] = []
         let revision = try await pages(under: keys.deadSession) { entries throws(StoreError) in
             for entry in entries {

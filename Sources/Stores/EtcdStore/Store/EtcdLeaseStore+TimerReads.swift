@@ -8,7 +8,7 @@ extension EtcdLeaseStore {
         try await ready()
         let entries: [KeyEntry]
         switch query {
-        case .marked(let hash):
+        case .withHash(let hash):
             entries = try await read([.all(under: keys.timers(hash))]).responses[0].entries
         case .all(let after, let limit):
             guard limit > 0 else { return [] }

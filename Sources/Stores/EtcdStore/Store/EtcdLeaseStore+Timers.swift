@@ -26,7 +26,7 @@ extension EtcdLeaseStore {
         }
         guard let (first, second) = halves else { preconditionFailure("one item is never split") }
         var outcome = try await timers(first, posting: writes)
-        guard outcome.obstacle == nil else { return outcome }
+        guard outcome.blocker == nil else { return outcome }
         // Post the ledger writes only once, with the first change.
         let unposted = outcome.hasChanged ? [] : writes
         do throws(StoreError) {
@@ -52,7 +52,7 @@ extension EtcdLeaseStore {
                     isContested: limit < Self.timersPerWrite
                 )
                 var (model, outcome) = try await decide(on: &slice) { model throws(StoreError) in
-                    try model.carryOut(order, at: now)
+                    try model.execute(order, at: now)
                 }
                 try await post(writes, &slice, &model)
                 if model.counters == slice.model.counters { return outcome }
@@ -82,7 +82,7 @@ extension EtcdLeaseStore {
         at now: Instant,
         isContested: Bool
     ) async throws(StoreError) -> (EtcdSlice, [TimerID]) {
-        let accepted = keys.ledger(Acceptance.key)
+        let accepted = keys.ledger(HistoryAcceptance.key)
         var ranges: [KeyRange] = [
             .all(under: keys.job(order.job)), .one(accepted), .one(keys.counters),
         ]
@@ -109,7 +109,7 @@ extension EtcdLeaseStore {
         var slice = slice()
         slice.revision = reading.revision
         try add([order.job], [responses[0]], in: &slice)
-        slice.model.ledger[Acceptance.key] = slice.add(accepted, responses[1])?.value
+        slice.model.ledger[HistoryAcceptance.key] = slice.add(accepted, responses[1])?.value
         try add(counters: responses[2], in: &slice)
         if let claim = order.claim {
             try self.decoding("a session") { () throws(UnreadableValue) in
@@ -145,7 +145,7 @@ extension EtcdLeaseStore {
         }
         let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
         return KeyRange(
-            start: key(min(claim.floor, now)),
+            start: key(min(claim.earliest, now)),
             end: key(end).bytes,
             limit: 4 * Self.timersPerWrite,
             content: .keysOnly
@@ -157,7 +157,7 @@ extension EtcdLeaseStore {
         _ ids: [TimerID],
         _ slice: EtcdSlice
     ) -> [KeyCondition] {
-        var conditions = (ids.map(keys.timer) + [keys.ledger(Acceptance.key)]).map(slice.unchanged)
+        var conditions = (ids.map(keys.timer) + [keys.ledger(HistoryAcceptance.key)]).map(slice.unchanged)
         conditions.append(
             .modified(keys.gate(order.job), at: slice.storedJobs[order.job]?.gateRevision ?? 0)
         )
@@ -208,7 +208,7 @@ private struct TimerSelection {
         at now: Instant,
         preferringOwn: Bool
     ) -> [TimerID] {
-        let due = page.filter { claim.turn(at: TimerPlace(at: $0.at, mark: $0.id.mark)) <= now }
+        let due = page.filter { claim.claimableTime(at: TimerPlace(at: $0.at, mark: $0.id.mark)) <= now }
             .map(\.id)
         let own = due.filter { claim.lanes.has($0.mark) }
         let taken = Set((preferringOwn && !own.isEmpty ? own : due).prefix(max(0, limit)))

@@ -57,8 +57,8 @@ extension EtcdSlice {
         if let entry = add(key, response) { head = try HeadValue(entry.value) }
         model.epoch = head.epoch
         model.head = head.head
-        model.floor = head.prunedThrough
-        model.counters.fenceFloor = head.fenceFloor
+        model.compactedThrough = head.prunedThrough
+        model.counters.minimumFence = head.fenceFloor
     }
 
     mutating func add(counters key: EtcdKey, _ response: RangeResponse) throws(UnreadableValue) {

@@ -86,7 +86,7 @@ extension RememberedOutcome {
         self = .won(
             grants.first?.digest ?? .zero,
             grants.map { grant in
-                Granted(place: ids.firstIndex(of: grant.run) ?? 0, fence: grant.fence)
+                Granted(index: ids.firstIndex(of: grant.run) ?? 0, fence: grant.fence)
             }
         )
     }
@@ -99,7 +99,7 @@ extension CompactWriter {
             put(UInt64(0))
             put(digest)
             put(each: granted) { writer, grant in
-                writer.put(Int64(grant.place))
+                writer.put(Int64(grant.index))
                 writer.put(grant.fence.rawValue)
             }
         case .other(.taken(let cursor)):
@@ -127,7 +127,7 @@ extension CompactReader {
                 try digest(),
                 try list { reader throws(UnreadableValue) in
                     RememberedOutcome.Granted(
-                        place: Int(try reader.number()),
+                        index: Int(try reader.number()),
                         fence: Fence(try reader.number())
                     )
                 }

@@ -6,13 +6,13 @@ package import Vocabulary
 /// A deadline stored beside a ``LeaseStore/holdFile(of:)``, before which the session is not gone.
 ///
 /// Handlers in workers keep running until their leases end, even if node and runner are dead.
-package struct HoldTerm {
+package struct HoldDeadline {
     package let path: String
 
     package init(ofHoldFile holdFile: String) { path = holdFile + ".until" }
 
     /// Stores the deadline `end`, which is relative to the machine's current boot.
-    package func prolong(until end: MonotonicInstant) throws(SystemError) {
+    package func extend(until end: MonotonicInstant) throws(SystemError) {
         let milliseconds = MonotonicInstant(sinceBoot: .zero).duration(to: end).milliseconds
         try FileStore.rewrite(path, with: Array("\(milliseconds)".utf8), mode: 0o600)
     }
@@ -20,7 +20,7 @@ package struct HoldTerm {
     /// Whether the stored deadline has passed, or there is none.
     ///
     /// An unreadable deadline may still lie ahead, so the session is left to expire.
-    package func isOver(at now: MonotonicInstant) -> Bool {
+    package func hasPassed(at now: MonotonicInstant) -> Bool {
         let bytes: [UInt8]?
         do { bytes = try FileStore.readIfPresent(path) } catch { return false }
         guard let bytes, let milliseconds = Int64(String(decoding: bytes, as: UTF8.self))

@@ -8,42 +8,42 @@ internal import Vocabulary
 /// evenly and no sliding period exceeds the rate.
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
-struct StartPace {
+struct StartRateLimiter {
     private let capacity: Int64
     /// The time to refill one start; this and the other times are in microseconds.
     private let interval: Int64
     private let now: Int64
     /// The time at which the bucket was empty, assuming no starts since.
-    private var empty: Int64
+    private var emptyAt: Int64
 
-    init(_ rate: StartRate, _ bytes: [UInt8]?, at instant: Instant) {
+    init(_ rate: StartRate, _ bytes: [UInt8]?, at time: Instant) {
         capacity = Int64(max(1, rate.count / 20))
         let refills = Int64(rate.count) - capacity + 1
         interval = (rate.period.length.milliseconds * 1_000 + refills - 1) / refills
-        now = instant.unixMilliseconds * 1_000
+        now = time.unixMilliseconds * 1_000
         var reader = CompactReader(bytes ?? [])
-        let kept = ifValid { try reader.number() } ?? 0
+        let stored = ifValid { try reader.number() } ?? 0
         // A value written by a clock that was far ahead must not block the pool until then.
-        let isAbsurd = kept > now + rate.period.length.milliseconds * 1_000
-        fullAt = Instant(unixMilliseconds: ((isAbsurd ? 0 : kept) + capacity * interval) / 1_000)
-        empty = max(isAbsurd ? 0 : kept, now - capacity * interval)
+        let isImplausible = stored > now + rate.period.length.milliseconds * 1_000
+        fullAt = Instant(unixMilliseconds: ((isImplausible ? 0 : stored) + capacity * interval) / 1_000)
+        emptyAt = max(isImplausible ? 0 : stored, now - capacity * interval)
     }
 
     /// When the bucket is or was full, after which the rate limit delays nothing.
     let fullAt: Instant
 
-    var room: Int { Int(max(0, now - empty) / interval) }
+    var available: Int { Int(max(0, now - emptyAt) / interval) }
 
     /// When the bucket is half full, so that a slightly late caller loses no starts.
-    var refill: Instant {
-        Instant(unixMilliseconds: (empty + (capacity + 1) / 2 * interval + 999) / 1_000)
+    var halfFullAt: Instant {
+        Instant(unixMilliseconds: (emptyAt + (capacity + 1) / 2 * interval + 999) / 1_000)
     }
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
-        writer.put(empty)
+        writer.put(emptyAt)
         return writer.bytes
     }
 
-    mutating func take(_ count: Int) { empty += Int64(count) * interval }
+    mutating func consume(_ count: Int) { emptyAt += Int64(count) * interval }
 }

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// Encodes records as Base64 of the stores' binary format, which every later release can read.
-package enum BackupForm {
+package enum BackupCodec {
     /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {
         var writer = CompactWriter()
@@ -14,8 +14,8 @@ package enum BackupForm {
         return Base64Codec.text(writer.bytes)
     }
 
-    /// Encodes runs and skips for ``past(in:)``.
-    package static func text(of past: [RunEvent]) -> String { Base64Codec.text(past.bytes) }
+    /// Encodes runs and skips for ``history(in:)``.
+    package static func text(of history: [RunEvent]) -> String { Base64Codec.text(history.bytes) }
 
     /// Encodes entries for ``ledger(in:)``, omitting the store-specific keys under `local/`.
     package static func text(of ledger: [LedgerEntry]) -> String {
@@ -50,10 +50,10 @@ package enum BackupForm {
                 return try TimerRecord(TimerID(key, of: job), try reader.data())
             }
         }
-        return timers?.allSatisfy(isSound) == true && reader.isAtEnd ? timers : nil
+        return timers?.allSatisfy(isValid) == true && reader.isAtEnd ? timers : nil
     }
 
-    private static func isSound(_ timer: TimerRecord) -> Bool {
+    private static func isValid(_ timer: TimerRecord) -> Bool {
         let counts = [timer.round, timer.started, timer.returned, timer.retries, timer.losses]
         return isID(timer.id.job.text) && counts.allSatisfy((0..<Int.max / 2).contains)
             && [timer.at, timer.plan.due, timer.next?.due].compactMap(\.self).allSatisfy(isTime)
@@ -68,8 +68,8 @@ package enum BackupForm {
                 LedgerEntry(key: try reader.text(), value: try reader.data())
             }
         }
-        let isSound = entries?.allSatisfy { !$0.key.hasPrefix("local/") && !$0.key.contains("\0") }
-        return isSound == true && reader.isAtEnd ? entries : nil
+        let isValid = entries?.allSatisfy { !$0.key.hasPrefix("local/") && !$0.key.contains("\0") }
+        return isValid == true && reader.isAtEnd ? entries : nil
     }
 
     /// Decodes the objects in `text`, or returns `nil` if any is invalid in a backup.
@@ -81,20 +81,20 @@ package enum BackupForm {
                 SavedObject(try ObjectRecord(try reader.data()), cursor: try reader.instant())
             }
         }
-        guard let objects, reader.isAtEnd, objects.allSatisfy(isSound) else { return nil }
+        guard let objects, reader.isAtEnd, objects.allSatisfy(isValid) else { return nil }
         return objects
     }
 
     /// Decodes the runs and skips in `text`, or returns `nil` if any is invalid in a backup.
-    package static func past(in text: String) -> [RunEvent]? {
+    package static func history(in text: String) -> [RunEvent]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
-            let past = ifValid({ try [RunEvent](bytes) }), past.allSatisfy(isSound)
+            let history = ifValid({ try [RunEvent](bytes) }), history.allSatisfy(isValid)
         else { return nil }
-        return past
+        return history
     }
 
     /// Whether `object` is valid; every member would reject a body that does not match its digest.
-    private static func isSound(_ object: SavedObject) -> Bool {
+    private static func isValid(_ object: SavedObject) -> Bool {
         let record = object.record
         return record.key.kind.isBackedUp && isID(record.uid.text)
             && record.digest == ChainDigest.digest(ofBody: record.body)
@@ -103,7 +103,7 @@ package enum BackupForm {
             && [record.createdAt, record.updatedAt, object.cursor].allSatisfy(isTime)
     }
 
-    private static func isSound(_ event: RunEvent) -> Bool {
+    private static func isValid(_ event: RunEvent) -> Bool {
         guard isID(event.job.text) else { return false }
         switch event {
         case .claimed(let run), .ended(let run, _):

@@ -12,11 +12,11 @@ import Vocabulary
         var now = Bench.start
         var times: [Int64] = []
         while Bench.start.duration(to: now) < rate.period.length * periods {
-            var pace = StartPace(rate, bytes, at: now)
-            times += Array(repeating: now.unixMilliseconds, count: pace.room)
-            pace.take(pace.room)
+            var pace = StartRateLimiter(rate, bytes, at: now)
+            times += Array(repeating: now.unixMilliseconds, count: pace.available)
+            pace.consume(pace.available)
             bytes = pace.bytes
-            now = pace.refill.advanced(
+            now = pace.halfFullAt.advanced(
                 by: .milliseconds(Int.random(in: 0...lateness, using: &random))
             )
         }
@@ -39,8 +39,8 @@ import Vocabulary
 
     @Test func `is not held up for long by a clock that was far ahead`() throws {
         let rate = try #require(StartRate("1/s"))
-        var pace = StartPace(rate, nil, at: Bench.at(3_600))
-        pace.take(1)
-        #expect(StartPace(rate, pace.bytes, at: Bench.at(0)).room == 1)
+        var pace = StartRateLimiter(rate, nil, at: Bench.at(3_600))
+        pace.consume(1)
+        #expect(StartRateLimiter(rate, pace.bytes, at: Bench.at(0)).available == 1)
     }
 }

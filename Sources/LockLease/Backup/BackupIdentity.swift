@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// A backup's identity, and the point in its cluster's history at which it was taken.
-package struct BackupMark: Equatable, Sendable {
+package struct BackupIdentity: Equatable, Sendable {
     /// The epochs reserved for the old cluster, which starts one for each accepted restore.
     private static let spareEpochs: UInt32 = 9
     /// The epoch limit, far below where an epoch's first number would overflow 64 bits.
@@ -11,13 +11,13 @@ package struct BackupMark: Equatable, Sendable {
 
     package let id: String
     /// When the backup began, by the time that the members agreed on.
-    package let madeAt: Instant
+    package let createdAt: Instant
     /// The job list's head revision when the backup began.
     package let revision: Revision
 
-    package init(id: String, madeAt: Instant, revision: Revision) {
+    package init(id: String, createdAt: Instant, revision: Revision) {
         self.id = id
-        self.madeAt = madeAt
+        self.createdAt = createdAt
         self.revision = revision
     }
 
@@ -28,8 +28,8 @@ package struct BackupMark: Equatable, Sendable {
     ///
     /// It grows by one per millisecond since the backup, so a second restore of the same file
     /// starts above the first one's tokens, unless a job has started a thousand runs a second.
-    func fenceFloor(at now: Instant) -> Fence {
-        let age = max(0, madeAt.duration(to: now).milliseconds)
+    func minimumFence(at now: Instant) -> Fence {
+        let age = max(0, createdAt.duration(to: now).milliseconds)
         let halfAnEpoch = StoreHistory.firstNumber(ofEpoch: 1) / 2
         return Fence(StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch))
     }
@@ -37,18 +37,18 @@ package struct BackupMark: Equatable, Sendable {
     /// The mark as a document.
     package var value: Value {
         [
-            "id": .string(id), "made": .string(madeAt.description),
+            "id": .string(id), "made": .string(createdAt.description),
             "revision": .string(revision.description),
         ]
     }
 
     /// Decodes ``value``, or returns `nil` for anything else.
     package init?(_ value: Value) {
-        guard let id = value["id"]?.string, BackupForm.isID(id),
-            let madeAt = value["made"]?.string.flatMap({ Instant(rfc3339: $0) }),
+        guard let id = value["id"]?.string, BackupCodec.isID(id),
+            let createdAt = value["made"]?.string.flatMap({ Instant(rfc3339: $0) }),
             let revision = value["revision"]?.string.flatMap({ Revision($0) }),
             revision.epoch < Self.epochLimit
         else { return nil }
-        self.init(id: id, madeAt: madeAt, revision: revision)
+        self.init(id: id, createdAt: createdAt, revision: revision)
     }
 }

@@ -8,19 +8,19 @@ import Vocabulary
 
 @Suite struct RunUpkeepTests {
     private func slice(after last: String, of jobs: [String]) -> [String] {
-        Array(jobs.filter { $0 > last }.prefix(RunUpkeep.slice))
+        Array(jobs.filter { $0 > last }.prefix(RunPruneSchedule.slice))
     }
 
     @Test func `all jobs have their turn, and those that ran have it every time`() {
         let jobs = (0..<5_000).map { "job-\($0 + 10_000)" }
-        var upkeep = RunUpkeep()
+        var upkeep = RunPruneSchedule()
         var seen: Set<String> = []
         for turn in 0..<3 {
             let steps = upkeep.advance(
                 over: slice(after: upkeep.last, of: jobs),
                 active: ["job-14999"]
             )
-            #expect(steps.allSatisfy { $0.count <= RunUpkeep.step && !$0.isEmpty })
+            #expect(steps.allSatisfy { $0.count <= RunPruneSchedule.batchSize && !$0.isEmpty })
             let all = steps.flatMap(\.self)
             #expect(Set(all).count == all.count && all.contains("job-14999"), "turn \(turn)")
             seen.formUnion(all)
@@ -31,17 +31,17 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
-        let (bench, job) = try await past(of: 2 * RunUpkeep.page + 100, keeping: 600, in: backEnd)
+        let (bench, job) = try await past(of: 2 * RunPruneSchedule.pageSize + 100, keeping: 600, in: backEnd)
         _ = try await bench.store.prune(StoreRetention())
         #expect(try await seconds(of: job, in: bench) == Array((501...1_100).reversed()))
     }
 
     @Test func `other calls get on while a long past is trimmed`() async throws {
-        let (bench, job) = try await past(of: 12 * RunUpkeep.page, keeping: 1, in: .sqlite)
+        let (bench, job) = try await past(of: 12 * RunPruneSchedule.pageSize, keeping: 1, in: .sqlite)
         async let pruned = bench.store.prune(StoreRetention())
         var counts: Set<Int> = []
         while !counts.contains(1) { counts.insert(try await seconds(of: job, in: bench).count) }
-        #expect(try await pruned == 12 * RunUpkeep.page - 1)
+        #expect(try await pruned == 12 * RunPruneSchedule.pageSize - 1)
         #expect(counts.count > 2, "it was seen only before and after")
     }
 
@@ -94,7 +94,7 @@ import Vocabulary
     }
 
     @Test func `runs are new since the last look`() {
-        var upkeep = RunUpkeep()
+        var upkeep = RunPruneSchedule()
         let start = Instant(unixSeconds: 1_000_000)
         #expect(upkeep.begin(at: start) == Instant(unixSeconds: 996_400))
         #expect(upkeep.begin(at: start.advanced(by: .seconds(60))) == start)

@@ -7,17 +7,17 @@ package import Vocabulary
 /// Only a job that has run since the last pass can have gained too many runs, so every pass checks
 /// those. Runs also age, and a job's retention can be lowered, so each pass checks the next slice
 /// of all jobs as well.
-package struct RunUpkeep {
+package struct RunPruneSchedule {
     /// How many jobs a slice has.
     package static let slice = 2_000
     /// The number of jobs checked in one batch; other work proceeds between batches.
-    static let step = 100
+    static let batchSize = 100
     /// The number of runs of one job that are read or removed at a time.
-    package static let page = 500
+    package static let pageSize = 500
     /// How far back the first pass searches for new runs.
     private static let first = Duration.seconds(3_600)
 
-    private var lookedAt: Instant?
+    private var lastPassAt: Instant?
     /// The last job of the previous slice; empty if the next slice begins with the first job.
     package private(set) var last = ""
 
@@ -25,8 +25,8 @@ package struct RunUpkeep {
 
     /// Starts a pass at `now`; returns the time from which runs count as new.
     package mutating func begin(at now: Instant) -> Instant {
-        defer { lookedAt = now }
-        return lookedAt ?? now.advanced(by: .zero - Self.first)
+        defer { lastPassAt = now }
+        return lastPassAt ?? now.advanced(by: .zero - Self.first)
     }
 
     /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in
@@ -34,20 +34,20 @@ package struct RunUpkeep {
     package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? "" : slice.last ?? ""
         let jobs = Set(active).union(slice).sorted()
-        return stride(from: 0, to: jobs.count, by: Self.step).map { start in
-            jobs[start..<min(start + Self.step, jobs.count)]
+        return stride(from: 0, to: jobs.count, by: Self.batchSize).map { start in
+            jobs[start..<min(start + Self.batchSize, jobs.count)]
         }
     }
 }
 
 extension RunID {
     /// Returns the lower bound of all run ids created in this millisecond or later.
-    package static func first(at instant: Instant) -> String {
+    package static func first(at time: Instant) -> String {
         struct Zeros: RandomNumberGenerator {
             mutating func next() -> UInt64 { 0 }
         }
         var zeros = Zeros()
-        return RunID.make(at: instant, using: &zeros).text
+        return RunID.make(at: time, using: &zeros).text
     }
 }
 

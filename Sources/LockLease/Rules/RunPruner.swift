@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// Decides which closed runs of one job to prune, when given them newest first.
-package struct RunTrim {
+package struct RunPruner {
     /// The number of unsuccessful runs kept beyond `keep.runs`, without which a job that runs every
     /// minute would lose its last failure after two hours.
     package static let keptFailures = 20
@@ -19,10 +19,10 @@ package struct RunTrim {
     }
 
     /// Counts the next run, and returns whether to prune it.
-    package mutating func drops(finishedAt: Instant, isFailure: Bool) -> Bool {
+    package mutating func shouldPrune(finishedAt: Instant, isFailure: Bool) -> Bool {
         runs += 1
         if isFailure { failures += 1 }
-        let isLateFailure = isFailure && failures <= min(Self.keptFailures, keptRuns)
-        return finishedAt < oldest || runs > keptRuns && !isLateFailure
+        let isRecentFailure = isFailure && failures <= min(Self.keptFailures, keptRuns)
+        return finishedAt < oldest || runs > keptRuns && !isRecentFailure
     }
 }
