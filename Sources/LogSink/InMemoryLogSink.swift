@@ -47,10 +47,10 @@ package actor InMemoryLogSink: LogSink {
         guard var log = logs[run] else { throw .noSuchLog(run) }
         guard log.closedAt == nil else { throw .closed(run) }
         let buffer = LogBuffer(number: 0, layout: log.layout)
-        guard let news = buffer.news(in: batch, at: offset) else {
+        guard let newLines = buffer.newLines(in: batch, at: offset) else {
             throw .gap(run, from: log.layout.end, to: offset ?? 0)
         }
-        log.layout.add(news)
+        log.layout.add(newLines)
         let change = log.layout.change
         for chunk in change.writes {
             if log.chunks.last?.start == chunk.start { log.chunks.removeLast() }
@@ -63,7 +63,7 @@ package actor InMemoryLogSink: LogSink {
         return log.layout.end
     }
 
-    package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
+    package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         guard logs[run] != nil else { throw .noSuchLog(run) }
         logs[run]?.facts = facts
     }
@@ -139,9 +139,9 @@ package actor InMemoryLogSink: LogSink {
         guard let newest = runs.first, let keep = logs[newest]?.keep else { return }
         let oldest = policy.now.advanced(by: .zero - min(policy.age, keep.age))
         let limit = max(0, min(policy.runsPerJob, keep.runs))
-        for (place, run) in runs.enumerated() {
+        for (position, run) in runs.enumerated() {
             guard let closedAt = logs[run]?.closedAt else { continue }
-            if place >= limit || closedAt < oldest { remove(run) }
+            if position >= limit || closedAt < oldest { remove(run) }
         }
     }
 

@@ -8,7 +8,7 @@ package import Vocabulary
 /// Lines that arrived together share one range of bytes, so there is no cost per line.
 package struct LogBatch: Equatable, Sendable {
     /// Lines that came from one stream at one time.
-    package struct Stretch: Equatable, Sendable {
+    package struct Segment: Equatable, Sendable {
         package let stream: LogStream
         package let at: Instant
         /// Bytes of text, newlines included; the last line may have none.
@@ -24,7 +24,7 @@ package struct LogBatch: Equatable, Sendable {
     /// The exact bytes that were printed.
     package private(set) var text: [UInt8] = []
     /// The stream and time of each section of the text, in order; their sizes add up to the text's.
-    package private(set) var stretches: [Stretch] = []
+    package private(set) var segments: [Segment] = []
 
     package init() {}
 
@@ -59,10 +59,10 @@ package struct LogBatch: Equatable, Sendable {
 
     /// Appends the lines of `other`.
     package mutating func append(_ other: LogBatch) {
-        guard let first = other.stretches.first else { return }
+        guard let first = other.segments.first else { return }
         extend(by: first.size, from: first.stream, at: first.at)
         text += other.text
-        stretches += other.stretches.dropFirst()
+        segments += other.segments.dropFirst()
     }
 
     /// Appends the lines in `bytes[range]`, with `start` as a prefix of the first line.
@@ -71,7 +71,7 @@ package struct LogBatch: Equatable, Sendable {
     package mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        behind start: [UInt8] = [],
+        prefix start: [UInt8] = [],
         from stream: LogStream,
         at now: Instant
     ) {
@@ -83,27 +83,27 @@ package struct LogBatch: Equatable, Sendable {
     /// Returns the batch without its first `size` bytes.
     package func dropping(_ size: Int) -> LogBatch {
         var rest = LogBatch()
-        var place = 0
-        for stretch in stretches {
-            let end = place + stretch.size
+        var position = 0
+        for segment in segments {
+            let end = position + segment.size
             if end > size {
-                let range = max(place, size)..<end
-                rest.append(text, in: range, from: stretch.stream, at: stretch.at)
+                let range = max(position, size)..<end
+                rest.append(text, in: range, from: segment.stream, at: segment.at)
             }
-            place = end
+            position = end
         }
         return rest
     }
 
-    /// Calls `body` with each line's byte range, including its newline, and its ``Stretch``.
-    func eachLine(_ body: (Range<Int>, Stretch) -> Void) {
-        var place = 0
-        for stretch in stretches {
-            let end = place + stretch.size
-            while place < end {
-                let next = endOfLine(in: place..<end)
-                body(place..<next, stretch)
-                place = next
+    /// Calls `body` with each line's byte range, including its newline, and its ``Segment``.
+    func eachLine(_ body: (Range<Int>, Segment) -> Void) {
+        var position = 0
+        for segment in segments {
+            let end = position + segment.size
+            while position < end {
+                let next = endOfLine(in: position..<end)
+                body(position..<next, segment)
+                position = next
             }
         }
     }
@@ -114,27 +114,27 @@ package struct LogBatch: Equatable, Sendable {
     }
 
     /// Returns the line at a `range` that ``eachLine(_:)`` supplied.
-    func line(in range: Range<Int>, of stretch: Stretch) -> LogLine {
+    func line(in range: Range<Int>, of segment: Segment) -> LogLine {
         let isOpen = text[range.upperBound - 1] != LogLine.newline
         return LogLine(
-            stream: stretch.stream,
-            at: stretch.at,
+            stream: segment.stream,
+            at: segment.at,
             text: Array(text[isOpen ? range : range.dropLast()]),
             isOpen: isOpen
         )
     }
 
-    /// Extends `stretches` by `size` bytes; call it before appending the text.
+    /// Extends `segments` by `size` bytes; call it before appending the text.
     ///
     /// Text after an open line starts a new stretch, so that no line grows without limit.
     private mutating func extend(by size: Int, from stream: LogStream, at now: Instant) {
         guard size > 0 else { return }
-        if let last = stretches.indices.last, stretches[last].stream == stream,
-            stretches[last].at == now, text.last == LogLine.newline
+        if let last = segments.indices.last, segments[last].stream == stream,
+            segments[last].at == now, text.last == LogLine.newline
         {
-            stretches[last].size += size
+            segments[last].size += size
         } else {
-            stretches.append(Stretch(stream: stream, at: now, size: size))
+            segments.append(Segment(stream: stream, at: now, size: size))
         }
     }
 }

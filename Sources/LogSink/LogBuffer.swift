@@ -9,14 +9,14 @@ internal import Vocabulary
 /// copy in memory.
 struct LogBuffer: Sendable {
     /// The longest that a batch waits to be stored.
-    static let patience = Duration.milliseconds(40)
+    static let flushDelay = Duration.milliseconds(40)
     /// The maximum number of bytes of buffered text.
     private static let limit = 1 << 20
 
     /// The log's row number.
     let number: Int64
     private(set) var layout: LogLayout
-    /// The time until which batches may be buffered: `patience` after the log was last stored.
+    /// The time until which batches may be buffered: `flushDelay` after the log was last stored.
     private var due: MonotonicInstant?
 
     init(number: Int64, layout: LogLayout) {
@@ -25,7 +25,7 @@ struct LogBuffer: Sendable {
     }
 
     /// Whether a batch for `offset` that arrives `now` may be buffered.
-    func mayWait(for offset: Int64?, at now: MonotonicInstant) -> Bool {
+    func canBuffer(for offset: Int64?, at now: MonotonicInstant) -> Bool {
         guard offset == nil || offset == layout.end else { return false }
         guard !layout.missing.isEmpty, let due, now < due else { return false }
         return layout.unstored < Self.limit
@@ -37,8 +37,8 @@ struct LogBuffer: Sendable {
 
     /// Appends the unstored lines of `other`, a state of this log from before another writer's
     /// change.
-    mutating func takeWaiting(of other: LogBuffer) {
-        layout.takeUnstored(of: other.layout)
+    mutating func appendUnstored(of other: LogBuffer) {
+        layout.appendUnstored(of: other.layout)
     }
 
     mutating func skip(to offset: Int64) {
@@ -47,11 +47,11 @@ struct LogBuffer: Sendable {
 
     mutating func markStored(at now: MonotonicInstant) {
         layout.markStored()
-        due = now.advanced(by: Self.patience)
+        due = now.advanced(by: Self.flushDelay)
     }
 
     /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.
-    func news(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
+    func newLines(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
         guard let offset, offset != layout.end else { return batch }
         guard offset < layout.end else { return nil }
         return batch.dropping(Int(min(layout.end - offset, Int64(batch.size))))

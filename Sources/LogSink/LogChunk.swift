@@ -17,8 +17,8 @@ struct LogChunk: Equatable, Sendable {
     var end: Int64 { start + Int64(size) }
 
     /// Adds the lines in `bytes[range]`.
-    mutating func add(_ bytes: [UInt8], in range: Range<Int>, of stretch: LogBatch.Stretch) {
-        batch.append(bytes, in: range, from: stretch.stream, at: stretch.at)
+    mutating func add(_ bytes: [UInt8], in range: Range<Int>, of segment: LogBatch.Segment) {
+        batch.append(bytes, in: range, from: segment.stream, at: segment.at)
     }
 }
 
@@ -32,20 +32,20 @@ struct LogChunk: Equatable, Sendable {
 /// The first releases prefixed each line with its own size and time. That size never had both
 /// lowest bits set, as the marker does, so their chunks can be recognized and are still read.
 extension LogChunk {
-    private static let mark: UInt8 = 0x03
+    private static let marker: UInt8 = 0x03
 
     var packed: [UInt8] {
         var packed: [UInt8] = []
-        packed.reserveCapacity(size + 8 + batch.stretches.count * 6)
-        packed.append(Self.mark)
-        Self.append(UInt64(batch.stretches.count), to: &packed)
+        packed.reserveCapacity(size + 8 + batch.segments.count * 6)
+        packed.append(Self.marker)
+        Self.append(UInt64(batch.segments.count), to: &packed)
         var time: Int64 = 0
-        for stretch in batch.stretches {
-            Self.append(UInt64(stretch.size) << 2 | stretch.stream.code, to: &packed)
-            let delta = stretch.at.unixMilliseconds &- time
+        for segment in batch.segments {
+            Self.append(UInt64(segment.size) << 2 | segment.stream.code, to: &packed)
+            let delta = segment.at.unixMilliseconds &- time
             // Zigzag: small steps back in time stay small numbers.
             Self.append(UInt64(bitPattern: delta << 1 ^ delta >> 63), to: &packed)
-            time = stretch.at.unixMilliseconds
+            time = segment.at.unixMilliseconds
         }
         packed += batch.text
         return packed
@@ -54,50 +54,50 @@ extension LogChunk {
     /// Decodes a stored chunk, stopping at the first invalid data.
     init(start: Int64, packed: [UInt8]) {
         self.init(start: start)
-        var place = 0
-        guard packed.first == Self.mark else {
-            takeLines(from: packed)
+        var position = 0
+        guard packed.first == Self.marker else {
+            readLegacyLines(from: packed)
             return
         }
-        place = 1
-        guard let count = Self.takeNumber(from: packed, &place) else { return }
-        var heads: [LogBatch.Stretch] = []
+        position = 1
+        guard let count = Self.readNumber(from: packed, &position) else { return }
+        var headers: [LogBatch.Segment] = []
         var time: Int64 = 0
         for _ in 0..<min(count, UInt64(packed.count)) {
-            guard let head = Self.takeHead(from: packed, &place, after: &time) else { return }
-            heads.append(head)
+            guard let header = Self.readHeader(from: packed, &position, after: &time) else { return }
+            headers.append(header)
         }
-        for head in heads {
-            guard head.size > 0, head.size <= packed.count - place else { return }
-            add(packed, in: place..<place + head.size, of: head)
-            place += head.size
+        for header in headers {
+            guard header.size > 0, header.size <= packed.count - position else { return }
+            add(packed, in: position..<position + header.size, of: header)
+            position += header.size
         }
     }
 
     /// Decodes a chunk in the per-line format of the first releases.
-    private mutating func takeLines(from packed: [UInt8]) {
-        var place = 0
+    private mutating func readLegacyLines(from packed: [UInt8]) {
+        var position = 0
         var time: Int64 = 0
-        while let head = Self.takeHead(from: packed, &place, after: &time),
-            head.size <= packed.count - place
+        while let header = Self.readHeader(from: packed, &position, after: &time),
+            header.size <= packed.count - position
         {
-            let text = packed[place..<place + head.size]
-            batch.append(LogLine(stream: head.stream, at: head.at, text: Array(text)))
-            place += head.size
+            let text = packed[position..<position + header.size]
+            batch.append(LogLine(stream: header.stream, at: header.at, text: Array(text)))
+            position += header.size
         }
     }
 
-    private static func takeHead(
+    private static func readHeader(
         from bytes: [UInt8],
-        _ place: inout Int,
+        _ position: inout Int,
         after time: inout Int64
-    ) -> LogBatch.Stretch? {
-        guard let head = takeNumber(from: bytes, &place),
-            let step = takeNumber(from: bytes, &place),
-            let stream = LogStream(code: head & 3), let size = Int(exactly: head >> 2)
+    ) -> LogBatch.Segment? {
+        guard let header = readNumber(from: bytes, &position),
+            let step = readNumber(from: bytes, &position),
+            let stream = LogStream(code: header & 3), let size = Int(exactly: header >> 2)
         else { return nil }
         time &+= Int64(bitPattern: step >> 1) ^ -Int64(bitPattern: step & 1)
-        return LogBatch.Stretch(stream: stream, at: Instant(unixMilliseconds: time), size: size)
+        return LogBatch.Segment(stream: stream, at: Instant(unixMilliseconds: time), size: size)
     }
 
     private static func append(_ number: UInt64, to bytes: inout [UInt8]) {
@@ -109,12 +109,12 @@ extension LogChunk {
         bytes.append(UInt8(rest))
     }
 
-    private static func takeNumber(from bytes: [UInt8], _ place: inout Int) -> UInt64? {
+    private static func readNumber(from bytes: [UInt8], _ position: inout Int) -> UInt64? {
         var number: UInt64 = 0
         for shift in stride(from: UInt64(0), to: 64, by: 7) {
-            guard place < bytes.count else { return nil }
-            let byte = bytes[place]
-            place += 1
+            guard position < bytes.count else { return nil }
+            let byte = bytes[position]
+            position += 1
             number |= UInt64(byte & 0x7F) << shift
             if byte < 0x80 { return number }
         }

@@ -34,7 +34,7 @@ struct LogLayout: Equatable, Sendable {
     /// Where the chunks of the tail start, the oldest first.
     private var tailChunks: ArraySlice<Int64> = []
     /// Chunks that take no more lines and have not been stored.
-    private var sealed: [LogChunk] = []
+    private var fullChunks: [LogChunk] = []
     /// The newest chunk, while it can take more lines.
     private var open: LogChunk?
     /// The values of `end` and `tailStart` when the log was last stored.
@@ -70,14 +70,14 @@ struct LogLayout: Equatable, Sendable {
     var kept: Int64 { headEnd + (end - tailStart) }
     var isStored: Bool { storedEnd == end }
     /// The approximate number of bytes of text not yet stored.
-    var unstored: Int { sealed.reduce(open?.size ?? 0) { $0 + $1.size } }
+    var unstored: Int { fullChunks.reduce(open?.size ?? 0) { $0 + $1.size } }
 
     /// Adds the lines of `batch`.
     mutating func add(_ batch: LogBatch) {
-        var place = 0
-        for stretch in batch.stretches {
-            let end = place + stretch.size
-            while place < end { place = add(batch.text, in: place..<end, of: stretch) }
+        var position = 0
+        for segment in batch.segments {
+            let end = position + segment.size
+            while position < end { position = add(batch.text, in: position..<end, of: segment) }
         }
     }
 
@@ -88,11 +88,11 @@ struct LogLayout: Equatable, Sendable {
         guard offset > end else { return }
         switch region {
         case .head:
-            seal()
+            closeChunk()
             region = .tail
         case .tail:
             open = nil
-            sealed.removeAll { $0.start >= tailStart }
+            fullChunks.removeAll { $0.start >= tailStart }
         }
         tailChunks = []
         end = offset
@@ -101,15 +101,15 @@ struct LogLayout: Equatable, Sendable {
 
     /// Appends the unstored lines of `other`, so that none are lost when a second writer is
     /// detected.
-    mutating func takeUnstored(of other: LogLayout) {
-        var place = other.storedEnd
-        for chunk in other.sealed + (other.open.map { [$0] } ?? []) where chunk.end > place {
+    mutating func appendUnstored(of other: LogLayout) {
+        var position = other.storedEnd
+        for chunk in other.fullChunks + (other.open.map { [$0] } ?? []) where chunk.end > position {
             // Lines that `other` dropped for its size limit are missing here as well.
-            if chunk.start > place { skip(to: end + chunk.start - place) }
-            add(chunk.batch.dropping(Int(max(0, place - chunk.start))))
-            place = chunk.end
+            if chunk.start > position { skip(to: end + chunk.start - position) }
+            add(chunk.batch.dropping(Int(max(0, position - chunk.start))))
+            position = chunk.end
         }
-        if other.end > place { skip(to: end + other.end - place) }
+        if other.end > position { skip(to: end + other.end - position) }
     }
 
     /// The writes and removals accumulated since ``markStored()``.
@@ -117,14 +117,14 @@ struct LogLayout: Equatable, Sendable {
         // The head's chunks are never dropped, including those that this change writes.
         let start = max(storedTailStart, headEnd)
         return Change(
-            writes: sealed + (isStored ? [] : open.map { [$0] } ?? []),
+            writes: fullChunks + (isStored ? [] : open.map { [$0] } ?? []),
             dropped: start..<max(start, tailStart)
         )
     }
 
     /// Records that ``change`` has been stored.
     mutating func markStored() {
-        sealed = []
+        fullChunks = []
         storedEnd = end
         storedTailStart = tailStart
     }
@@ -135,49 +135,49 @@ struct LogLayout: Equatable, Sendable {
     private mutating func add(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        of stretch: LogBatch.Stretch
+        of segment: LogBatch.Segment
     ) -> Int {
         let headRoom = region == .head ? headLimit - Int(headEnd) : Int.max
-        let room = min(chunkLimit - (open?.size ?? 0), headRoom)
-        if let cut = Self.lastCut(bytes, in: range, within: room) {
-            append(bytes, in: range.lowerBound..<cut, of: stretch)
+        let capacity = min(chunkLimit - (open?.size ?? 0), headRoom)
+        if let cut = Self.lastCut(bytes, in: range, within: capacity) {
+            append(bytes, in: range.lowerBound..<cut, of: segment)
             return cut
         }
         let newline = bytes.firstIndex(of: LogLine.newline, in: range)
         let cut = newline.map { $0 + 1 } ?? range.upperBound
         if cut - range.lowerBound > headRoom {
-            seal()
+            closeChunk()
             region = .tail
             return range.lowerBound
         }
         guard open == nil else {
-            seal()
+            closeChunk()
             return range.lowerBound
         }
         // A line longer than the chunk limit gets a chunk of its own.
-        append(bytes, in: range.lowerBound..<cut, of: stretch)
+        append(bytes, in: range.lowerBound..<cut, of: segment)
         return cut
     }
 
-    /// The end of the last line that ends within the first `room` bytes of the range.
-    private static func lastCut(_ bytes: [UInt8], in range: Range<Int>, within room: Int) -> Int? {
-        guard room > 0 else { return nil }
-        guard room < range.count else { return range.upperBound }
-        let start = range.lowerBound..<range.lowerBound + room
+    /// The end of the last line that ends within the first `capacity` bytes of the range.
+    private static func lastCut(_ bytes: [UInt8], in range: Range<Int>, within capacity: Int) -> Int? {
+        guard capacity > 0 else { return nil }
+        guard capacity < range.count else { return range.upperBound }
+        let start = range.lowerBound..<range.lowerBound + capacity
         return bytes.lastIndex(of: LogLine.newline, in: start).map { $0 + 1 }
     }
 
     private mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        of stretch: LogBatch.Stretch
+        of segment: LogBatch.Segment
     ) {
         if open == nil {
             open = LogChunk(start: end)
             if region == .tail { tailChunks.append(end) }
         }
         // Mutates in place, because copying the chunk would copy its text.
-        open?.add(bytes, in: range, of: stretch)
+        open?.add(bytes, in: range, of: segment)
         end += Int64(range.count)
         switch region {
         case .head:
@@ -187,8 +187,8 @@ struct LogLayout: Equatable, Sendable {
         }
     }
 
-    private mutating func seal() {
-        if let open, open.end > storedEnd { sealed.append(open) }
+    private mutating func closeChunk() {
+        if let open, open.end > storedEnd { fullChunks.append(open) }
         open = nil
     }
 
@@ -196,8 +196,8 @@ struct LogLayout: Equatable, Sendable {
     private mutating func dropOldest() {
         while end - tailStart > tailLimit, let oldest = tailChunks.popFirst() {
             tailStart = tailChunks.first ?? end
-            if let place = sealed.firstIndex(where: { $0.start == oldest }) {
-                sealed.remove(at: place)
+            if let position = fullChunks.firstIndex(where: { $0.start == oldest }) {
+                fullChunks.remove(at: position)
             }
         }
         if tailChunks.isEmpty { open = nil }

@@ -56,7 +56,7 @@ extension LogPage {
             isComplete: isComplete,
             missing: bounds[0]..<bounds[1]
         )
-        guard isSound else { return nil }
+        guard isValid else { return nil }
     }
 
     private static func value(_ offset: Int64, _ line: LogLine) -> Value {
@@ -73,8 +73,8 @@ extension LogPage {
             "o": .integer(offset), "t": .integer(line.at.unixMilliseconds),
             "s": .string(line.stream.rawValue),
         ]
-        if let words = String(validating: text, as: UTF8.self) {
-            members["l"] = .string(words)
+        if let string = String(validating: text, as: UTF8.self) {
+            members["l"] = .string(string)
         } else {
             members["x"] = .string(
                 text.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()

@@ -9,10 +9,10 @@ extension LogPage {
     package static let packedType = "application/vnd.rota.log-page"
 
     package var packed: [UInt8] {
-        let heads = stretches.map { stretch -> Value in
+        let heads = segments.map { segment -> Value in
             [
-                .integer(stretch.offset), .string(stretch.stream.rawValue),
-                .integer(stretch.at.unixMilliseconds), .of(stretch.text.count),
+                .integer(segment.offset), .string(segment.stream.rawValue),
+                .integer(segment.at.unixMilliseconds), .of(segment.text.count),
             ]
         }
         var bytes = JSON.bytes([
@@ -20,9 +20,9 @@ extension LogPage {
             "complete": .bool(isComplete), "from": .integer(missing.lowerBound),
             "until": .integer(missing.upperBound),
         ])
-        bytes.reserveCapacity(stretches.reduce(bytes.count + 1) { $0 + $1.text.count })
+        bytes.reserveCapacity(segments.reduce(bytes.count + 1) { $0 + $1.text.count })
         bytes.append(LogLine.newline)
-        for stretch in stretches { bytes += stretch.text }
+        for segment in segments { bytes += segment.text }
         return bytes
     }
 
@@ -33,30 +33,30 @@ extension LogPage {
             let next = head["next"]?.integer, let end = head["end"]?.integer,
             let from = head["from"]?.integer, let until = head["until"]?.integer, from <= until
         else { return nil }
-        var (stretches, place) = ([Stretch](), newline + 1)
+        var (segments, position) = ([Segment](), newline + 1)
         for item in head.items("stretches") {
             guard let fields = item.array, fields.count == 4, let offset = fields[0].integer,
                 let stream = fields[1].string.flatMap(LogStream.init), let time = fields[2].integer,
-                let size = fields[3].integer.map({ Int($0) }), size > 0, size <= bytes.count - place
+                let size = fields[3].integer.map({ Int($0) }), size > 0, size <= bytes.count - position
             else { return nil }
-            let text = Array(bytes[place..<place + size])
-            stretches.append(
-                Stretch(
+            let text = Array(bytes[position..<position + size])
+            segments.append(
+                Segment(
                     offset: offset,
                     stream: stream,
                     at: Instant(unixMilliseconds: time),
                     text: text
                 )
             )
-            place += size
+            position += size
         }
         self.init(
-            stretches: stretches,
+            segments: segments,
             next: next,
             end: end,
             isComplete: head["complete"] == true,
             missing: from..<until
         )
-        guard isSound, place == bytes.count else { return nil }
+        guard isValid, position == bytes.count else { return nil }
     }
 }

@@ -7,41 +7,41 @@ extension LogPage {
     ///
     /// `nil` for an invalid page, whose lines are out of order, overlap, or lie beyond its end.
     package var pieces: [(start: Int64, batch: LogBatch)]? {
-        guard isSound else { return nil }
+        guard isValid else { return nil }
         var pieces: [(start: Int64, batch: LogBatch)] = []
         var reached: Int64 = 0
-        for stretch in stretches {
-            if stretch.offset > reached || pieces.isEmpty {
-                pieces.append((stretch.offset, LogBatch()))
+        for segment in segments {
+            if segment.offset > reached || pieces.isEmpty {
+                pieces.append((segment.offset, LogBatch()))
             }
             pieces[pieces.count - 1].batch.append(
-                stretch.text,
-                in: stretch.text.indices,
-                from: stretch.stream,
-                at: stretch.at
+                segment.text,
+                in: segment.text.indices,
+                from: segment.stream,
+                at: segment.at
             )
-            reached = stretch.end
+            reached = segment.end
         }
         return pieces
     }
 
     /// Whether the page is valid: its lines are in order and within its end, and its numbers are in
     /// safe ranges.
-    var isSound: Bool {
+    var isValid: Bool {
         var reached: Int64 = 0
-        for stretch in stretches {
-            guard stretch.offset >= reached, stretch.offset <= Self.lastOffset else { return false }
-            guard Self.times.contains(stretch.at.unixMilliseconds) else { return false }
-            reached = stretch.end
+        for segment in segments {
+            guard segment.offset >= reached, segment.offset <= Self.maxOffset else { return false }
+            guard Self.validTimes.contains(segment.at.unixMilliseconds) else { return false }
+            reached = segment.end
         }
         guard 0 <= missing.lowerBound, missing.isEmpty || missing.upperBound <= end else {
             return false
         }
-        return reached <= next && next <= end && end <= Self.lastOffset
+        return reached <= next && next <= end && end <= Self.maxOffset
     }
 
     /// The highest valid offset: far beyond any real log, and far below integer overflow.
-    static let lastOffset: Int64 = 1 << 60
+    static let maxOffset: Int64 = 1 << 60
     /// The valid timestamps in Unix milliseconds: the years 1 to 9999.
-    static let times: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
+    static let validTimes: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
 }

@@ -6,7 +6,7 @@ package import Vocabulary
 /// Consecutive lines of a log, with the log's current length and state.
 package struct LogPage: Equatable, Sendable {
     /// Lines that came from one stream at one time, as the bytes that were printed.
-    package struct Stretch: Equatable, Sendable {
+    package struct Segment: Equatable, Sendable {
         package let offset: Int64
         package let stream: LogStream
         package let at: Instant
@@ -17,19 +17,19 @@ package struct LogPage: Equatable, Sendable {
 
         /// Its lines, with the offset each starts at.
         package var lines: [(offset: Int64, line: LogLine)] {
-            var (lines, place) = ([(offset: Int64, line: LogLine)](), 0)
-            while place < text.count {
-                let newline = text.firstIndex(of: LogLine.newline, in: place..<text.count)
-                let bytes = Array(text[place..<(newline ?? text.count)])
+            var (lines, position) = ([(offset: Int64, line: LogLine)](), 0)
+            while position < text.count {
+                let newline = text.firstIndex(of: LogLine.newline, in: position..<text.count)
+                let bytes = Array(text[position..<(newline ?? text.count)])
                 let line = LogLine(stream: stream, at: at, text: bytes, isOpen: newline == nil)
-                lines.append((offset &+ Int64(place), line))
-                place += line.size
+                lines.append((offset &+ Int64(position), line))
+                position += line.size
             }
             return lines
         }
     }
 
-    package let stretches: [Stretch]
+    package let segments: [Segment]
     /// The offset at which to continue reading.
     package let next: Int64
     /// The offset after everything printed so far.
@@ -41,7 +41,7 @@ package struct LogPage: Equatable, Sendable {
     /// The page's lines, each with its start offset.
     ///
     /// - Complexity: Allocates an array for each line, on every access.
-    package var lines: [(offset: Int64, line: LogLine)] { stretches.flatMap(\.lines) }
+    package var lines: [(offset: Int64, line: LogLine)] { segments.flatMap(\.lines) }
 
     /// Pages are equal if their lines are, however these are grouped.
     package static func == (lhs: Self, rhs: Self) -> Bool {
@@ -61,8 +61,8 @@ extension LogPage {
         missing: Range<Int64>
     ) {
         self.init(
-            stretches: lines.map {
-                Stretch(offset: $0, stream: $1.stream, at: $1.at, text: $1.printed)
+            segments: lines.map {
+                Segment(offset: $0, stream: $1.stream, at: $1.at, text: $1.printed)
             },
             next: next,
             end: end,

@@ -12,7 +12,7 @@ struct LogPageBuilder {
     private let missing: Range<Int64>
     private let isComplete: Bool
     private var size = 0
-    private var stretches: [LogPage.Stretch] = []
+    private var segments: [LogPage.Segment] = []
     private var next: Int64
 
     init(from offset: Int64, limit: Int, end: Int64, missing: Range<Int64>, isComplete: Bool) {
@@ -28,36 +28,36 @@ struct LogPageBuilder {
     /// Adds the requested lines of `chunk`; returns whether there is room for more.
     mutating func add(_ chunk: LogChunk) -> Bool {
         let text = chunk.batch.text
-        var place = 0
-        for stretch in chunk.batch.stretches {
-            let range = place..<place + stretch.size
-            place = range.upperBound
-            guard chunk.start + Int64(place) > start else { continue }
+        var position = 0
+        for segment in chunk.batch.segments {
+            let range = position..<position + segment.size
+            position = range.upperBound
+            guard chunk.start + Int64(position) > start else { continue }
             let before = range.prefix(Int(max(0, start - chunk.start - Int64(range.lowerBound))))
             let first =
                 text.lastIndex(of: LogLine.newline, in: before).map { $0 + 1 } ?? range.lowerBound
             // The first line is taken whatever its size.
-            let least = size == 0 ? chunk.batch.endOfLine(in: first..<place) - first : 0
+            let least = size == 0 ? chunk.batch.endOfLine(in: first..<position) - first : 0
             // A chunk may have grown since its row was read.
             let room = min(max(least, limit - size), Int(max(0, end - chunk.start - Int64(first))))
             let last =
-                room >= place - first
-                ? place
+                room >= position - first
+                ? position
                 : text.lastIndex(of: LogLine.newline, in: first..<first + room).map { $0 + 1 }
                     ?? first
             if last > first {
-                stretches.append(
+                segments.append(
                     .init(
                         offset: chunk.start + Int64(first),
-                        stream: stretch.stream,
-                        at: stretch.at,
+                        stream: segment.stream,
+                        at: segment.at,
                         text: Array(text[first..<last])
                     )
                 )
                 size += last - first
                 next = chunk.start + Int64(last)
             }
-            guard last == place else { return false }
+            guard last == position else { return false }
         }
         return size < limit
     }
@@ -66,7 +66,7 @@ struct LogPageBuilder {
         // The dropped range will never arrive, so the reader continues after it.
         let next = missing.contains(next) ? missing.upperBound : next
         return LogPage(
-            stretches: stretches,
+            segments: segments,
             next: next,
             end: end,
             isComplete: isComplete,

@@ -7,46 +7,46 @@ package import Vocabulary
 /// The byte string to search for.
 package struct LogNeedle: Equatable, Sendable {
     /// The case sensitivity of a search; only ASCII letters are folded.
-    package enum Letters: Equatable, Sendable {
+    package enum CaseMode: Equatable, Sendable {
         case exact
         case anyCase
     }
 
     package let bytes: [UInt8]
-    package let letters: Letters
+    package let caseMode: CaseMode
     /// Both cases of the first byte; empty if only one byte value can start a match.
-    private let firsts: [UInt8]
+    private let firstBytes: [UInt8]
 
     /// Creates a search string; an empty one matches every line.
-    package init(_ bytes: [UInt8], _ letters: Letters = .exact) {
-        self.bytes = letters == .anyCase ? bytes.map(Self.lower) : bytes
-        self.letters = letters
+    package init(_ bytes: [UInt8], _ caseMode: CaseMode = .exact) {
+        self.bytes = caseMode == .anyCase ? bytes.map(Self.lower) : bytes
+        self.caseMode = caseMode
         let first = self.bytes.first
         let upper = first.map { (0x61...0x7A).contains($0) ? $0 - 0x20 : $0 }
-        firsts = letters == .anyCase && first != upper ? [first, upper].compactMap { $0 } : []
+        firstBytes = caseMode == .anyCase && first != upper ? [first, upper].compactMap { $0 } : []
     }
 
     /// Whether `text` contains the search string.
     package func isIn(_ text: [UInt8]) -> Bool {
         guard let first = bytes.first else { return true }
-        var place = 0
-        while place + bytes.count <= text.count {
-            let range = place..<text.count - bytes.count + 1
+        var position = 0
+        while position + bytes.count <= text.count {
+            let range = position..<text.count - bytes.count + 1
             let found =
-                firsts.isEmpty
+                firstBytes.isEmpty
                 ? text.firstIndex(of: first, in: range)
-                : firsts.compactMap { text.firstIndex(of: $0, in: range) }.min()
+                : firstBytes.compactMap { text.firstIndex(of: $0, in: range) }.min()
             guard let found else { return false }
             if matches(text, at: found) { return true }
-            place = found + 1
+            position = found + 1
         }
         return false
     }
 
-    private func matches(_ text: [UInt8], at place: Int) -> Bool {
+    private func matches(_ text: [UInt8], at position: Int) -> Bool {
         for index in bytes.indices {
-            let byte = text[place + index]
-            if (letters == .anyCase ? Self.lower(byte) : byte) != bytes[index] { return false }
+            let byte = text[position + index]
+            if (caseMode == .anyCase ? Self.lower(byte) : byte) != bytes[index] { return false }
         }
         return true
     }
@@ -97,7 +97,7 @@ private struct OpenLines {
 
     /// Whether a match ends in `line`, even one begun in an earlier piece; true once per whole
     /// line.
-    mutating func isNews(_ needle: LogNeedle, in line: LogLine) -> Bool {
+    mutating func isNewMatch(_ needle: LogNeedle, in line: LogLine) -> Bool {
         guard line.isOpen || !parts.isEmpty else { return needle.isIn(line.text) }
         let before = parts.removeValue(forKey: line.stream)
         let text = (before?.text ?? []) + line.text
@@ -134,7 +134,7 @@ extension LogReader {
         repeat {
             let page = try await read(run, from: offset, limit: LogPage.readingBytes)
             let stop = end ?? page.end
-            for (offset, line) in page.lines where offset < stop && open.isNews(needle, in: line) {
+            for (offset, line) in page.lines where offset < stop && open.isNewMatch(needle, in: line) {
                 hits.count += 1
                 if hits.lines.count < limit { hits.lines.append((offset, line)) }
             }

@@ -49,7 +49,7 @@ package protocol LogSink: LogReader {
     /// Replaces the stored progress and results of `run`, even if its log is closed.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
-    func note(_ facts: RunFacts, of run: RunID) async throws(LogError)
+    func record(_ facts: RunFacts, of run: RunID) async throws(LogError)
     /// Marks the log complete and notifies following readers; closing it again changes nothing.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
@@ -96,7 +96,7 @@ package protocol LogReader: Sendable {
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func facts(of run: RunID) async throws(LogError) -> RunFacts
     /// Returns the length of each existing log of `runs`; cheap, since no line is read.
-    func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength]
+    func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength]
     /// Returns the first page of each existing log of `runs`.
     func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     /// Waits until the log of `run` grows beyond `offset`, is closed or removed, at most `timeout`.
@@ -121,17 +121,17 @@ extension LogReader {
     }
 
     /// Returns the length of each existing log, querying the logs one at a time.
-    package func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
-        var stands: [RunID: LogLength] = [:]
+    package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
+        var lengths: [RunID: LogLength] = [:]
         for run in runs {
             do throws(LogError) {
                 let page = try await read(run, from: .max, limit: 0)
-                stands[run] = LogLength(end: page.end, isComplete: page.isComplete)
+                lengths[run] = LogLength(end: page.end, isComplete: page.isComplete)
             } catch .noSuchLog {
                 continue
             }
         }
-        return stands
+        return lengths
     }
 }
 

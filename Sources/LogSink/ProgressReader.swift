@@ -20,26 +20,26 @@ package enum ProgressLine: Equatable, Sendable {
     /// A number with a dot is a fraction, `0.4`, and one without is a percentage, `40`; both are
     /// rounded down, so that 100 means done. A trailing carriage return is ignored.
     package init?(_ line: [UInt8]) {
-        guard line.starts(with: Self.mark), line.count <= 2 * Self.textLimit else { return nil }
+        guard line.starts(with: Self.marker), line.count <= 2 * Self.textLimit else { return nil }
         let text = line.last == 0x0D ? line.dropLast() : line[...]
-        guard let text = String(validating: text.dropFirst(Self.mark.count), as: UTF8.self) else {
+        guard let text = String(validating: text.dropFirst(Self.marker.count), as: UTF8.self) else {
             return nil
         }
-        let words = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-        let rest = words.count > 1 ? words[1] : ""
-        switch words[0] {
+        let fields = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
+        let rest = fields.count > 1 ? fields[1] : ""
+        switch fields[0] {
         case "progress": self.init(progress: rest)
         case "set": self.init(result: rest)
         case _: return nil
         }
     }
 
-    static let mark = Array("::".utf8)
+    static let marker = Array("::".utf8)
 
     private init?(progress text: Substring) {
-        let words = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-        let rest = words.count > 1 ? String(words[1]) : ""
-        guard let number = words.first, let percent = Self.percent(number),
+        let fields = text.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
+        let rest = fields.count > 1 ? String(fields[1]) : ""
+        guard let number = fields.first, let percent = Self.percent(number),
             rest.utf8.count <= Self.textLimit
         else { return nil }
         self = .progress(percent: percent, text: rest)
@@ -97,7 +97,7 @@ package struct ProgressReader: Equatable, Sendable {
         var results: [(name: String, line: ProgressLine)] = []
         Self.eachMarked(in: batch) { bytes in
             switch ProgressLine(bytes) {
-            case nil: noteRefusal(of: bytes)
+            case nil: recordRejection(of: bytes)
             case .progress(let percent, let text):
                 progress = .progress(percent: percent, text: text)
             case .result(let name, _) where reserved.contains(name): break
@@ -115,8 +115,8 @@ package struct ProgressReader: Equatable, Sendable {
     }
 
     /// Records why `line` was rejected, if it is an invalid `::set`.
-    private mutating func noteRefusal(of line: [UInt8]) {
-        let start = ProgressLine.mark + "set ".utf8
+    private mutating func recordRejection(of line: [UInt8]) {
+        let start = ProgressLine.marker + "set ".utf8
         guard line.starts(with: start), let sign = line.firstIndex(of: UInt8(ascii: "=")) else {
             return
         }
@@ -136,17 +136,17 @@ package struct ProgressReader: Equatable, Sendable {
     /// Calls `body` with each line of task output that begins with `::`.
     private static func eachMarked(in batch: LogBatch, _ body: ([UInt8]) -> Void) {
         let text = batch.text
-        let colon = ProgressLine.mark[0]
+        let colon = ProgressLine.marker[0]
         var start = 0
-        for stretch in batch.stretches {
-            let end = start + stretch.size
-            while start < end, stretch.stream != .note {
+        for segment in batch.segments {
+            let end = start + segment.size
+            while start < end, segment.stream != .note {
                 // One search skips all lines without a colon.
-                guard let place = text.firstIndex(of: colon, in: start..<end) else { break }
-                let newline = text.firstIndex(of: LogLine.newline, in: place..<end)
-                let isFirst = place == start || text[place - 1] == LogLine.newline
-                if isFirst, place + 1 < end, text[place + 1] == colon {
-                    body(Array(text[place..<(newline ?? end)]))
+                guard let position = text.firstIndex(of: colon, in: start..<end) else { break }
+                let newline = text.firstIndex(of: LogLine.newline, in: position..<end)
+                let isFirst = position == start || text[position - 1] == LogLine.newline
+                if isFirst, position + 1 < end, text[position + 1] == colon {
+                    body(Array(text[position..<(newline ?? end)]))
                 }
                 start = newline.map { $0 + 1 } ?? end
             }

@@ -23,22 +23,22 @@ package struct SavedLog: Sendable {
 
     /// The part as a document; a stretch is its offset, stream, time, and text in Base64.
     package var value: Value {
-        var stretches: [Value] = []
+        var segments: [Value] = []
         for (start, batch) in part.pieces {
-            var place = 0
-            for stretch in batch.stretches {
-                let text = Base64Codec.text(Array(batch.text[place..<place + stretch.size]))
-                stretches.append([
-                    .integer(start + Int64(place)), .string(stretch.stream.rawValue),
-                    .integer(stretch.at.unixMilliseconds), .string(text),
+            var position = 0
+            for segment in batch.segments {
+                let text = Base64Codec.text(Array(batch.text[position..<position + segment.size]))
+                segments.append([
+                    .integer(start + Int64(position)), .string(segment.stream.rawValue),
+                    .integer(segment.at.unixMilliseconds), .string(text),
                 ])
-                place += stretch.size
+                position += segment.size
             }
         }
         return [
             "run": .string(run.text), "job": .string(job.text), "node": .string(node.text),
             "from": .integer(part.offset), "next": .integer(part.next), "last": .bool(part.isLast),
-            "stretches": .array(stretches), "facts": facts.value,
+            "stretches": .array(segments), "facts": facts.value,
         ]
     }
 
@@ -52,9 +52,9 @@ package struct SavedLog: Sendable {
     private init?(_ value: Value) {
         guard let run = value["run"]?.string, let job = value["job"]?.string,
             let node = value["node"]?.string, let offset = value["from"]?.integer,
-            let next = value["next"]?.integer, (0...LogPage.lastOffset).contains(next),
-            let isLast = value["last"]?.bool, let stretches = value["stretches"]?.array,
-            let pieces = Self.pieces(of: stretches, before: next),
+            let next = value["next"]?.integer, (0...LogPage.maxOffset).contains(next),
+            let isLast = value["last"]?.bool, let segments = value["stretches"]?.array,
+            let pieces = Self.pieces(of: segments, before: next),
             let facts = value["facts"].flatMap({ RunFacts($0) })
         else { return nil }
         self.run = RunID(run)
@@ -64,14 +64,14 @@ package struct SavedLog: Sendable {
         self.facts = facts
     }
 
-    /// Decodes `stretches`; returns `nil` unless they are in order and lie before `end`.
-    private static func pieces(of stretches: [Value], before end: Int64) -> [LogPart.Piece]? {
+    /// Decodes `segments`; returns `nil` unless they are in order and lie before `end`.
+    private static func pieces(of segments: [Value], before end: Int64) -> [LogPart.Piece]? {
         var pieces: [LogPart.Piece] = []
         var reached: Int64 = 0
-        for stretch in stretches {
-            guard let fields = stretch.array, fields.count == 4, let start = fields[0].integer,
+        for segment in segments {
+            guard let fields = segment.array, fields.count == 4, let start = fields[0].integer,
                 let stream = fields[1].string.flatMap({ LogStream(rawValue: $0) }),
-                let time = fields[2].integer, LogPage.times.contains(time),
+                let time = fields[2].integer, LogPage.validTimes.contains(time),
                 let text = fields[3].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) }),
                 reached <= start, start <= end - Int64(text.count)
             else { return nil }

@@ -9,8 +9,8 @@ internal import Vocabulary
 /// bytes start no secret, which is nearly all, cost a nanosecond each. Memory: 24 bytes per byte of
 /// secret.
 package struct SecretMask: Sendable {
-    package static let shortest = 4
-    package static let longest = 4_096
+    package static let minLength = 4
+    package static let maxLength = 4_096
     /// The maximum total size of the secrets in one mask; the caller must enforce it.
     package static let byteLimit = 1 << 20
 
@@ -48,11 +48,12 @@ package struct SecretMask: Sendable {
 
     /// Creates a mask for `secrets`.
     ///
-    /// Each line of a secret is masked separately, and a line longer than ``longest`` is split into
-    /// pieces. Lines shorter than ``shortest`` are ignored, since they would mask much of a log.
+    /// Each line of a secret is masked separately, and a line longer than ``maxLength`` is split
+    /// into pieces. Lines shorter than ``minLength`` are ignored, since they would mask much of a
+    /// log.
     package init(_ secrets: [[UInt8]]) {
         let lines = secrets.flatMap { $0.split { $0 == LogLine.newline || $0 == 0x0D } }
-        let distinct = Set(lines.filter { $0.count >= Self.shortest }.flatMap(Self.pieces))
+        let distinct = Set(lines.filter { $0.count >= Self.minLength }.flatMap(Self.pieces))
         guard !distinct.isEmpty else { return }
         beginnings = [UInt64](repeating: 0, count: 1_024)
         for secret in distinct {
@@ -60,16 +61,16 @@ package struct SecretMask: Sendable {
             let pair = Int(secret[0]) << 8 | Int(secret[1])
             beginnings[pair >> 6] |= 1 << UInt64(pair & 63)
         }
-        connect()
+        computeFallbacks()
     }
 
     package var isEmpty: Bool { nodes.count == 1 }
 
     /// Splits `line` into pieces that cover all of it; the last is made long enough to be masked.
     private static func pieces(of line: ArraySlice<UInt8>) -> [[UInt8]] {
-        stride(from: 0, to: line.count, by: longest).map { start in
+        stride(from: 0, to: line.count, by: maxLength).map { start in
             let rest = line.dropFirst(start)
-            return Array(rest.count < shortest ? line.suffix(shortest) : rest.prefix(longest))
+            return Array(rest.count < minLength ? line.suffix(minLength) : rest.prefix(maxLength))
         }
     }
 
@@ -92,7 +93,7 @@ package struct SecretMask: Sendable {
     }
 
     /// Computes each node's fallback, breadth first.
-    private mutating func connect() {
+    private mutating func computeFallbacks() {
         var queue: [Int32] = [0]
         var next = 0
         while next < queue.count {
@@ -143,14 +144,14 @@ package struct SecretMask: Sendable {
     func nextBeginning(in bytes: [UInt8], from start: Int) -> Int {
         unsafe bytes.withUnsafeBytes { bytes in
             unsafe beginnings.withUnsafeBufferPointer { beginnings in
-                var place = start
+                var position = start
                 let last = bytes.count - 1
-                while place < last {
-                    let pair = unsafe Int(bytes[place]) << 8 | Int(bytes[place + 1])
+                while position < last {
+                    let pair = unsafe Int(bytes[position]) << 8 | Int(bytes[position + 1])
                     if unsafe beginnings[pair >> 6] >> UInt64(pair & 63) & 1 != 0 { break }
-                    place += 1
+                    position += 1
                 }
-                return place
+                return position
             }
         }
     }
@@ -159,7 +160,7 @@ package struct SecretMask: Sendable {
 /// Replaces secrets in a stream of bytes with `***`, however the stream is split up.
 ///
 /// Overlapping secrets are masked as one. Bytes that may begin a secret are held back, at most
-/// ``SecretMask/longest`` of them and never beyond the end of a line.
+/// ``SecretMask/maxLength`` of them and never beyond the end of a line.
 package struct SecretFilter: Sendable {
     private let mask: SecretMask
     private var node: Int32 = 0
@@ -168,7 +169,7 @@ package struct SecretFilter: Sendable {
     /// The number of leading held bytes that an already emitted `***` covers.
     private var covered = 0
     /// The ranges of secrets among the held bytes after the covered ones.
-    private var finds: [Range<Int>] = []
+    private var matches: [Range<Int>] = []
 
     package init(_ mask: SecretMask) {
         self.mask = mask
@@ -179,16 +180,16 @@ package struct SecretFilter: Sendable {
         guard !mask.isEmpty else { return bytes }
         var output: [UInt8] = []
         output.reserveCapacity(bytes.count + held.count)
-        var place = 0
-        while place < bytes.count {
+        var position = 0
+        while position < bytes.count {
             if node == 0 {
                 release(into: &output, keeping: 0)
-                let next = mask.nextBeginning(in: bytes, from: place)
-                output += bytes[place..<next]
-                place = next
+                let next = mask.nextBeginning(in: bytes, from: position)
+                output += bytes[position..<next]
+                position = next
             }
-            let byte = bytes[place]
-            place += 1
+            let byte = bytes[position]
+            position += 1
             held.append(byte)
             node = mask.step(node, byte)
             let length = mask.found(at: node)
@@ -208,14 +209,14 @@ package struct SecretFilter: Sendable {
 
     private mutating func cover(_ found: Range<Int>) {
         var found = found
-        while let last = finds.last, last.upperBound > found.lowerBound {
+        while let last = matches.last, last.upperBound > found.lowerBound {
             found = min(last.lowerBound, found.lowerBound)..<found.upperBound
-            finds.removeLast()
+            matches.removeLast()
         }
         if found.lowerBound < covered {
             covered = found.upperBound
         } else {
-            finds.append(found)
+            matches.append(found)
         }
     }
 
@@ -223,22 +224,22 @@ package struct SecretFilter: Sendable {
     private mutating func release(into output: inout [UInt8], keeping count: Int) {
         let end = held.count - count
         guard end > 0 else { return }
-        var place = min(covered, end)
+        var position = min(covered, end)
         var coveredNow = max(0, covered - end)
         var left: [Range<Int>] = []
-        for find in finds {
-            guard find.lowerBound < end else {
-                left.append(find.lowerBound - end..<find.upperBound - end)
+        for match in matches {
+            guard match.lowerBound < end else {
+                left.append(match.lowerBound - end..<match.upperBound - end)
                 continue
             }
-            output += held[place..<find.lowerBound]
+            output += held[position..<match.lowerBound]
             output += SecretMask.cover
-            place = min(find.upperBound, end)
-            coveredNow = max(coveredNow, find.upperBound - end)
+            position = min(match.upperBound, end)
+            coveredNow = max(coveredNow, match.upperBound - end)
         }
-        output += held[place..<end]
+        output += held[position..<end]
         held.removeFirst(end)
         covered = coveredNow
-        finds = left
+        matches = left
     }
 }

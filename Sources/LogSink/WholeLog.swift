@@ -39,17 +39,17 @@ extension WholeLog {
     /// The document sent to a neighbour: run, job, bytes and seconds to keep, and the stretches.
     package var value: Value {
         var rest = lines.text[...]
-        let stretches = lines.stretches.map { stretch -> Value in
-            let text = Base64Codec.text(Array(rest.prefix(stretch.size)))
-            rest = rest.dropFirst(stretch.size)
+        let segments = lines.segments.map { segment -> Value in
+            let text = Base64Codec.text(Array(rest.prefix(segment.size)))
+            rest = rest.dropFirst(segment.size)
             return [
-                .string(stretch.stream.rawValue), .integer(stretch.at.unixMilliseconds),
+                .string(segment.stream.rawValue), .integer(segment.at.unixMilliseconds),
                 .string(text),
             ]
         }
         return [
             .string(run.text), .string(job.text), .of(keep.logBytes),
-            .integer(keep.age.components.seconds), .array(stretches),
+            .integer(keep.age.components.seconds), .array(segments),
         ]
     }
 
@@ -57,13 +57,13 @@ extension WholeLog {
     package init?(_ value: Value) {
         guard let parts = value.array, parts.count == 5, let run = parts[0].string,
             let job = parts[1].string, let bytes = parts[2].integer, let age = parts[3].integer,
-            let stretches = parts[4].array
+            let segments = parts[4].array
         else { return nil }
         var lines = LogBatch()
-        for stretch in stretches {
-            guard let fields = stretch.array, fields.count == 3,
+        for segment in segments {
+            guard let fields = segment.array, fields.count == 3,
                 let stream = fields[0].string.flatMap(LogStream.init),
-                let time = fields[1].integer, LogPage.times.contains(time),
+                let time = fields[1].integer, LogPage.validTimes.contains(time),
                 let text = fields[2].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) })
             else { return nil }
             lines.append(text, in: text.indices, from: stream, at: Instant(unixMilliseconds: time))
@@ -89,7 +89,7 @@ extension LogSink {
         } catch .closed {
             return
         }
-        if !log.facts.isEmpty { try await note(log.facts, of: log.run) }
+        if !log.facts.isEmpty { try await record(log.facts, of: log.run) }
         try await close(log.run)
     }
 }

@@ -200,7 +200,7 @@ extension NodeParts {
             client: client,
             neighbour: {
                 let nodes = gossip.members.aliveNodes.filter { !$0.httpAddress.isEmpty }
-                let chosen = CopyChoice.ranked(nodes.map(\.name), for: me).first
+                let chosen = LogCopyPlacement.ranked(nodes.map(\.name), for: me).first
                 return nodes.first { $0.name == chosen }
                     .map { LogCopier.Neighbour(name: $0.name, address: $0.httpAddress) }
             },

@@ -14,17 +14,17 @@ import Vocabulary
         var moved = 0
         var chosen: Set<NodeName> = []
         for node in nodes {
-            let ranked = CopyChoice.ranked(nodes, for: node)
+            let ranked = LogCopyPlacement.ranked(nodes, for: node)
             #expect(ranked.count == 19 && !ranked.contains(node))
-            #expect(CopyChoice.ranked(nodes.reversed(), for: node) == ranked)
+            #expect(LogCopyPlacement.ranked(nodes.reversed(), for: node) == ranked)
             chosen.insert(ranked[0])
-            let left = CopyChoice.ranked(nodes.filter { $0 != NodeName("n7") }, for: node)
+            let left = LogCopyPlacement.ranked(nodes.filter { $0 != NodeName("n7") }, for: node)
             if left[0] != ranked[0] { moved += 1 }
             #expect(left == ranked.filter { $0 != NodeName("n7") })
         }
         #expect(moved < 6)
         #expect(chosen.count > 8)
-        #expect(CopyChoice.ranked([NodeName("n1")], for: NodeName("n1")).isEmpty)
+        #expect(LogCopyPlacement.ranked([NodeName("n1")], for: NodeName("n1")).isEmpty)
     }
 
     private func page(_ lines: [(Int64, String)], next: Int64, end: Int64) -> LogPage {
@@ -94,14 +94,14 @@ import Vocabulary
             if index.isMultiple(of: 2) { try await sink.close(run) }
         }
         for reader: any LogReader in [sink, SQLiteLogReader(path: path)] {
-            let stands = try await reader.stands(of: runs)
+            let stands = try await reader.lengths(of: runs)
             #expect(stands.count == 800)
             #expect(stands[runs[0]] == nil)
             #expect(stands[runs[10]] == LogLength(end: 3, isComplete: true))
             #expect(stands[runs[1_199]] == LogLength(end: 5, isComplete: false))
         }
         let none = SQLiteLogReader(path: folder.path + "/none.db")
-        #expect(try await none.stands(of: runs).isEmpty)
+        #expect(try await none.lengths(of: runs).isEmpty)
     }
 
     @Test func `what is skipped is missing, also for who opens the file again`() async throws {

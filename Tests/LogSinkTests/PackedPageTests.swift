@@ -25,7 +25,7 @@ import Vocabulary
         }
         #expect(LogPage(packed: page.packed + [0x61]) == nil)
         let beyond = LogPage(
-            stretches: page.stretches,
+            segments: page.segments,
             next: 9,
             end: 9,
             isComplete: true,

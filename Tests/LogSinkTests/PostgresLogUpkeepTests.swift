@@ -15,7 +15,7 @@ struct PostgresLogUpkeepTests {
     init() async throws {
         url = try PostgresServer.freshURL()
         sink = try PostgresLogSink(url: url)
-        _ = try await PostgresLogReader(url: url).stands(of: [RunID("none")])
+        _ = try await PostgresLogReader(url: url).lengths(of: [RunID("none")])
         try execute(
             """
             DROP TABLE log_entry, log_job, log_share, log_upkeep;
@@ -47,7 +47,7 @@ struct PostgresLogUpkeepTests {
         try execute("DELETE FROM log WHERE id <= 24; COMMIT")
         #expect(try await sink.prune(limit(6_960)).count == 0)
         #expect(try await sink.prune(limit(6_000)).overLimit == 96)
-        let last = try await sink.stands(of: [RunID("1120"), RunID("1121")])
+        let last = try await sink.lengths(of: [RunID("1120"), RunID("1121")])
         #expect(Array(last.keys) == [RunID("1121")])
     }
 

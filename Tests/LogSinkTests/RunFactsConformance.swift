@@ -27,14 +27,14 @@ import Vocabulary
     func `facts are what was noted last, also of a closed log`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         await #expect(throws: LogError.noSuchLog(run)) { try await sink.facts(of: run) }
-        await #expect(throws: LogError.noSuchLog(run)) { try await sink.note(RunFacts(), of: run) }
+        await #expect(throws: LogError.noSuchLog(run)) { try await sink.record(RunFacts(), of: run) }
         try await sink.open(run, job: UID("a1"), keep: .of(bytes: 1_000))
         #expect(try await sink.facts(of: run) == RunFacts())
-        try await sink.note(Self.facts(10, "reading", rows: "1"), of: run)
+        try await sink.record(Self.facts(10, "reading", rows: "1"), of: run)
         _ = try await sink.append([.out("between")], to: run)
         #expect(try await sink.facts(of: run) == Self.facts(10, "reading", rows: "1"))
         try await sink.close(run)
-        try await sink.note(Self.facts(100, "", rows: "2"), of: run)
+        try await sink.record(Self.facts(100, "", rows: "2"), of: run)
         #expect(try await sink.facts(of: run) == Self.facts(100, "", rows: "2"))
         if backEnd == .sqlite {
             let reader = SQLiteLogReader(path: folder.path + "/logs.db")

@@ -43,7 +43,7 @@ import Vocabulary
         expected: String
     ) async throws {
         let reader = SQLiteLogReader(path: path)
-        let reach = ClosedLog.Reach(age: .seconds(age), count: count, bytes: bytes)
+        let reach = ClosedLog.Limits(age: .seconds(age), count: count, bytes: bytes)
         let now = Instant(unixSeconds: 100)
         #expect(try await reader.lastClosed(reach, at: now).isEmpty)
         var keep = Retention.of(bytes: 1_000)

@@ -255,8 +255,8 @@ private final class CountingReader: LogReader {
         return try await logs.read(run, from: offset, limit: limit)
     }
 
-    func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
-        try await logs.stands(of: runs)
+    func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
+        try await logs.lengths(of: runs)
     }
 
     func facts(of run: RunID) async throws(LogError) -> RunFacts {

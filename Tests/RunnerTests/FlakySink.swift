@@ -68,10 +68,10 @@ final class FlakySink: LogSink {
         return end
     }
 
-    func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
+    func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         notes.withLock { $0 += 1 }
         try refuse(.away, .mute)
-        try await logs.note(facts, of: run)
+        try await logs.record(facts, of: run)
     }
 
     func close(_ run: RunID) async throws(LogError) {

@@ -327,7 +327,7 @@ private struct BrokenSink: LogSink {
         throw .full("test")
     }
 
-    func note(_ facts: RunFacts, of run: RunID) async throws(LogError) { throw .full("test") }
+    func record(_ facts: RunFacts, of run: RunID) async throws(LogError) { throw .full("test") }
     func close(_ run: RunID) async throws(LogError) { throw .full("test") }
 
     func read(

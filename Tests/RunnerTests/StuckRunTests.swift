@@ -226,7 +226,7 @@ private struct SilentSink: LogSink {
         return 0
     }
 
-    func note(_ facts: RunFacts, of run: RunID) async throws(LogError) { await park() }
+    func record(_ facts: RunFacts, of run: RunID) async throws(LogError) { await park() }
     func close(_ run: RunID) async throws(LogError) { await park() }
 
     func read(

@@ -41,11 +41,11 @@ struct OutputBacklog: Sendable {
     ) {
         let size = start.count + range.count
         if tail.isEmpty, head.size + size <= limit / 2 {
-            return head.append(bytes, in: range, behind: start, from: stream, at: now)
+            return head.append(bytes, in: range, prefix: start, from: stream, at: now)
         }
         let room = min(Self.pieceLimit, limit / 16) - (tail.last?.size ?? .max)
         if room < size { tail.append(LogBatch()) }
-        tail[tail.endIndex - 1].append(bytes, in: range, behind: start, from: stream, at: now)
+        tail[tail.endIndex - 1].append(bytes, in: range, prefix: start, from: stream, at: now)
         tailSize += size
         while tailSize > limit - limit / 2, tail.count > 1, let oldest = tail.popFirst() {
             tailSize -= oldest.size

@@ -142,7 +142,7 @@ struct RunLog {
     }
 
     /// The sizes of secrets also masked in base64, whose three forms take four times the space.
-    static let passwordBytes = SecretMask.shortest...1_024
+    static let passwordBytes = SecretMask.minLength...1_024
 
     /// Masks `secrets` in all later output and notes.
     ///

@@ -133,7 +133,7 @@ extension RunManager {
             guard !page.isComplete else { throw .closed(run) }
             return page.end
         case .append(let batch, let start): return try await sink.append(batch, to: run, at: start)
-        case .note(let facts): try await sink.note(facts, of: run)
+        case .note(let facts): try await sink.record(facts, of: run)
         case .close: try await sink.close(run)
         }
         return nil

@@ -13,8 +13,8 @@ enum PostgresLogQueries {
         Step("SELECT \(fields) FROM log WHERE run = $1", [.text(run.text)])
     }
 
-    static func row(_ answer: Rows) -> LogRow? {
-        guard let row = answer.first, let number = row.integer(0), let limit = row.integer(1),
+    static func row(_ response: Rows) -> LogRow? {
+        guard let row = response.first, let number = row.integer(0), let limit = row.integer(1),
             let end = row.integer(2), let headEnd = row.integer(3), let start = row.integer(4),
             let isHeadFull = row.flag(5), let isClosed = row.flag(6)
         else { return nil }
@@ -60,8 +60,8 @@ enum PostgresLogQueries {
         )
     }
 
-    static func chunks(_ answer: Rows) -> [LogChunk] {
-        answer.map { row -> LogChunk? in
+    static func chunks(_ response: Rows) -> [LogChunk] {
+        response.map { row -> LogChunk? in
             guard let start = row.integer(7), let lines = row.bytes(8) else { return nil }
             return LogChunk(start: start, packed: lines)
         }.compactMap { $0 }
@@ -169,9 +169,9 @@ enum PostgresLogQueries {
     }
 
     /// Decodes the end offsets of the logs that are still open.
-    static func ends(_ answer: Rows) -> [RunID: Int64] {
+    static func ends(_ response: Rows) -> [RunID: Int64] {
         var ends: [RunID: Int64] = [:]
-        let open = answer.map { row -> (String, Int64)? in
+        let open = response.map { row -> (String, Int64)? in
             guard row.flag(2) == false, let run = row.text(0), let end = row.integer(1) else {
                 return nil
             }

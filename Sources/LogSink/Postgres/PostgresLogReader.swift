@@ -12,9 +12,9 @@ package actor PostgresLogReader: LogReader {
     private static let interval = Duration.milliseconds(50)
 
     private let loop: EventLoop
-    private let link: PostgresLogLink
+    private let client: PostgresLogClient
     private var waiters = LogWaiters()
-    private var isLooking = false
+    private var isPolling = false
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -25,11 +25,11 @@ package actor PostgresLogReader: LogReader {
     /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
     package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
         let url = try SchemaAddress(log: text, reread: reread)
-        self.init(url, pool: PostgresLogLink.pool(for: url))
+        self.init(url, pool: PostgresLogClient.pool(for: url))
     }
 
     init(_ url: SchemaAddress, pool: ConnectionPool) {
-        link = PostgresLogLink(url, pool: pool)
+        client = PostgresLogClient(url, pool: pool)
         loop = EventLoop(name: "rota-log-read")
     }
 
@@ -56,8 +56,8 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        let answer = try link.repeated([PostgresLogQueries.facts(of: run)])[0]
-        guard let row = answer.first else { throw .noSuchLog(run) }
+        let response = try client.runWithRetry([PostgresLogQueries.facts(of: run)])[0]
+        guard let row = response.first else { throw .noSuchLog(run) }
         return RunFacts(stored: row.text(0))
     }
 
@@ -68,21 +68,21 @@ package actor PostgresLogReader: LogReader {
         count: Int
     ) throws(LogError) -> (row: LogRow, chunks: [LogChunk]) {
         let step = PostgresLogQueries.rowAndChunks(of: run, from: offset, count: count)
-        let answer = try link.repeated([step])[0]
-        guard let row = PostgresLogQueries.row(answer) else { throw .noSuchLog(run) }
-        return (row, PostgresLogQueries.chunks(answer))
+        let response = try client.runWithRetry([step])[0]
+        guard let row = PostgresLogQueries.row(response) else { throw .noSuchLog(run) }
+        return (row, PostgresLogQueries.chunks(response))
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard let answer = ifSuccessful({ try link.repeated([PostgresLogQueries.row(of: run)]) }),
-            let row = PostgresLogQueries.row(answer[0]), !row.isClosed, row.end <= offset
+        guard let response = ifSuccessful({ try client.runWithRetry([PostgresLogQueries.row(of: run)]) }),
+            let row = PostgresLogQueries.row(response[0]), !row.isClosed, row.end <= offset
         else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
             loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
-            armLook()
+            schedulePoll()
         }
     }
 
@@ -95,24 +95,24 @@ package actor PostgresLogReader: LogReader {
         waiters.ended(run)
     }
 
-    private func armLook() {
-        guard !isLooking, !waiters.isEmpty else { return }
-        isLooking = true
+    private func schedulePoll() {
+        guard !isPolling, !waiters.isEmpty else { return }
+        isPolling = true
         loop.call(at: SystemClock.monotonic.advanced(by: Self.interval)) { [weak self] in
-            self?.assumeIsolated { $0.look() }
+            self?.assumeIsolated { $0.poll() }
         }
     }
 
-    private func look() {
-        isLooking = false
+    private func poll() {
+        isPolling = false
         let runs = waiters.runs
         guard !runs.isEmpty else { return }
         // If the query fails, all readers resume and get the error from their next read.
-        let answer = ifSuccessful { try link.repeated([PostgresLogQueries.ends(of: runs)])[0] }
-        let ends = answer.map(PostgresLogQueries.ends) ?? [:]
+        let response = ifSuccessful { try client.runWithRetry([PostgresLogQueries.ends(of: runs)])[0] }
+        let ends = response.map(PostgresLogQueries.ends) ?? [:]
         for run in runs {
             if let end = ends[run] { waiters.grew(run, to: end) } else { waiters.ended(run) }
         }
-        armLook()
+        schedulePoll()
     }
 }

@@ -7,7 +7,7 @@ internal import Vocabulary
 struct PostgresLogSchema {
     static let version: Int64 = 2
     /// Rota's own error code for a schema with unrelated tables, or tables of a newer release.
-    static let foreign = SQLState("ROTA1")
+    static let foreignSchema = SQLState("ROTA1")
 
     private let connection: Connection
     private let schema: String
@@ -28,7 +28,7 @@ struct PostgresLogSchema {
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]
         try connection.configure(schema: schema, settings: settings, until: deadline)
-        if try has(table: "log_upkeep"), try number() == Self.version { return }
+        if try has(table: "log_upkeep"), try storedVersion() == Self.version { return }
         // A process that waits here while another creates the tables does not create them again.
         let lock = Step.once(
             "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))",
@@ -36,12 +36,12 @@ struct PostgresLogSchema {
         )
         _ = try connection.run([.begin, lock], until: deadline)
         // Even with IF NOT EXISTS this needs a privilege that the schema's owner may not have.
-        if try ask("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil {
-            try ask("CREATE SCHEMA \(schema)", [])
+        if try query("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil {
+            try query("CREATE SCHEMA \(schema)", [])
         }
-        switch try number() {
-        case 0: try make()
-        case 1: try connection.execute(Self.second, until: deadline)
+        switch try storedVersion() {
+        case 0: try createTables()
+        case 1: try connection.execute(Self.migrationToV2, until: deadline)
         case Self.version: break
         case let found:
             throw refusal(
@@ -60,8 +60,8 @@ struct PostgresLogSchema {
         )
     }
 
-    private func make() throws(PostgresError) {
-        let names = try ask(
+    private func createTables() throws(PostgresError) {
+        let names = try query(
             """
             SELECT string_agg(relname, ', ') FROM (
                 SELECT relname::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
@@ -82,33 +82,33 @@ struct PostgresLogSchema {
     }
 
     /// Returns the schema version, or 0 if the tables do not exist.
-    private func number() throws(PostgresError) -> Int64 {
+    private func storedVersion() throws(PostgresError) -> Int64 {
         guard try has(table: "log_version") else { return 0 }
-        return try ask("SELECT max(number) FROM \(schema).log_version", []).first?.integer(0) ?? 0
+        return try query("SELECT max(number) FROM \(schema).log_version", []).first?.integer(0) ?? 0
     }
 
     private func has(table: String) throws(PostgresError) -> Bool {
         // Unlike to_regclass, this sees what was committed while we waited for the lock.
         let sql = "SELECT 1 FROM pg_tables WHERE schemaname = $1 AND tablename = $2"
-        return try ask(sql, [.text(schema), .text(table)]).first != nil
+        return try query(sql, [.text(schema), .text(table)]).first != nil
     }
 
     @discardableResult
-    private func ask(_ sql: String, _ parameters: [Parameter]) throws(PostgresError) -> Rows {
+    private func query(_ sql: String, _ parameters: [Parameter]) throws(PostgresError) -> Rows {
         try connection.run([.once(sql, parameters)], until: deadline)[0]
     }
 
     private func refusal(_ message: String) -> PostgresError {
         PostgresError(
             kind: .refused,
-            code: Self.foreign,
+            code: Self.foreignSchema,
             message: message,
             work: "preparing the schema \(schema)"
         )
     }
 
     /// The migration to version 2, which adds the column for progress and results.
-    private static let second = """
+    private static let migrationToV2 = """
         ALTER TABLE log ADD COLUMN facts text;
         INSERT INTO log_version VALUES(2);
         """

@@ -12,13 +12,13 @@ package import Vocabulary
 /// first call, and each call after a failure tries to reconnect. Memory: as ``SQLiteLogSink``.
 package actor PostgresLogSink: LogSink {
     private let loop: EventLoop
-    private let link: PostgresLogLink
+    private let client: PostgresLogClient
     private let reader: PostgresLogReader
     private let upkeep: PostgresLogUpkeep
     private let clock: @Sendable () -> Instant
     private var open: [RunID: LogBuffer] = [:]
     /// For each log whose last write got no response, its state if that write was applied.
-    private var doubts: [RunID: LogBuffer] = [:]
+    private var unconfirmed: [RunID: LogBuffer] = [:]
     /// The logs that another process has written to since this sink loaded them.
     private var overtaken: Set<RunID> = []
     private var isFlushArmed = false
@@ -36,9 +36,9 @@ package actor PostgresLogSink: LogSink {
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
         let url = try SchemaAddress(log: text, reread: reread)
-        let pool = PostgresLogLink.pool(for: url)
+        let pool = PostgresLogClient.pool(for: url)
         self.clock = clock
-        link = PostgresLogLink(url, pool: pool)
+        client = PostgresLogClient(url, pool: pool)
         reader = PostgresLogReader(url, pool: pool)
         upkeep = PostgresLogUpkeep(url, pool: pool)
         loop = EventLoop(name: "rota-log")
@@ -49,7 +49,7 @@ package actor PostgresLogSink: LogSink {
     }
 
     package func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
-        _ = try link.repeated([PostgresLogQueries.open(run, job: job, keep: keep, at: clock())])
+        _ = try client.runWithRetry([PostgresLogQueries.open(run, job: job, keep: keep, at: clock())])
     }
 
     package func append(
@@ -59,15 +59,15 @@ package actor PostgresLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         let now = SystemClock.monotonic
         let end: Int64
-        if doubts[run] == nil, !overtaken.contains(run),
-            open[run]?.mayWait(for: offset, at: now) == true
+        if unconfirmed[run] == nil, !overtaken.contains(run),
+            open[run]?.canBuffer(for: offset, at: now) == true
         {
             // Mutates in place to avoid copying the buffer.
             open[run]?.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
         } else {
-            end = try appendAtOnce(batch, to: run, at: offset)
+            end = try appendAndStore(batch, to: run, at: offset)
         }
         await reader.grew(run, to: end)
         return end
@@ -76,15 +76,15 @@ package actor PostgresLogSink: LogSink {
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         guard !logs.isEmpty else { return }
         let now = clock()
-        let areNew = try link.repeated(logs.map { PostgresLogQueries.insert($0, at: now) }).map {
+        let areNew = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) }).map {
             $0.count == 1
         }
         for (log, isNew) in zip(logs, areNew) where !isNew { try await addInSteps(log) }
     }
 
-    package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
-        let answer = try link.repeated([PostgresLogQueries.update(facts, of: run)])[0]
-        guard answer.first != nil else { throw .noSuchLog(run) }
+    package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
+        let response = try client.runWithRetry([PostgresLogQueries.update(facts, of: run)])[0]
+        guard response.first != nil else { throw .noSuchLog(run) }
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
@@ -94,10 +94,10 @@ package actor PostgresLogSink: LogSink {
     package func close(_ run: RunID) async throws(LogError) {
         try flush(run)
         forget(run)
-        let answers = try link.repeated([
+        let responses = try client.runWithRetry([
             PostgresLogQueries.close(run, at: clock()), PostgresLogQueries.row(of: run),
         ])
-        guard PostgresLogQueries.row(answers[1]) != nil else { throw .noSuchLog(run) }
+        guard PostgresLogQueries.row(responses[1]) != nil else { throw .noSuchLog(run) }
         await reader.ended(run)
     }
 
@@ -124,7 +124,7 @@ package actor PostgresLogSink: LogSink {
     ///
     /// It reloads the log and retries if another process has written to it or a response was lost.
     /// After a lost response, the log's end shows whether the batch was stored.
-    private func appendAtOnce(
+    private func appendAndStore(
         _ batch: LogBatch,
         to run: RunID,
         at offset: Int64?
@@ -137,13 +137,13 @@ package actor PostgresLogSink: LogSink {
             guard var buffer = open[run] else { throw .noSuchLog(run) }
             if let sentEnd, buffer.layout.storedEnd == sentEnd { return sentEnd }
             // Trimmed only once: after another writer's lines, the same bytes are still all new.
-            guard let news = chosen ?? buffer.news(in: batch, at: offset) else {
+            guard let newLines = chosen ?? buffer.newLines(in: batch, at: offset) else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
             }
-            chosen = news
-            guard !news.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
-            buffer.add(news)
-            do throws(LinkFailure) {
+            chosen = newLines
+            guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
+            buffer.add(newLines)
+            do throws(LogQueryFailure) {
                 if try store(buffer, run) { return buffer.layout.end }
             } catch {
                 guard case .lost(let reason) = error else { throw error.logError }
@@ -156,43 +156,43 @@ package actor PostgresLogSink: LogSink {
 
     /// Loads the log of `run` from the server, unless the cached state is current.
     private func load(_ run: RunID) throws(LogError) {
-        guard open[run] == nil || doubts[run] != nil || overtaken.contains(run) else { return }
-        let answers = try link.repeated([
+        guard open[run] == nil || unconfirmed[run] != nil || overtaken.contains(run) else { return }
+        let responses = try client.runWithRetry([
             PostgresLogQueries.row(of: run), PostgresLogQueries.tailChunks(of: run),
         ])
-        guard let row = PostgresLogQueries.row(answers[0]), !row.isClosed else {
+        guard let row = PostgresLogQueries.row(responses[0]), !row.isClosed else {
             // The buffered lines can never be stored.
             forget(run)
-            throw answers[0].first == nil ? .noSuchLog(run) : .closed(run)
+            throw responses[0].first == nil ? .noSuchLog(run) : .closed(run)
         }
         overtaken.remove(run)
-        let doubt = doubts.removeValue(forKey: run)
-        if let doubt, doubt.layout.storedEnd == row.end {
-            open[run] = doubt
+        let uncertain = unconfirmed.removeValue(forKey: run)
+        if let uncertain, uncertain.layout.storedEnd == row.end {
+            open[run] = uncertain
         } else if open[run]?.layout.storedEnd != row.end {
-            let starts = answers[1].map { $0.integer(0) ?? 0 }
+            let starts = responses[1].map { $0.integer(0) ?? 0 }
             var buffer = row.buffer(tailChunks: starts)
-            if let known = open[run] { buffer.takeWaiting(of: known) }
+            if let known = open[run] { buffer.appendUnstored(of: known) }
             open[run] = buffer
         }
     }
 
     private func forget(_ run: RunID) {
         open[run] = nil
-        doubts[run] = nil
+        unconfirmed[run] = nil
         overtaken.remove(run)
     }
 
     private func flush(_ run: RunID) throws(LogError) {
         guard let buffer = open[run], !buffer.layout.isStored else { return }
-        _ = try appendAtOnce(LogBatch(), to: run, at: nil)
+        _ = try appendAndStore(LogBatch(), to: run, at: nil)
     }
 
     private func armFlush() {
         guard !isFlushArmed else { return }
         isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
-        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.patience)) {
+        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.flushDelay)) {
             self.assumeIsolated { $0.flushAll() }
         }
     }
@@ -210,18 +210,18 @@ package actor PostgresLogSink: LogSink {
     }
 
     /// Stores the changes in `buffer` and caches it; returns `false` if the log changed meanwhile.
-    private func store(_ buffer: LogBuffer, _ run: RunID) throws(LinkFailure) -> Bool {
+    private func store(_ buffer: LogBuffer, _ run: RunID) throws(LogQueryFailure) -> Bool {
         var stored = buffer
         stored.markStored(at: SystemClock.monotonic)
-        do throws(LinkFailure) {
-            guard try link.once([PostgresLogQueries.store(buffer)])[0].count == 1 else {
+        do throws(LogQueryFailure) {
+            guard try client.runOnce([PostgresLogQueries.store(buffer)])[0].count == 1 else {
                 overtaken.insert(run)
                 return false
             }
             open[run] = stored
             return true
         } catch {
-            if case .lost = error { doubts[run] = stored }
+            if case .lost = error { unconfirmed[run] = stored }
             throw error
         }
     }

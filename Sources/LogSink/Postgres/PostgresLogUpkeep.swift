@@ -31,7 +31,7 @@ actor PostgresLogUpkeep {
     private static let bytesAtOnce: Int64 = 8 << 20
 
     private let loop: EventLoop
-    private let link: PostgresLogLink
+    private let client: PostgresLogClient
     private let holder = Int64.random(in: 0...Int64.max)
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -39,7 +39,7 @@ actor PostgresLogUpkeep {
     }
 
     init(_ url: SchemaAddress, pool: ConnectionPool) {
-        link = PostgresLogLink(url, pool: pool)
+        client = PostgresLogClient(url, pool: pool)
         loop = EventLoop(name: "rota-log-prune")
     }
 
@@ -50,11 +50,11 @@ actor PostgresLogUpkeep {
     /// Stores the tenants of `policy`, and does a round unless another sink is in charge.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
         var pruned = PrunedLogs()
-        let answers = try send([
+        let responses = try send([
             PostgresLogQueries.remember(policy.tenants),
             .once(Inventory.takeTurn, [.integer(holder)]),
         ])
-        guard let settled = answers[1].first?.integer(0), let audited = answers[1].first?.integer(1)
+        guard let settled = responses[1].first?.integer(0), let audited = responses[1].first?.integer(1)
         else { return pruned }
         let round = Round(policy: policy)
         try await countOpenLogs(in: round)
@@ -155,6 +155,6 @@ actor PostgresLogUpkeep {
     }
 
     private func send(_ steps: [Step]) throws(LogError) -> [Rows] {
-        Array(try link.repeated([Step(Inventory.settings)] + steps).dropFirst())
+        Array(try client.runWithRetry([Step(Inventory.settings)] + steps).dropFirst())
     }
 }

@@ -5,7 +5,7 @@ package import Vocabulary
 /// A complete log, without its lines.
 package struct ClosedLog: Equatable, Sendable {
     /// Limits on the age, number and total size of the logs that are asked for.
-    package struct Reach: Sendable {
+    package struct Limits: Sendable {
         let age: Duration
         let count: Int
         /// The limit on total size; the oldest selected log may cross it.

@@ -13,15 +13,15 @@ package actor SQLiteLogReader: LogReader {
     /// The polling interval while any reader waits.
     private static let interval = Duration.milliseconds(20)
     /// The maximum number of logs whose lengths one statement queries.
-    private static let standsAtOnce = 500
+    private static let lengthsPerQuery = 500
 
     private let loop: EventLoop
     private let path: String
     private var opened: SQLiteLogTables?
     private var waiters = LogWaiters()
-    private var isLooking = false
+    private var isPolling = false
     /// The last `data_version` read, which changes whenever another connection writes the file.
-    private var seen: Int64 = 0
+    private var lastDataVersion: Int64 = 0
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -78,35 +78,35 @@ package actor SQLiteLogReader: LogReader {
         return facts
     }
 
-    package func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
+    package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         guard let tables = try tables() else { return [:] }
-        var stands: [RunID: LogLength] = [:]
-        for start in stride(from: 0, to: runs.count, by: Self.standsAtOnce) {
-            let some = runs[start..<min(start + Self.standsAtOnce, runs.count)]
+        var lengths: [RunID: LogLength] = [:]
+        for start in stride(from: 0, to: runs.count, by: Self.lengthsPerQuery) {
+            let some = runs[start..<min(start + Self.lengthsPerQuery, runs.count)]
             let found = try LogError.translating { () throws(SQLiteError) in
-                try tables.stands(of: some)
+                try tables.lengths(of: some)
             }
-            stands.merge(found) { $1 }
+            lengths.merge(found) { $1 }
             await Task.yield()
         }
-        return stands
+        return lengths
     }
 
     /// Returns the most recently closed logs that are not empty or expired, newest first.
     package func lastClosed(
-        _ reach: ClosedLog.Reach,
+        _ limits: ClosedLog.Limits,
         at now: Instant
     ) throws(LogError) -> [ClosedLog] {
         guard let tables = try tables() else { return [] }
         return try LogError.translating { () throws(SQLiteError) in
-            try tables.lastClosed(reach, at: now)
+            try tables.lastClosed(limits, at: now)
         }
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
         guard let tables = ifSuccessful({ try tables() }) else { return }
         // Reads the version before the row, so that any later write is detected as a change.
-        if !isLooking { seen = ifSuccessful { try Self.dataVersion(tables) } ?? 0 }
+        if !isPolling { lastDataVersion = ifSuccessful { try Self.dataVersion(tables) } ?? 0 }
         guard let row = ifSuccessful({ try tables.row(of: run) }), !row.isClosed, row.end <= offset
         else { return }
         await withCheckedContinuation { continuation in
@@ -114,7 +114,7 @@ package actor SQLiteLogReader: LogReader {
             loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
-            armLook()
+            schedulePoll()
         }
     }
 
@@ -132,31 +132,31 @@ package actor SQLiteLogReader: LogReader {
         }
     }
 
-    private func armLook() {
-        guard !isLooking, !waiters.isEmpty else { return }
-        isLooking = true
+    private func schedulePoll() {
+        guard !isPolling, !waiters.isEmpty else { return }
+        isPolling = true
         loop.call(at: SystemClock.monotonic.advanced(by: Self.interval)) { [weak self] in
-            self?.assumeIsolated { $0.look() }
+            self?.assumeIsolated { $0.poll() }
         }
     }
 
-    private func look() {
-        isLooking = false
+    private func poll() {
+        isPolling = false
         guard let tables = opened, !waiters.isEmpty else { return }
         do throws(SQLiteError) {
             let version = try Self.dataVersion(tables)
-            if version != seen {
-                seen = version
-                for run in waiters.runs { try settle(run, tables) }
+            if version != lastDataVersion {
+                lastDataVersion = version
+                for run in waiters.runs { try wakeWaiters(run, tables) }
             }
         } catch {
             // The waiting readers get the error from their next read.
             for run in waiters.runs { waiters.ended(run) }
         }
-        armLook()
+        schedulePoll()
     }
 
-    private func settle(_ run: RunID, _ tables: SQLiteLogTables) throws(SQLiteError) {
+    private func wakeWaiters(_ run: RunID, _ tables: SQLiteLogTables) throws(SQLiteError) {
         guard let row = try tables.row(of: run), !row.isClosed else {
             waiters.ended(run)
             return

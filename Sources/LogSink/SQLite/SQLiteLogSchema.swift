@@ -44,7 +44,7 @@ enum SQLiteLogSchema {
 
     /// The migration to version 1, which adds per-job retention; its defaults defer to the sink's
     /// policy.
-    private static let first = """
+    private static let migrationToV1 = """
         ALTER TABLE log ADD COLUMN keep_runs INTEGER NOT NULL DEFAULT 9223372036854775807;
         ALTER TABLE log ADD COLUMN keep_age INTEGER NOT NULL DEFAULT 9223372036854775807;
         DROP INDEX IF EXISTS log_of_job;
@@ -53,7 +53,7 @@ enum SQLiteLogSchema {
         """
 
     /// The migration to version 2, which adds the column for progress and results.
-    private static let second = """
+    private static let migrationToV2 = """
         ALTER TABLE log ADD COLUMN facts TEXT;
         PRAGMA user_version = 2;
         """
@@ -65,10 +65,10 @@ enum SQLiteLogSchema {
         try connection.execute(settings)
         try connection.execute("BEGIN IMMEDIATE")
         do throws(SQLiteError) {
-            let found = try number(of: connection)
-            guard found <= version else { throw newer(found) }
-            if found < 1 { try connection.execute(tables + first) }
-            if found < 2 { try connection.execute(second) }
+            let found = try storedVersion(of: connection)
+            guard found <= version else { throw newerSchemaError(found) }
+            if found < 1 { try connection.execute(tables + migrationToV1) }
+            if found < 2 { try connection.execute(migrationToV2) }
             try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
             try connection.execute("COMMIT")
         } catch {
@@ -80,16 +80,16 @@ enum SQLiteLogSchema {
     /// Whether the writer has created the tables that a reader needs.
     static func isReady(_ connection: Connection) throws(SQLiteError) -> Bool {
         try connection.execute("PRAGMA busy_timeout = 2000")
-        let found = try number(of: connection)
-        guard found <= version else { throw newer(found) }
+        let found = try storedVersion(of: connection)
+        guard found <= version else { throw newerSchemaError(found) }
         return found == version
     }
 
-    private static func number(of connection: Connection) throws(SQLiteError) -> Int64 {
+    private static func storedVersion(of connection: Connection) throws(SQLiteError) -> Int64 {
         try connection.query("PRAGMA user_version") { $0.integer(0) }.first ?? 0
     }
 
-    private static func newer(_ found: Int64) -> SQLiteError {
+    private static func newerSchemaError(_ found: Int64) -> SQLiteError {
         SQLiteError(
             code: SQLiteError.cannotOpen,
             message: "its tables have the number \(found), and this release knows \(version)",

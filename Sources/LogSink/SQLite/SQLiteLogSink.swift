@@ -78,20 +78,20 @@ package actor SQLiteLogSink: LogSink {
         try load(run)
         let now = SystemClock.monotonic
         var end: Int64
-        if open[run]?.mayWait(for: offset, at: now) == true {
+        if open[run]?.canBuffer(for: offset, at: now) == true {
             // Mutates in place to avoid copying the buffer.
             open[run]?.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
         } else {
-            end = try appendAtOnce(batch, to: run, at: offset, now)
+            end = try appendAndStore(batch, to: run, at: offset, now)
         }
         waiters.grew(run, to: end)
         return end
     }
 
     package func add(_ logs: [WholeLog]) async throws(LogError) {
-        try requireRoom(for: logs.reduce(0) { $0 + $1.lines.size })
+        try requireSpace(for: logs.reduce(0) { $0 + $1.lines.size })
         let now = clock()
         var begun: [WholeLog] = []
         try LogError.translating { () throws(SQLiteError) in
@@ -104,7 +104,7 @@ package actor SQLiteLogSink: LogSink {
         for log in begun { try await addInSteps(log) }
     }
 
-    package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
+    package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         let changed = try LogError.translating { () throws(SQLiteError) in
             try tables.connection.run(
                 "UPDATE log SET facts = ? WHERE run = ?",
@@ -158,12 +158,12 @@ package actor SQLiteLogSink: LogSink {
         throw .unavailable("another process keeps writing the log of \(run)")
     }
 
-    /// Closes the logs opened before `instant` that are still open, so that retention applies.
-    package func close(openedBefore instant: Instant) async throws(LogError) {
+    /// Closes the logs opened before `time` that are still open, so that retention applies.
+    package func close(openedBefore time: Instant) async throws(LogError) {
         let runs = try LogError.translating { () throws(SQLiteError) in
             try tables.connection.query(
                 "SELECT run FROM log WHERE closed_at IS NULL AND opened_at < ?",
-                [.integer(instant.unixMilliseconds)]
+                [.integer(time.unixMilliseconds)]
             ) { RunID($0.text(0)) }
         }
         for run in runs { try await close(run) }
@@ -262,7 +262,7 @@ package actor SQLiteLogSink: LogSink {
 
     // MARK: Storing
 
-    private func requireRoom(for bytes: Int) throws(LogError) {
+    private func requireSpace(for bytes: Int) throws(LogError) {
         // The bytes are written twice: to the write-ahead log, then to the database.
         let owed = DiskSpace.owed(by: path) + 2 * Int64(bytes)
         guard !DiskSpace.isScarce(at: path, owing: owed) else {
@@ -290,19 +290,19 @@ package actor SQLiteLogSink: LogSink {
     ///
     /// The buffer keeps `batch` only if the write succeeds, so that a failure does not leave the
     /// buffer ahead of the caller's offset.
-    private func appendAtOnce(
+    private func appendAndStore(
         _ batch: LogBatch,
         to run: RunID,
         at offset: Int64?,
         _ now: MonotonicInstant
     ) throws(LogError) -> Int64 {
         guard var buffer = open[run] else { throw .noSuchLog(run) }
-        guard let news = buffer.news(in: batch, at: offset) else {
+        guard let newLines = buffer.newLines(in: batch, at: offset) else {
             throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
         }
-        guard !news.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
-        try requireRoom(for: news.size)
-        buffer.add(news)
+        guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
+        try requireSpace(for: newLines.size)
+        buffer.add(newLines)
         if try !store(buffer) {
             // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
@@ -329,21 +329,21 @@ package actor SQLiteLogSink: LogSink {
         var fresh = try LogError.translating { () throws(SQLiteError) in
             try tables.buffer(of: row)
         }
-        fresh.takeWaiting(of: buffer)
+        fresh.appendUnstored(of: buffer)
         return fresh
     }
 
     /// Stores the buffered lines of one log; on failure they stay buffered.
     private func flush(_ run: RunID) throws(LogError) {
         guard let buffer = open[run], !buffer.layout.isStored else { return }
-        _ = try appendAtOnce(LogBatch(), to: run, at: nil, SystemClock.monotonic)
+        _ = try appendAndStore(LogBatch(), to: run, at: nil, SystemClock.monotonic)
     }
 
     private func armFlush() {
         guard !isFlushArmed else { return }
         isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
-        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.patience)) {
+        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.flushDelay)) {
             self.assumeIsolated { $0.flushAll() }
         }
     }

@@ -32,7 +32,7 @@ struct SQLiteLogTables {
     }
 
     /// Returns the length of each existing log of `runs`.
-    func stands(of runs: ArraySlice<RunID>) throws(SQLiteError) -> [RunID: LogLength] {
+    func lengths(of runs: ArraySlice<RunID>) throws(SQLiteError) -> [RunID: LogLength] {
         // A JSON array lets one statement handle any number of runs.
         let names = JSON.bytes(.array(runs.map { .string($0.text) }))
         let found = try connection.query(
@@ -48,7 +48,7 @@ struct SQLiteLogTables {
     }
 
     /// Returns the most recently closed logs that are not empty or expired, newest first.
-    func lastClosed(_ reach: ClosedLog.Reach, at now: Instant) throws(SQLiteError) -> [ClosedLog] {
+    func lastClosed(_ limits: ClosedLog.Limits, at now: Instant) throws(SQLiteError) -> [ClosedLog] {
         try connection.query(
             """
             WITH newest AS (
@@ -62,8 +62,8 @@ struct SQLiteLogTables {
             WHERE total - kept < ?4 ORDER BY total
             """,
             [
-                .integer(now.unixMilliseconds), .integer(reach.age.milliseconds),
-                .integer(reach.count), .integer(reach.bytes),
+                .integer(now.unixMilliseconds), .integer(limits.age.milliseconds),
+                .integer(limits.count), .integer(limits.bytes),
             ]
         ) { row in
             var keep = Retention()

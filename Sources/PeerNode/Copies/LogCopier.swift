@@ -32,7 +32,7 @@ final class LogCopier: Sendable {
     private static let batchBytes: Int64 = 256 << 10
     /// The limits on logs resent after a restart: enough for some seconds of a burst, but little of
     /// a neighbour's space for copies.
-    private static let resumed = ClosedLog.Reach(
+    private static let resumed = ClosedLog.Limits(
         age: .seconds(LogCopies.ageInSeconds),
         count: 5_000,
         bytes: 32 << 20
@@ -135,7 +135,7 @@ final class LogCopier: Sendable {
 
     private func countUncopied() async -> Int {
         let runs = list.withLock { Array($0.copies.keys) }
-        guard !runs.isEmpty, let stands = await ifSuccessful({ try await logs.stands(of: runs) })
+        guard !runs.isEmpty, let stands = await ifSuccessful({ try await logs.lengths(of: runs) })
         else {
             return runs.count
         }
@@ -155,7 +155,7 @@ final class LogCopier: Sendable {
     func turn(to neighbour: Neighbour) async {
         let due = list.withLock { $0.turn(to: neighbour.name) }
         guard !due.isEmpty,
-            let stands = await ifSuccessful({ try await logs.stands(of: Array(due.keys)) }),
+            let stands = await ifSuccessful({ try await logs.lengths(of: Array(due.keys)) }),
             await copyShortLogs(among: due, stands, to: neighbour)
         else { return }
         var rest = grown(by: stands)[...]

@@ -76,7 +76,7 @@ struct RestoredLogs: Sendable {
         let sink = try file.sink(at: path)
         let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: keep)
         guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }
-        if !log.facts.isEmpty { try await sink.note(log.facts, of: log.run) }
+        if !log.facts.isEmpty { try await sink.record(log.facts, of: log.run) }
     }
 }
 

@@ -146,8 +146,8 @@ package actor LogBody: HTTPBodyStream {
     /// Encodes the requested stretches of `page` and advances past them.
     private func copy(_ page: LogPage) -> [UInt8] {
         var bytes: [UInt8] = []
-        bytes.reserveCapacity(page.stretches.reduce(0) { $0 + $1.text.count + 100 })
-        for stretch in page.stretches {
+        bytes.reserveCapacity(page.segments.reduce(0) { $0 + $1.text.count + 100 })
+        for stretch in page.segments {
             rest = max(0, rest - stretch.text.count)
             guard streams.includes(stretch.stream) else { continue }
             if stretch.stream == .note {

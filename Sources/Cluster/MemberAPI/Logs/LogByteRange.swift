@@ -88,7 +88,7 @@ package actor LogBytes: HTTPBodyStream {
 
     /// The bytes of the page that are wanted; `nil` if it does not begin where the last one ended.
     private func take(_ page: LogPage) -> [UInt8]? {
-        guard let first = page.stretches.first, first.offset <= offset else { return nil }
+        guard let first = page.segments.first, first.offset <= offset else { return nil }
         var bytes: [UInt8] = []
         var end = first.offset
         for (start, line) in page.lines {

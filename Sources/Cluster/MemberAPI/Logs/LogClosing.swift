@@ -21,7 +21,7 @@ enum LogClosing {
             guard let page = await read(offset, tailBytes), page.next > offset else {
                 return .nodeSilent
             }
-            for stretch in page.stretches where stretch.stream == .note {
+            for stretch in page.segments where stretch.stream == .note {
                 let text = String(decoding: stretch.text, as: UTF8.self)
                 if let noted = LegacyEndings.doubt(notedIn: text) { return noted }
             }

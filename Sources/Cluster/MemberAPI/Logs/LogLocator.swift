@@ -105,7 +105,7 @@ struct LogLocator {
         let nodes = origin.members().aliveNodes
         var further = Self.standIns
         var longest: (log: RemoteLog, page: LogPage)?
-        for name in CopyChoice.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
+        for name in LogCopyPlacement.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
             if longest != nil { further -= 1 }
             guard further >= 0 else { break }
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {

@@ -12,11 +12,11 @@ package struct LogQuestion: Equatable, Sendable {
     package static let textLimit = 4_096
 
     package let text: String
-    package let letters: LogNeedle.Letters
+    package let letters: LogNeedle.CaseMode
     /// The maximum number of lines returned; all matches are still counted.
     package let limit: Int
 
-    package init(text: String, letters: LogNeedle.Letters = .exact, limit: Int = 200) {
+    package init(text: String, letters: LogNeedle.CaseMode = .exact, limit: Int = 200) {
         self.text = text
         self.letters = letters
         self.limit = limit

@@ -43,7 +43,7 @@ extension LogQuestion {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {
             throw Refusals.logs.logSearchInvalid(Self.textLimit)
         }
-        let letters: LogNeedle.Letters = query.caseMode == .any ? .anyCase : .exact
+        let letters: LogNeedle.CaseMode = query.caseMode == .any ? .anyCase : .exact
         self.init(text: query.text, letters: letters, limit: query.limit)
     }
 }

@@ -34,7 +34,7 @@ package struct LogRestore: Sendable {
         let names = nodes.map(\.name)
         var shares: [NodeName: [Value]] = [:]
         for (former, logs) in Dictionary(grouping: logs, by: \.node) {
-            let ranked = names.filter { $0 == former } + CopyChoice.ranked(names, for: former)
+            let ranked = names.filter { $0 == former } + LogCopyPlacement.ranked(names, for: former)
             let values = logs.map(\.value)
             for name in ranked.prefix(Self.holderCount) { shares[name, default: []] += values }
         }

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// Chooses the node that keeps log copies; the same set of nodes gives the same choice everywhere.
-package enum CopyChoice {
+package enum LogCopyPlacement {
     /// Ranks the `nodes` other than `holder`; the first keeps copies of the logs of `holder`.
     ///
     /// It uses rendezvous hashing, so a node that joins or leaves affects only the nodes whose

@@ -5,14 +5,14 @@ internal import Vocabulary
 
 /// Borrows a connection for each call.
 ///
-/// Confine it to one thread: it blocks, for no longer than ``callLimit``.
-final class PostgresLogLink {
+/// Confine it to one thread: it blocks, for no longer than ``callTimeout``.
+final class PostgresLogClient {
     /// The timeouts for one call and for connecting.
-    private static let callLimit = Duration.seconds(5)
-    private static let connectLimit = Duration.seconds(2)
+    private static let callTimeout = Duration.seconds(5)
+    private static let connectTimeout = Duration.seconds(2)
     /// How long a connection failure is cached, so that queued calls do not each wait for a
     /// timeout.
-    private static let silence = Duration.milliseconds(250)
+    private static let failureCacheTime = Duration.milliseconds(250)
 
     let url: SchemaAddress
     private let pool: ConnectionPool
@@ -33,23 +33,23 @@ final class PostgresLogLink {
     /// If the connection is lost, it reconnects and retries once.
     ///
     /// - Throws: After ``LogError/unavailable(_:)``, it is unknown whether the steps were applied.
-    func repeated(_ steps: [Step]) throws(LogError) -> [Rows] {
-        do throws(LinkFailure) {
-            return try once(steps)
+    func runWithRetry(_ steps: [Step]) throws(LogError) -> [Rows] {
+        do throws(LogQueryFailure) {
+            return try runOnce(steps)
         } catch {
             guard case .lost = error else { throw error.logError }
         }
-        do throws(LinkFailure) {
-            return try once(steps)
+        do throws(LogQueryFailure) {
+            return try runOnce(steps)
         } catch {
             throw error.logError
         }
     }
 
     /// Runs `steps` atomically, without retrying.
-    func once(_ steps: [Step]) throws(LinkFailure) -> [Rows] {
-        let deadline = ContinuousClock.now.advanced(by: Self.callLimit)
-        let entry = try pool.borrow(.normal, until: deadline) { () throws(LinkFailure) in
+    func runOnce(_ steps: [Step]) throws(LogQueryFailure) -> [Rows] {
+        let deadline = ContinuousClock.now.advanced(by: Self.callTimeout)
+        let entry = try pool.borrow(.normal, until: deadline) { () throws(LogQueryFailure) in
             try connect(until: deadline)
         }
         guard let entry else {
@@ -64,19 +64,19 @@ final class PostgresLogLink {
                 // The schema was dropped; the next connection recreates it.
                 connection.close()
             }
-            let said = LogError(error, at: url)
-            throw connection.isOpen ? .refused(said) : .lost(said)
+            let detail = LogError(error, at: url)
+            throw connection.isOpen ? .refused(detail) : .lost(detail)
         }
     }
 
-    private func connect(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
+    private func connect(until deadline: Connection.Deadline) throws(LogQueryFailure) -> Connection {
         if let failure, ContinuousClock.now < failure.until { throw .refused(failure.error) }
         do throws(LogError) {
             let opened = try open(until: deadline)
             failure = nil
             return opened
         } catch {
-            failure = (error, ContinuousClock.now.advanced(by: Self.silence))
+            failure = (error, ContinuousClock.now.advanced(by: Self.failureCacheTime))
             throw .refused(error)
         }
     }
@@ -85,7 +85,7 @@ final class PostgresLogLink {
         do throws(PostgresError) {
             let opened = try Connection(
                 to: url.currentAddress(),
-                within: Self.connectLimit,
+                within: Self.connectTimeout,
                 until: deadline
             )
             try PostgresLogSchema(on: opened, named: url.schema, until: deadline).prepare()
@@ -97,7 +97,7 @@ final class PostgresLogLink {
 }
 
 /// The reason that a request to the server failed.
-enum LinkFailure: Error {
+enum LogQueryFailure: Error {
     /// The request was not applied.
     case refused(LogError)
     /// The connection was lost, so the request may have been applied.
@@ -113,30 +113,30 @@ enum LinkFailure: Error {
 extension LogError {
     /// Converts an error from the server at `url`, leaving out any secrets in the URL.
     init(_ error: PostgresError, at url: SchemaAddress) {
-        let said = "\(url.address): \(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
+        let detail = "\(url.address): \(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"
         switch error.code {
-        case .diskFull: self = .full(said)
+        case .diskFull: self = .full(detail)
         case .invalidPassword, .invalidAuthorization:
             self = .misconfigured(
                 """
-                log: \(said): it does not let \(user) in. \
+                log: \(detail): it does not let \(user) in. \
                 Correct the password in the URL or in PGPASSFILE, or pg_hba.conf on the server
                 """
             )
         case .invalidDatabase:
             self = .misconfigured(
-                "log: \(said). Make it with CREATE DATABASE, or name another in the URL"
+                "log: \(detail). Make it with CREATE DATABASE, or name another in the URL"
             )
         case .insufficientPrivilege:
             self = .misconfigured(
                 """
-                log: \(said). \(user) must own the schema \(url.schema), or be allowed to make \
+                log: \(detail). \(user) must own the schema \(url.schema), or be allowed to make \
                 it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO it
                 """
             )
-        case PostgresLogSchema.foreign: self = .misconfigured("log: \(said)")
-        case _: self = .unavailable(said)
+        case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")
+        case _: self = .unavailable(detail)
         }
     }
 }
