@@ -18,7 +18,7 @@ func fuzzManifests(_ bytes: [UInt8]) {
         DocumentChecks.roundTrip(document)
         let objects = document.array ?? [document]
         let whole = ManifestCheck(objects, for: nil, zones: SystemZones.catalog, at: .epoch)
-        check(whole.faults.allSatisfy { $0.pointer.hasPrefix("#") }, "a fault has no place")
+        check(whole.errors.allSatisfy { $0.pointer.hasPrefix("#") }, "a fault has no place")
         for object in objects {
             readSpec(object["spec"] ?? object, kind: object.text("kind"))
         }
@@ -51,7 +51,7 @@ private func readJob(_ value: Value) {
         return checkFaults(error.faults)
     }
     let manifest = Manifest(.object(.job), name: "job", spec: JobDocument.encodeSpec(spec))
-    let export = YAML.text(manifest.written, keyOrder: .ofManifests)
+    let export = YAML.text(manifest.encoded, keyOrder: .ofManifests)
     let documents = (try? YAML.parse(Array(export.utf8), texts: .ofManifests)) ?? []
     let read = documents.map { try? Manifest($0, for: "shop", from: .epoch, at: "#") }
     let applied = read.map {
@@ -65,7 +65,7 @@ private func readJob(_ value: Value) {
         return check(false, "nodes cannot read the job: \(export)")
     }
     check(JobDocument.encodeBody(stored) == body, "nodes read another job: \(export)")
-    let outline = OutlineForm.bytes(of: body[...], in: "shop").flatMap { try? OutlineForm.read($0) }
+    let outline = OutlineCodec.bytes(of: body[...], in: "shop").flatMap { try? OutlineCodec.read($0) }
     check(outline == JobOutline(of: stored, in: "shop"), "schedulers read another job: \(export)")
 }
 

@@ -12,7 +12,7 @@ import Testing
 func `an apply prunes`(set: String?, prunes: Bool, named: [ManifestKind], kinds: Set<ManifestKind>)
 {
     var query = ApplyQuery()
-    query.marking = Marking(set)
+    query.marking = SetAssignment(set)
     query.prunes = prunes
     query.prunedKinds = named.map { OpenEnum($0) }
     #expect(query.pruned == kinds)

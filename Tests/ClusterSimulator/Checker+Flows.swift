@@ -45,7 +45,7 @@ extension Checker {
                 }) {
                     report("F1", name, instant, "\(run.key) began before its needs were met")
                 }
-                guard graph.firsts[name] == "flow-0", needs.keys.allSatisfy({ ends[$0] != nil }),
+                guard graph.chainRoots[name] == "flow-0", needs.keys.allSatisfy({ ends[$0] != nil }),
                     !runs.contains(where: \.state.isOpen),
                     !waiting.contains(where: { $0.key.job == uid && $0.key.instant == instant })
                 else { continue }

@@ -44,7 +44,7 @@ import Testing
         #expect(!export.contains("hunter2") && export.contains("reason: moving"))
         let items = try await old.items(of: "export --tenant shop")
         let kinds = items.map { $0["kind"] as? String }
-        for subject in Manifest.Subject.allCases { #expect(kinds.contains(subject.word)) }
+        for subject in Manifest.Subject.allCases { #expect(kinds.contains(subject.kindName)) }
         // Scripts for 0.2.0 read the name of every item, and those for 0.3.0 know this title.
         #expect(items.allSatisfy { $0["name"] is String && $0["spec"] != nil })
         #expect(try await old.output(of: "export tenant --tenant shop -o name") == "tenant\n")

@@ -58,14 +58,14 @@ import Vocabulary
         for round in 0..<2_000 {
             let job = job(&random)
             let body = JobDocument.encodeBody(job)
-            let bytes = try #require(OutlineForm.bytes(of: body[...], in: "t"), "round \(round)")
-            let outline = try OutlineForm.read(bytes)
+            let bytes = try #require(OutlineCodec.bytes(of: body[...], in: "t"), "round \(round)")
+            let outline = try OutlineCodec.read(bytes)
             #expect(outline == JobOutline(of: job, in: "t"), "round \(round)")
             // What a job does is not in it, so that others have the same.
             var other = job
             other.spec.task = .http(HTTPTask(url: "http://localhost/"))
             other.spec.owner = "somebody"
-            let same = OutlineForm.bytes(of: JobDocument.encodeBody(other)[...], in: "t")
+            let same = OutlineCodec.bytes(of: JobDocument.encodeBody(other)[...], in: "t")
             #expect(same == bytes)
         }
     }
@@ -78,7 +78,7 @@ import Vocabulary
             #"{"eras":[,"spec":{}}"#, #"{"spec":{"shell":}}"#,
         ]
         for body in bodies {
-            #expect(OutlineForm.bytes(of: Array(body.utf8)[...], in: "t") == nil, "\(body)")
+            #expect(OutlineCodec.bytes(of: Array(body.utf8)[...], in: "t") == nil, "\(body)")
         }
     }
 
@@ -93,8 +93,8 @@ import Vocabulary
                 body[place] = .random(in: 0...255, using: &random)
             }
             if Bool.random(using: &random) { body = Array(body.prefix(body.count / 2)) }
-            if let bytes = OutlineForm.bytes(of: body[...], in: "t") {
-                if (try? OutlineForm.read(bytes)) != nil { read += 1 }
+            if let bytes = OutlineCodec.bytes(of: body[...], in: "t") {
+                if (try? OutlineCodec.read(bytes)) != nil { read += 1 }
             }
         }
         #expect((1..<3_000).contains(read), "some damage is seen, and some is harmless")

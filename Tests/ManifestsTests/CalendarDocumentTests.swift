@@ -108,7 +108,7 @@ import Vocabulary
             document["shell"] = "x"
             do throws(DocumentFaults) {
                 let spec = try JobDocument.decodeSpec(.object(document), zones: zones)
-                let faults = CalendarCheck.faults(
+                let faults = CalendarCheck.errors(
                     of: spec,
                     calendars: calendars,
                     known: calendars.keys.sorted(),

@@ -21,7 +21,7 @@ import Vocabulary
         let graph = try graph(
             (0..<80).map { number in (0..<number).filter { _ in chance.next() % 40 == 0 } }
         )
-        let places = graph.places()
+        let places = graph.layout()
         var taken: Set<[Int]> = []
         for name in graph.order {
             let before = graph.members[name]?.job.links.after.keys.compactMap { places[$0] } ?? []
@@ -34,7 +34,7 @@ import Vocabulary
 
     @Test func `has a row for each of thousands of jobs that wait for one`() throws {
         let graph = try graph([[]] + Array(repeating: [0], count: 10_000))
-        let rows = graph.places().values.filter { $0.column == 1 }.map(\.row)
+        let rows = graph.layout().values.filter { $0.column == 1 }.map(\.row)
         #expect(Set(rows) == Set(0..<10_000))
         #expect(graph.followers(of: "j0").count == 10_000)
         #expect(graph.followers(of: "j1").isEmpty)

@@ -74,7 +74,7 @@ import Vocabulary
         let (old, new) = (spec("@every 10m", jitter: from), spec("@every 10m", jitter: to))
         let edit = start.advanced(by: .seconds(4))
         let stored = JobDocument.encodeBody(Job(spec: old).edited(with: new, at: edit))
-        let legacy = JobDocument.removingLaterFacts(from: try JSON.parse(stored))
+        let legacy = JobDocument.removingNewerFields(from: try JSON.parse(stored))
         let edited = try schedule(of: JobDocument.decodeBody(JSON.bytes(legacy)))
         let before = edit.advanced(by: .seconds(-9_000))..<edit
         for (spec, range) in [(old, before), (new, edit..<edit.advanced(by: .seconds(9_000)))] {

@@ -15,7 +15,7 @@ private func check(_ yaml: String) throws -> ManifestCheck {
 
 extension ManifestCheck {
     fileprivate var lines: [String] {
-        faults.map { "#/\($0.index ?? -1)\($0.pointer.dropFirst()): \($0.detail)" }
+        errors.map { "#/\($0.index ?? -1)\($0.pointer.dropFirst()): \($0.detail)" }
     }
 }
 
@@ -35,7 +35,7 @@ extension ManifestCheck {
         )
         let read = try written.map { try Manifest($0, for: "shop", from: .epoch, at: "#") }
         #expect(read.map(\.title) == ["job/a/b", "job/c", "tenant"])
-        #expect(read.map(\.written) == written)
+        #expect(read.map(\.encoded) == written)
     }
 
     @Test func `is of a job unless it says otherwise, and may be what the cluster has shown`()
@@ -87,7 +87,7 @@ extension ManifestCheck {
         )
         #expect(found.lines == [])
         #expect(
-            found.outside == [
+            found.externalReferences == [
                 "calendar/days", "channel/ops", "job/x", "job/y", "pool/there", "template/short",
             ]
         )
@@ -127,9 +127,9 @@ extension ManifestCheck {
             - {kind: channel, name: mail, spec: {type: sendmail}}
             """
         )
-        #expect(found.faults.map(\.index) == [0, 1, 2])
+        #expect(found.errors.map(\.index) == [0, 1, 2])
         let words = ["is never due", "there is no recipient", "does not go back to one first job"]
-        #expect(zip(found.faults, words).allSatisfy { $0.detail.contains($1) }, "\(found.lines)")
+        #expect(zip(found.errors, words).allSatisfy { $0.detail.contains($1) }, "\(found.lines)")
     }
 }
 
@@ -144,7 +144,7 @@ extension ManifestCheck {
     @Test(arguments: ManifestKind.allCases)
     func `refers to no kind that is exported after it`(kind: ManifestKind) {
         let earlier = ManifestKind.allCases.prefix { $0 != kind } + [kind]
-        #expect(kind.referents.allSatisfy(earlier.contains))
+        #expect(kind.referencedKinds.allSatisfy(earlier.contains))
     }
 
     @Test func `names all that its spec does`() throws {
@@ -177,7 +177,7 @@ extension ManifestCheck {
                 Reference(.channel, "chat", to: ["boss"]), Reference(.template, "short"),
             ]
         )
-        #expect(Set(ofJob.map(\.kind)) == Set(ManifestKind.job.referents))
-        #expect(Set(ofPolicy.map(\.kind)) == Set(ManifestKind.policy.referents))
+        #expect(Set(ofJob.map(\.kind)) == Set(ManifestKind.job.referencedKinds))
+        #expect(Set(ofPolicy.map(\.kind)) == Set(ManifestKind.policy.referencedKinds))
     }
 }

@@ -27,6 +27,6 @@ import Vocabulary
         let task = ShellTask(command: text)
         let spec = JobSpec(task: .shell(task))
         #expect(task.asStarted.executable == program)
-        #expect((spec.ignoredFields() + spec.notesOnTask).map(\.code).joined() == note)
+        #expect((spec.ignoredFields() + spec.shellWarnings).map(\.code).joined() == note)
     }
 }

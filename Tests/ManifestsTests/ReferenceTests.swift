@@ -18,7 +18,7 @@ import Vocabulary
 
     @Test(arguments: Manifest.Subject.allCases)
     func `has a fresh page of each kind`(subject: Manifest.Subject) throws {
-        try expectFresh(ReferencePage.text(of: subject), named: "\(subject.word).md")
+        try expectFresh(ReferencePage.text(of: subject), named: "\(subject.kindName).md")
     }
 
     @Test func `has a fresh page of manifests, and a fresh copy of their schema`() throws {
@@ -41,7 +41,7 @@ import Vocabulary
     @Test(arguments: Manifest.Subject.allCases)
     func `has an example of each kind that Rota takes`(subject: Manifest.Subject) throws {
         let example = try manifest(subject.example)
-        #expect(example["kind"] == .string(subject.word))
+        #expect(example["kind"] == .string(subject.kindName))
         try subject.check(try #require(example["spec"]))
     }
 

@@ -26,7 +26,7 @@ import Vocabulary
         var taken = 0
         var refusedByBoth = 0
         for (seed, spec) in SpecGenerator.values(of: subject.spec, count: count) {
-            let manifest: Value = ["kind": .string(subject.word), "name": "a", "spec": spec]
+            let manifest: Value = ["kind": .string(subject.kindName), "name": "a", "spec": spec]
             let sent = try JSON.parse(JSON.bytes(manifest), texts: .ofManifests)
             let faults = strict.faults(of: manifest)
             if (try? subject.check(sent["spec"] ?? [:])) != nil {

@@ -92,8 +92,8 @@ import Vocabulary
             let job = Job(spec: try JobDocument.decodeSpec(spec, zones: zones))
             let body = JobDocument.encodeBody(job)
             #expect(try JobDocument.decodeBody(body) == job, "seed \(seed)")
-            let outline = try OutlineForm.read(
-                try #require(OutlineForm.bytes(of: body[...], in: "t"))
+            let outline = try OutlineCodec.read(
+                try #require(OutlineCodec.bytes(of: body[...], in: "t"))
             )
             #expect(outline == JobOutline(of: job, in: "t"), "seed \(seed)")
         }

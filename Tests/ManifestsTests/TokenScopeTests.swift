@@ -26,9 +26,9 @@ import Vocabulary
         var scope = TokenScope(name: "ci", tenant: "shop", role: .editor)
         let plain = #"{"name":"ci","role":"editor","tenant":"shop"}"#
         #expect(scope.body == Array(plain.utf8))
-        scope.maker = "li"
+        scope.creator = "li"
         #expect(try read(plain) == scope)
-        scope.maker = "ada"
+        scope.creator = "ada"
         scope.app = "a"
         let ofApp = #"""
             {"limited":{"app":"a","expires":null,"role":"editor"},"made_by":"ada","name":"ci",\#

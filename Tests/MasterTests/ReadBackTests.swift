@@ -36,7 +36,7 @@ struct `What is accepted` {
             uid: UID("u"),
             change: .put(body: Array(body.utf8), gate: kind == .job ? JobGate(job) : nil)
         )
-        #expect(StoredForm.faults(of: edit).map(\.pointer) == [place])
+        #expect(StoredBodyCheck.errors(of: edit).map(\.pointer) == [place])
     }
 
     /// As an older release has left it, or a newer one writes it.

@@ -19,7 +19,7 @@ import Vocabulary
         let key = ObjectKey(tenant: "default", kind: .secret, name: "db")
         let vault = desk.yard.master.parts.keys.keys.ring.vault
         let record = try? await desk.yard.store.object(key)
-        return record.flatMap { SealedValues(of: $0).opened(by: vault)?["value"]?.string }
+        return record.flatMap { EncryptedValues(of: $0).decrypted(by: vault)?["value"]?.string }
     }
 
     @Test func `stores what it reads as a secret's file would be read`() async throws {

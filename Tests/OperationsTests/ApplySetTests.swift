@@ -35,7 +35,7 @@ extension ManifestKind {
     @discardableResult
     private func apply(
         _ manifests: [Value],
-        _ marking: Marking = Marking(),
+        _ marking: SetAssignment = SetAssignment(),
         pruning: [ManifestKind] = []
     ) async throws -> [ManifestStep] {
         try await workshop.operations
@@ -59,10 +59,10 @@ extension ManifestKind {
     }
 
     @Test func `prunes its own objects of every kind, and no others`() async throws {
-        try await apply(all("dropped") + [job("kept")], Marking("shop"))
-        try await apply(all("theirs"), Marking("bank"))
+        try await apply(all("dropped") + [job("kept")], SetAssignment("shop"))
+        try await apply(all("theirs"), SetAssignment("bank"))
         try await apply(all("by-hand"))
-        let steps = try await apply([job("kept")], Marking("shop"), pruning: Self.kinds)
+        let steps = try await apply([job("kept")], SetAssignment("shop"), pruning: Self.kinds)
         #expect(steps.map(\.action) == [.unchanged] + Self.kinds.map { _ in .delete })
         #expect(await sets(of: "dropped") == ["gone"])
         #expect(await sets(of: "theirs") == ["bank"])
@@ -71,7 +71,7 @@ extension ManifestKind {
     }
 
     @Test func `is left alone by pruning without a set`() async throws {
-        try await apply(all("theirs"), Marking("bank"))
+        try await apply(all("theirs"), SetAssignment("bank"))
         try await apply(all("dropped"))
         try await apply(all("kept"), pruning: Self.kinds)
         #expect(await sets(of: "theirs") == ["bank"])
@@ -79,7 +79,7 @@ extension ManifestKind {
     }
 
     @Test func `prunes what another master has just applied`() async throws {
-        try await apply([job("kept")], Marking("shop"))
+        try await apply([job("kept")], SetAssignment("shop"))
         let body = try #require(await record(.job, "kept")).body
         let job = try JobDocument.decodeBody(body)
         let edit = ObjectEdit(
@@ -89,7 +89,7 @@ extension ManifestKind {
             change: .put(body: body, gate: JobGate(job))
         )
         _ = try await workshop.store.commit([edit], id: RequestID("r"), author: "ada")
-        try await apply([self.job("kept")], Marking("shop"), pruning: [.job])
+        try await apply([self.job("kept")], SetAssignment("shop"), pruning: [.job])
         #expect(await set(of: .job, "late") == "gone")
     }
 
@@ -98,32 +98,32 @@ extension ManifestKind {
         try await apply(all("a"))
         var before: [[UInt8]] = []
         for kind in Self.kinds { before.append(await record(kind, "a")?.body ?? []) }
-        let steps = try await apply(all("a"), Marking("shop"))
+        let steps = try await apply(all("a"), SetAssignment("shop"))
         #expect(steps.allSatisfy { $0.action == .update && $0.diff == ["set: (none) → shop"] })
         #expect(await sets(of: "a") == ["shop"])
-        #expect(try await apply(all("a"), Marking("shop")).allSatisfy { $0.action == .unchanged })
-        try await apply(all("a"), Marking(takesOver: true))
+        #expect(try await apply(all("a"), SetAssignment("shop")).allSatisfy { $0.action == .unchanged })
+        try await apply(all("a"), SetAssignment(takesOver: true))
         for (kind, body) in zip(Self.kinds, before) {
             #expect(await record(kind, "a")?.body == body)
         }
     }
 
     @Test func `refuses an object of another set, unless it takes it over`() async throws {
-        try await apply([job("a")], Marking("bank"))
+        try await apply([job("a")], SetAssignment("bank"))
         let problem = await #expect(throws: Problem.self) {
-            try await apply([job("b"), job("a")], Marking("shop"))
+            try await apply([job("b"), job("a")], SetAssignment("shop"))
         }
         #expect(problem?.faults.map(\.pointer) == ["#/items/1/name"])
         #expect(problem?.faults.first?.detail.hasPrefix("it is in the set bank;") == true)
         #expect(await set(of: .job, "b") == "gone")
-        let steps = try await apply([job("a")], Marking("shop", takesOver: true))
+        let steps = try await apply([job("a")], SetAssignment("shop", takesOver: true))
         #expect(steps.map(\.diff) == [["set: bank → shop"]])
     }
 
     @Test func `is named by a manifest too, which has to agree`() async throws {
         let marked = job("a").with(["set": "bank"])
         let problem = await #expect(throws: Problem.self) {
-            try await apply([marked], Marking("shop"))
+            try await apply([marked], SetAssignment("shop"))
         }
         #expect(problem?.faults.map(\.pointer) == ["#/items/0/set"])
         await #expect(throws: Problem.self) { try await apply([job("a").with(["set": "A b"])]) }
@@ -134,25 +134,25 @@ extension ManifestKind {
     @Test func `does not take in what has changed since its version`() async throws {
         try await apply([job("a")])
         let problem = await #expect(throws: Problem.self) {
-            try await apply([job("a").with(["version": 7])], Marking("shop"))
+            try await apply([job("a").with(["version": 7])], SetAssignment("shop"))
         }
         #expect(problem?.kind == .changed)
     }
 
     @Test func `keeps an object that is applied without it, with a warning`() async throws {
-        try await apply(all("a"), Marking("shop"))
+        try await apply(all("a"), SetAssignment("shop"))
         for kind in [ManifestKind.calendar, .pool, .channel, .job] {
             let sample = kind.sample("a")
             let edited = sample.with(["spec": sample["spec"]?.with(["description": "x"]) ?? .null])
             let warnings = try await apply([edited]).flatMap(\.warnings).map(\.text)
             #expect(warnings == ["it is in the set shop, whose next apply may undo this"])
-            #expect(try await apply([sample], Marking("shop")).flatMap(\.warnings) == [])
+            #expect(try await apply([sample], SetAssignment("shop")).flatMap(\.warnings) == [])
         }
         #expect(await sets(of: "a") == ["shop"])
     }
 
     @Test func `keeps a job that is edited, paused or given a follower`() async throws {
-        try await apply([job("a")], Marking("shop"))
+        try await apply([job("a")], SetAssignment("shop"))
         let operations = workshop.operations
         _ = try await operations.pause("a", reason: "disk", until: nil, as: .editor)
         try await workshop.make("b", ["shell": "true", "after": "a"])
@@ -167,44 +167,44 @@ extension ManifestKind {
     }
 
     @Test func `gets a job back that is brought back`() async throws {
-        try await apply([job("a"), job("b")], Marking("shop"))
-        try await apply([job("b")], Marking("shop"), pruning: [.job])
+        try await apply([job("a"), job("b")], SetAssignment("shop"))
+        try await apply([job("b")], SetAssignment("shop"), pruning: [.job])
         _ = try await workshop.operations.rollBack("a", to: "1", as: .editor)
         #expect(await set(of: .job, "a") == "shop")
     }
 
     @Test func `does not prune what another set uses`() async throws {
-        try await apply([ManifestKind.channel.sample("ops"), job("a")], Marking("shop"))
-        try await apply([ManifestKind.policy.sample("ops")], Marking("bank"))
+        try await apply([ManifestKind.channel.sample("ops"), job("a")], SetAssignment("shop"))
+        try await apply([ManifestKind.policy.sample("ops")], SetAssignment("bank"))
         let problem = await #expect(throws: Problem.self) {
-            try await apply([job("a")], Marking("shop"), pruning: Self.kinds)
+            try await apply([job("a")], SetAssignment("shop"), pruning: Self.kinds)
         }
         #expect(problem?.detail == "The policy ops uses the channel ops.")
     }
 
     @Test(arguments: [[], [["kind": "tenant", "spec": [:]]]] as [[Value]])
     func `is not emptied for want of manifests`(manifests: [Value]) async throws {
-        try await apply([job("a")], Marking("shop"))
-        await #expect(throws: Problem.empties("shop")) {
-            try await apply(manifests, Marking("shop"), pruning: Self.kinds)
+        try await apply([job("a")], SetAssignment("shop"))
+        await #expect(throws: Problem.wouldEmptySet("shop")) {
+            try await apply(manifests, SetAssignment("shop"), pruning: Self.kinds)
         }
     }
 
     @Test func `waits for members that could not read it, and keeps what it has`() async throws {
-        try await apply([job("a")], Marking("shop"))
+        try await apply([job("a")], SetAssignment("shop"))
         workshop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) {
-            try await apply([job("b")], Marking("shop"))
+            try await apply([job("b")], SetAssignment("shop"))
         }
         #expect(problem?.hint == "Update n2 first")
-        try await apply([job("a").with(["spec": ["shell": "false"]])], Marking("shop"))
-        try await apply([job("a")], Marking(takesOver: true))
+        try await apply([job("a").with(["spec": ["shell": "false"]])], SetAssignment("shop"))
+        try await apply([job("a")], SetAssignment(takesOver: true))
         #expect(await set(of: .job, "a") == "-")
     }
 
     @Test func `is in the audit log`() async throws {
         try await apply([job("a")])
-        try await apply([job("a")], Marking("shop"))
+        try await apply([job("a")], SetAssignment("shop"))
         let entries = await workshop.store.ledger(in: LedgerRange(under: "audit/"), limit: 10)
         let texts = entries.map { String(decoding: $0.value, as: UTF8.self) }
         #expect(texts.count { $0.contains(#"set: (default) → "shop""#) } == 1)

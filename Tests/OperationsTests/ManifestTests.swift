@@ -51,7 +51,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await workshop.operations.apply([calendar], pruning: [.job], as: .editor)
         }
-        #expect(problem == .namesNo(.job))
+        #expect(problem == .wouldPruneAll(.job))
         let applied = try await workshop.operations.apply([job("b")], pruning: [.job], as: .editor)
         #expect(actions(applied) == ["b: update", "a: delete"])
     }

@@ -29,7 +29,7 @@ import Vocabulary
                 _,
                 _ async throws(Problem) in
                 _ = try await operations.apply([job], as: .editor)
-                throw .overtaken
+                throw .concurrentChange
             }
         }
         #expect(problem?.detail == "The job late uses the pool db.")

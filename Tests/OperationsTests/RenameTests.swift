@@ -154,7 +154,7 @@ import Vocabulary
 
     @Test(arguments: [true, false])
     func `keeps it in its set`(prunes: Bool) async throws {
-        let set = Marking("shop")
+        let set = SetAssignment("shop")
         _ = try await operations.apply([manifest("a"), manifest("c")], marking: set, as: .editor)
         let uid = try await job("a").record.uid
         let applied = try await operations.apply(

@@ -33,7 +33,7 @@ extension Workshop {
     }
 
     private func value() async throws -> Value? {
-        SealedValues(of: try await record()).opened(by: workshop.fleet.vault)?["value"]
+        EncryptedValues(of: try await record()).decrypted(by: workshop.fleet.vault)?["value"]
     }
 
     @Test func `is stored sealed, and is neither shown nor audited`() async throws {
@@ -60,7 +60,7 @@ extension Workshop {
         }
         #expect(try await workshop.secret("db", ["description": "Shop"]).action == .update)
         #expect(try await value() == "hunter2")
-        #expect(SealedValues(of: try await record()).writtenAt == Workshop.start)
+        #expect(EncryptedValues(of: try await record()).writtenAt == Workshop.start)
     }
 
     @Test func `without a value says what to type`() async throws {
@@ -69,17 +69,17 @@ extension Workshop {
             #expect(step.action == action)
             #expect(step.warnings.first?.text.hasSuffix("rota secret set db") == true)
         }
-        let missing = SealedValues(of: try await record()).missingFields(for: workshop.fleet.vault)
+        let missing = EncryptedValues(of: try await record()).missingFields(for: workshop.fleet.vault)
         #expect(missing == ["value"])
     }
 
     @Test func `opens only with its cluster's key, and under its own name`() async throws {
         try await workshop.secret("db", ["value": "hunter2"])
         var record = try await record()
-        #expect(SealedValues(of: record).missingFields(for: workshop.fleet.vault) == [])
-        #expect(SealedValues(of: record).missingFields(for: Vault(.random())) == ["value"])
+        #expect(EncryptedValues(of: record).missingFields(for: workshop.fleet.vault) == [])
+        #expect(EncryptedValues(of: record).missingFields(for: Vault(.random())) == ["value"])
         record.key = ObjectKey(tenant: "other", kind: .secret, name: "db")
-        #expect(SealedValues(of: record).opened(by: workshop.fleet.vault) == nil)
+        #expect(EncryptedValues(of: record).decrypted(by: workshop.fleet.vault) == nil)
     }
 
     @Test(
@@ -189,7 +189,7 @@ extension Workshop {
 
     @Test func `gets a new value that gossip has not brought`() async throws {
         try await workshop.secret("db", ["value": "old"])
-        let sealed = SealedValues.seal(["value": "new"], for: key, by: workshop.fleet.vault)
+        let sealed = EncryptedValues.encrypt(["value": "new"], for: key, by: workshop.fleet.vault)
         try await commit(
             .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), gate: nil)
         )
@@ -206,7 +206,7 @@ extension Workshop {
 
     @Test func `gets a value under a key that this member has not heard of`() async throws {
         let vault = Vault(.random())
-        let sealed = SealedValues.seal(["value": "new"], for: key, by: vault)
+        let sealed = EncryptedValues.encrypt(["value": "new"], for: key, by: vault)
         try await commit(
             .put(body: JSON.bytes(["spec": [:], "sealed": .string(sealed)]), gate: nil)
         )

@@ -207,7 +207,7 @@ extension Workshop {
     }
 
     @Test(
-        arguments: ObjectKind.allCases.filter { [.tenantsWork, .namedInBody].contains($0.owner) }
+        arguments: ObjectKind.allCases.filter { [.tenantPrimary, .namedInBody].contains($0.owner) }
     )
     func `changes nothing while it has`(kind: ObjectKind) async throws {
         try await acme.add(ObjectKind.policy)
@@ -268,7 +268,7 @@ extension Workshop {
         try await operations.setTenant([:], as: acme.admin)
         shop.clock.interrupt { [acme] in try? await acme.add(kind) }
         let isRemoved = (try? await operations.removeTenant(as: acme.admin)) != nil
-        #expect(isRemoved == (kind.owner == .tenantsSetup))
+        #expect(isRemoved == (kind.owner == .tenantSupporting))
         #expect(try await shop.objects().map(\.key.kind) == (isRemoved ? [] : [kind]))
         #expect(try await operations.tenants().contains("acme") == !isRemoved)
     }
@@ -285,7 +285,7 @@ extension Workshop {
         try await acme.add(ObjectKind.channel)
         let writes = try await operations.tenancy.admit(to: ["acme"])
         try await operations.removeTenant(as: acme.admin)
-        await #expect(throws: Problem.overtaken) { try await Ledger(shop.store).post(writes) }
+        await #expect(throws: Problem.concurrentChange) { try await Ledger(shop.store).post(writes) }
     }
 
     @Test(arguments: ["upkeep", "the same request", "the next tenant"])
@@ -349,7 +349,7 @@ extension Workshop {
         let new = try await acme.run("new")
         try await acme.deleteWork()
         #expect(try await operations.tenancy.runs(filter).map(\.id) == [new])
-        await #expect(throws: Problem.noRun(old)) { try await operations.run(old, of: newcomer) }
+        await #expect(throws: Problem.noSuchRun(old)) { try await operations.run(old, of: newcomer) }
         await #expect(throws: Problem.self) {
             try await operations.versions(of: "old", as: newcomer)
         }

@@ -54,7 +54,7 @@ extension Workshop {
     }
 
     @Test func `means the same with an empty name as without one`() async throws {
-        let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).written
+        let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).encoded
         #expect(exported == settings.with(["name": ""]))
         let ofEditor = try await workshop.operations.apply([exported], as: .editor)
         #expect(ofEditor.steps.map(\.action) == [.unchanged])
@@ -203,6 +203,6 @@ extension Workshop {
     }
 
     @Test func `is refused unless one of the kind is named`() async {
-        #expect(await workshop.problem(of: [user], pruning: [.policy]) == .namesNo(.policy))
+        #expect(await workshop.problem(of: [user], pruning: [.policy]) == .wouldPruneAll(.policy))
     }
 }

@@ -104,7 +104,7 @@ import Vocabulary
             #expect(people.output.contains(" 2 \(kind.plural), "))
             #expect(answer?[kind.plural] == 2)
             for errors in [people.errors, programs.errors] {
-                #expect(errors.contains("rota \(kind.rawValue) list") == kind.hasSealedValues)
+                #expect(errors.contains("rota \(kind.rawValue) list") == kind.hasEncryptedValues)
             }
         }
     }

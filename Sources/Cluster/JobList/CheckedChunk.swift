@@ -52,7 +52,7 @@ struct EncodedOutline: Sendable {
 
     /// `nil` for a job that this release cannot read.
     init?(of body: ArraySlice<UInt8>, in tenant: String) {
-        guard let bytes = OutlineForm.bytes(of: body, in: tenant) else { return nil }
+        guard let bytes = OutlineCodec.bytes(of: body, in: tenant) else { return nil }
         self.bytes = bytes
         digest = Hashing.digest(bytes)
     }

@@ -156,6 +156,6 @@ extension Connection {
         guard
             let body = try prepare(sql).first({ $0.put(number) }, row: { $0.blob(0) })
         else { return nil }
-        return Result { () throws(DocumentFaults) in try OutlineForm.read(body) }
+        return Result { () throws(DocumentFaults) in try OutlineCodec.read(body) }
     }
 }

@@ -79,7 +79,7 @@ extension Connection {
             return
         }
         var outline: Int64?
-        if let bytes = OutlineForm.bytes(of: record.body[...], in: record.key.tenant) {
+        if let bytes = OutlineCodec.bytes(of: record.body[...], in: record.key.tenant) {
             outline = try acquireOutline(bytes)
         }
         try write(

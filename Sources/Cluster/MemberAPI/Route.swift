@@ -82,7 +82,7 @@ extension Route {
         where document[name] != nil {
             throw Refusals.requests.fieldNotHere(name, reason).at("#/\(name)", .relaying(reason))
         }
-        try document.requireMembers(members)
+        try document.rejectUnknownMembers(members)
         return document
     }
 

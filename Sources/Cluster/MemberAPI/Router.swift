@@ -146,7 +146,7 @@ package struct Router: Sendable {
             !route.pattern.hasPrefix("/v1/runs/{id}")
         else { return }
         guard route.pattern.hasPrefix("/v1/jobs/{name}"),
-            TokenScope.app(app, reaches: captures["name"] ?? "")
+            TokenScope.app(app, mayAccess: captures["name"] ?? "")
         else {
             throw Refusals.callers.tokenForApp(app)
         }

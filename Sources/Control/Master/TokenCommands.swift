@@ -114,7 +114,7 @@ enum TokenCommands {
         var scope = TokenScope(name: name, tenant: tenant, role: role)
         scope.app = app
         let edit = scope.edit(for: token.digest)
-        if let fault = StoredForm.faults(of: edit).first {
+        if let fault = StoredBodyCheck.errors(of: edit).first {
             throw MemberError("--name cannot be that: \(fault.detail)")
         }
         try await commit(edit, to: try store(), by: "token create")

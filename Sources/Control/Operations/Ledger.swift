@@ -36,7 +36,7 @@ package struct Ledger: Sendable {
         store.decoded(bytes, at: key) { try JSON.parse($0) }
     }
 
-    /// Makes `writes` in one commit; throws ``Problem/overtaken`` if an expectation fails.
+    /// Makes `writes` in one commit; throws ``Problem/concurrentChange`` if an expectation fails.
     package func post(_ writes: [LedgerWrite]) async throws(Problem) {
         do throws(StoreError) { try await store.post(writes) } catch { throw Problem(error) }
     }
@@ -47,7 +47,7 @@ package struct Ledger: Sendable {
     ) async throws(Problem) -> Answer {
         for attempt in 1..<20 {
             do throws(Problem) { return try await change() } catch {
-                guard error == .overtaken else { throw error }
+                guard error == .concurrentChange else { throw error }
                 await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))
             }
         }

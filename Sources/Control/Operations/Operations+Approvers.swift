@@ -55,7 +55,7 @@ extension Operations {
         let steps = try await steps(in: graph, at: instant)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
-        let chain = graph.followers(of: first).filter { graph.firsts[$0] == graph.firsts[first] }
+        let chain = graph.followers(of: first).filter { graph.chainRoots[$0] == graph.chainRoots[first] }
         for name in [first] + chain {
             guard let spec = graph.members[name]?.job.spec,
                 steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
@@ -84,7 +84,7 @@ extension Operations {
         guard graph.hasApproval(closedTo: caller) else { return }
         let behind = Set(
             names.flatMap { name in
-                graph.followers(of: name).filter { graph.firsts[$0] == graph.firsts[name] }
+                graph.followers(of: name).filter { graph.chainRoots[$0] == graph.chainRoots[name] }
             }
         )
         let steps = try await steps(in: graph, at: instant)

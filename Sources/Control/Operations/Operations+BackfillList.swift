@@ -78,7 +78,7 @@ extension Operations {
             return [(first.key.name, first.uid, job)]
         }
         let graph = try await editor.graph(around: first.key.name, tenant: first.key.tenant)
-        return graph.order.filter { graph.firsts[$0] == first.key.name }.compactMap { name in
+        return graph.order.filter { graph.chainRoots[$0] == first.key.name }.compactMap { name in
             graph.members[name].map { (name, $0.uid, $0.job) }
         }
     }

@@ -125,7 +125,7 @@ extension Operations {
     /// The graph around the job `name`; throws unless the caller may access all of its jobs.
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
-        guard graph.order.allSatisfy({ TokenScope.app(caller.app, reaches: $0) }) else {
+        guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
             throw Refusals.apps.chainBeyondApp()
         }
         return graph
@@ -139,7 +139,7 @@ extension Operations {
         let graph = try await graph(around: run.name.name, as: caller)
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
         guard record.uid == run.key.job, JobFlow(job) != nil,
-            let name = graph.firsts[run.name.name], let first = graph.members[name]
+            let name = graph.chainRoots[run.name.name], let first = graph.members[name]
         else {
             throw Refusals.starts.runInNoChain(id)
         }

@@ -84,8 +84,8 @@ extension Operations {
     /// The run called `id`, unless it is another tenant's.
     package func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
         guard let run = try await tenancy.run(id, of: caller.tenant),
-            TokenScope.app(caller.app, reaches: run.name.name)
-        else { throw .noRun(id) }
+            TokenScope.app(caller.app, mayAccess: run.name.name)
+        else { throw .noSuchRun(id) }
         return run
     }
 }

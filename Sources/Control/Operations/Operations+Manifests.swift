@@ -26,13 +26,13 @@ extension Operations {
     ///   - intent: Whether to commit or do a dry run.
     /// - Returns: The outcome for each object.
     /// - Throws: All validation errors at once, each with its path below `#/items`;
-    ///   ``Problem/namesNo(_:)`` if all objects of a kind would be deleted.
+    ///   ``Problem/wouldPruneAll(_:)`` if all objects of a kind would be deleted.
     /// - Complexity: One read of the store for each manifest and each calendar that jobs name, and
     ///   one commit. O(objects of the tenant) if it prunes.
     package func apply(
         _ manifests: [Value],
         pruning pruned: Set<ManifestKind> = [],
-        marking: Marking = Marking(),
+        marking: SetAssignment = SetAssignment(),
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> AppliedManifests {
@@ -105,14 +105,14 @@ extension Operations {
     private func prune(
         _ kinds: Set<ManifestKind>,
         in tenant: String,
-        _ marking: Marking,
+        _ marking: SetAssignment,
         keeping kept: [ManifestStep]
     ) async throws(Problem) -> [ManifestStep] {
         guard !kinds.isEmpty else { return [] }
         let names = Dictionary(grouping: kept, by: \.subject).mapValues {
             Set($0.map { $0.edit?.formerKey?.name ?? $0.name })
         }
-        if let refusal = Problem.refusals(toPrune: kinds, beside: Set(names.keys), marking).last {
+        if let refusal = Problem.problems(toPrune: kinds, beside: Set(names.keys), marking).last {
             throw refusal
         }
         // Catch up, so that objects that another master has just applied are pruned too.
@@ -126,7 +126,7 @@ extension Operations {
                 else { return }
                 let edit = Editor.delete(record, expecting: .version(record.version))
                 let open = timers[record.uid]?.unsettled ?? 0
-                let warnings = open > 0 ? [Reasons.warnings.timersGoToo(open)] : []
+                let warnings = open > 0 ? [Reasons.warnings.timersAlsoDeleted(open)] : []
                 steps.append(
                     ManifestStep(kind, record.key.name, .delete, warnings: warnings, edit: edit)
                 )

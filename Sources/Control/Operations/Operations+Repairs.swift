@@ -103,7 +103,7 @@ extension Operations {
         _ = try await job(of: run)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         let graph = try await graph(around: run.name.name, as: caller)
-        guard graph.firsts[name] == graph.firsts[run.name.name] else {
+        guard graph.chainRoots[name] == graph.chainRoots[run.name.name] else {
             throw Refusals.starts.jobNotInChain(name, id)
         }
         if case .approval = job.spec.task { throw Refusals.starts.approvalNotMarked(name, id) }
@@ -207,7 +207,7 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> Instant? {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
-        guard let head = graph.firsts[name], let first = graph.members[head],
+        guard let head = graph.chainRoots[name], let first = graph.members[head],
             first.job.spec.flow.isSerial
         else { return nil }
         let steps = try await steps(in: graph, at: instant)

@@ -97,7 +97,7 @@ package struct SecretOpener {
     private func value(of key: ObjectKey) async throws(Problem) -> String? {
         do throws(ReplicaError) {
             let values = try await replica.record(key).flatMap {
-                SealedValues(of: $0).opened(by: vault)
+                EncryptedValues(of: $0).decrypted(by: vault)
             }
             return values?[SecretSpec.name(of: \.value)]?.string
         } catch { throw Refusals.edits.listUnavailable(error.description) }

@@ -62,7 +62,7 @@ extension Operations {
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
-                guard TokenScope.app(caller.app, reaches: name) else {
+                guard TokenScope.app(caller.app, mayAccess: name) else {
                     throw Refusals.apps.chainBeyondApp()
                 }
                 guard let advice = declared.advice(on: value) else { continue }

@@ -97,7 +97,7 @@ extension Operations {
     private func requireQuotaSupport(to quotas: [Quota: Int]) throws(Problem) {
         let outdated = fleet.lacking(.extendedQuotas)
         guard !outdated.isEmpty,
-            let quota = Set(quotas.keys).subtracting(Quota.earliest).map(\.rawValue).min()
+            let quota = Set(quotas.keys).subtracting(Quota.legacyQuotas).map(\.rawValue).min()
         else { return }
         throw Refusals.tenants.releaseLacksQuota(outdated, quota)
     }

@@ -23,7 +23,7 @@ extension Operations {
         }
         var scope = scope
         scope.expires = scope.expires ?? caller.expires
-        scope.maker = caller.maker
+        scope.creator = caller.maker
         let token = AccessToken.generate()
         return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
     }
@@ -49,7 +49,7 @@ extension Operations {
     func tokens(madeBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
         try await tokens(as: caller).filter { record in
             guard let scope = TokenScope(record) else { return false }
-            return scope.maker == name && scope.expires.map { $0 > clock.now } ?? true
+            return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
         }
     }
 

@@ -41,7 +41,7 @@ struct SessionRoutes: Sendable {
             guard call.request.body.count <= Self.signInBytes else {
                 throw Refusals.signIn.signInTooLarge(Self.signInBytes)
             }
-            try call.document().requireMembers(SignInRequest.table.names)
+            try call.document().rejectUnknownMembers(SignInRequest.table.names)
             return try await answer(call)
         }
         return route

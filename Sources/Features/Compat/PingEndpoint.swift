@@ -115,7 +115,7 @@ struct PingEndpoint: Endpoint {
         guard caller.role > .reader else {
             throw Refusals.compat.pingKeyTooWeak()
         }
-        guard TokenScope.app(caller.app, reaches: slug) else { throw Self.notFound }
+        guard TokenScope.app(caller.app, mayAccess: slug) else { throw Self.notFound }
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: slug)
         if call.parameter("create") == "1",
             try await member.operations.editor.current(key) == nil

@@ -9,7 +9,7 @@ package enum CalendarCheck {
     ///
     /// `calendars` holds the existing calendars by name, and `known` the names to suggest for a
     /// typo.
-    package static func faults(
+    package static func errors(
         of spec: JobSpec,
         calendars: [String: DayCalendar],
         known: [String],
@@ -17,17 +17,17 @@ package enum CalendarCheck {
         at pointer: String = "#/spec"
     ) -> [DocumentFault] {
         guard let use = spec.rules.calendar else { return [] }
-        var faults: [DocumentFault] = []
-        func add(_ place: String, _ detail: String) {
-            faults.append(DocumentFault(pointer: "\(pointer)/calendar\(place)", .relaying(detail)))
+        var errors: [DocumentFault] = []
+        func add(_ path: String, _ detail: String) {
+            errors.append(DocumentFault(pointer: "\(pointer)/calendar\(path)", .relaying(detail)))
         }
-        let places =
+        let paths =
             (use.only.map { [("/only", $0)] } ?? [])
             + use.except.enumerated().map { ("/except/\($0)", $1) }
-        for (place, name) in places where calendars[name] == nil {
-            add(place, missing(name, known: known))
+        for (path, name) in paths where calendars[name] == nil {
+            add(path, missing(name, known: known))
         }
-        guard faults.isEmpty else { return faults }
+        guard errors.isEmpty else { return errors }
         if let only = use.only, calendars[only]?.periods.isEmpty == false {
             add(
                 "/only",
@@ -37,7 +37,7 @@ package enum CalendarCheck {
                 """
             )
         }
-        guard faults.isEmpty, let text = spec.schedule else { return faults }
+        guard errors.isEmpty, let text = spec.schedule else { return errors }
         let rule = use.rule(use.names.compactMap { calendars[$0] })
         let schedule = ifValid {
             try Schedule(
@@ -59,7 +59,7 @@ package enum CalendarCheck {
                 """
             )
         }
-        return faults
+        return errors
     }
 
     private static func missing(_ name: String, known: [String]) -> String {

@@ -28,15 +28,15 @@ package struct CalendarBody: Equatable, Sendable {
         self.eras = eras
     }
 
-    /// Returns the calendar with `newSpec` in effect from `instant`, and the old spec until then.
+    /// Returns the calendar with `newSpec` in effect from `time`, and the old spec until then.
     ///
     /// An edit dated before the previous one adds no era, so that recorded history never changes.
-    package func edited(with newSpec: CalendarSpec, at instant: Instant) -> Self {
+    package func edited(with newSpec: CalendarSpec, at time: Instant) -> Self {
         var body = self
         body.spec = newSpec
-        guard newSpec.calendar != spec.calendar, eras.last.map({ $0.until < instant }) ?? true
+        guard newSpec.calendar != spec.calendar, eras.last.map({ $0.until < time }) ?? true
         else { return body }
-        body.eras.append(DatedCalendar.Era(calendar: spec.calendar, until: instant))
+        body.eras.append(DatedCalendar.Era(calendar: spec.calendar, until: time))
         body.eras.removeFirst(max(0, body.eras.count - Self.eraLimit))
         return body
     }

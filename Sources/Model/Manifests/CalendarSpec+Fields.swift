@@ -65,8 +65,8 @@ extension DayCalendar: Document {
         example: Value
     ) -> Field<Self> {
         let limit = Limits.calendarEntries
-        return Field(name, path, .entries(room: limit, parse), help: help, example: example) {
-            .entries(room: limit - $0.included.count - $0.excluded.count, parse)
+        return Field(name, path, .entries(capacity: limit, parse), help: help, example: example) {
+            .entries(capacity: limit - $0.included.count - $0.excluded.count, parse)
         }
     }
 }
@@ -94,42 +94,42 @@ extension Format<UInt8> {
     /// The bits of ``DayCalendar/weekdays``.
     fileprivate static var weekdays: Self {
         // Workday calendars begin the week on Monday.
-        let words = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
-        let bits = words.indices.map { UInt8(1) << (($0 + 1) % 7) }
-        return Format<[String]>.strings(count: words.count, bytes: Limits.tagBytes)
-            .described(as: .list(of: .word(words), count: words.count))
-            .converted { written, place in
-                for word in written where !words.contains(word) {
-                    place.reportInvalid(.string(word), write: "some of mon, tue, …, sun")
+        let names = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
+        let bits = names.indices.map { UInt8(1) << (($0 + 1) % 7) }
+        return Format<[String]>.strings(count: names.count, bytes: Limits.tagBytes)
+            .described(as: .list(of: .word(names), count: names.count))
+            .converted { written, location in
+                for name in written where !names.contains(name) {
+                    location.reportInvalid(.string(name), write: "some of mon, tue, …, sun")
                 }
-                return zip(words, bits).reduce(0) { written.contains($1.0) ? $0 | $1.1 : $0 }
+                return zip(names, bits).reduce(0) { written.contains($1.0) ? $0 | $1.1 : $0 }
             } back: { mask in
-                zip(words, bits).filter { mask & $1 != 0 }.map(\.0)
+                zip(names, bits).filter { mask & $1 != 0 }.map(\.0)
             }
     }
 }
 
 extension Format {
     fileprivate static func entries<Entry: CustomStringConvertible & Sendable>(
-        room: Int,
+        capacity: Int,
         _ parse: @escaping @Sendable (String) throws(CalendarError) -> Entry
     ) -> Self where Content == [Entry] {
         // The count is checked below, with a message that explains which entries count.
         let texts = Format<[String]>.strings(count: .max, bytes: Limits.calendarEntryBytes)
-        return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: room)) {
+        return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: capacity)) {
             value,
-            place in
-            guard let sound = texts.read(value, place).map(Set.init) else { return nil }
+            location in
+            guard let valid = texts.read(value, location).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
-            guard place.require(sound.count <= room, tooMany) else { return nil }
-            // Uses the original list so that error indices are right; `sound` lacks rejected
+            guard location.require(valid.count <= capacity, tooMany) else { return nil }
+            // Uses the original list so that error indices are right; `valid` lacks rejected
             // entries.
             return value.array?.enumerated().compactMap { index, item in
-                guard let text = item.string, sound.contains(text) else { return nil }
+                guard let text = item.string, valid.contains(text) else { return nil }
                 do throws(CalendarError) {
                     return try parse(text)
                 } catch {
-                    place[index].report(.relaying(error.message))
+                    location[index].report(.relaying(error.message))
                     return nil
                 }
             }

@@ -8,7 +8,7 @@ extension [FieldDescription] {
     ///
     /// `after: {b: failed}` is a complete value, and replaces `after: a` as RFC 7396 says. A patch
     /// that contains `null` can only be meant for the expanded mapping, so the names are kept.
-    package func outlasting(_ patch: Value, of present: Value?) -> Value? {
+    package func removingShortForms(_ patch: Value, of present: Value?) -> Value? {
         guard var members = present?.object else { return present }
         for field in self {
             guard case .names = field.shortForm, members[field.name]?.object == nil,

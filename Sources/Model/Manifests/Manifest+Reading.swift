@@ -12,20 +12,20 @@ extension Manifest {
     /// - Parameters:
     ///   - item: A mapping; read-only fields that the cluster writes are ignored.
     ///   - tenant: The tenant that the manifest is applied to.
-    ///   - moment: When it is applied: a pause begins then, unless it has ended.
+    ///   - time: When it is applied: a pause begins then, unless it has ended.
     ///   - pointer: The manifest's location in the request.
     /// - Throws: The first error in the manifest.
     package init(
         _ item: Value,
         for tenant: String,
-        from moment: Instant,
+        from time: Instant,
         at pointer: String
     ) throws(Problem) {
         let item = Self.removingEmptyTenantName(from: item)
         let envelope = Envelope(item: item, pointer: pointer)
-        try item.requireMembers(Self.knownNames, at: pointer)
+        try item.rejectUnknownMembers(Self.knownNames, at: pointer)
         let subject = Subject(of: item)
-        for key in Self.keysOfTenant(in: subject) { try envelope.demand(key, isTenant: tenant) }
+        for key in Self.keysOfTenant(in: subject) { try envelope.require(key, isTenant: tenant) }
         let name = item[Key.name]?.string
         guard name != nil || subject == .tenant else {
             throw Refusals.manifests.manifestMalformed()
@@ -35,7 +35,7 @@ extension Manifest {
         try envelope.requireFields(of: subject)
         self.init(subject, name: name, spec: item[Key.spec] ?? [:])
         self.version = version
-        pause = try envelope.pause(from: moment)
+        pause = try envelope.pause(from: time)
         takesTenantDefaults = try envelope.takesTenantDefaults()
         applySet = try envelope.applySet()
         formerName = try envelope.formerName()
@@ -64,16 +64,16 @@ extension Manifest {
     }
 
     /// The manifest as a document, without the `tenant` field.
-    package var written: Value {
+    package var encoded: Value {
         let members = Key.allCases.compactMap { key in value(of: key).map { (key.rawValue, $0) } }
         return .object(Dictionary(uniqueKeysWithValues: members))
     }
 
     private func value(of key: Key) -> Value? {
         switch key {
-        case .kind: .string(subject.word)
+        case .kind: .string(subject.kindName)
         case .name: .string(name ?? "")
-        case .pause: pause.map(Pause.asked.write)
+        case .pause: pause.map(Pause.manifestFormat.write)
         case .set: applySet.map(Value.string)
         case .renamedFrom: formerName.map(Value.string)
         case .spec: spec
@@ -87,7 +87,7 @@ extension Manifest {
 extension Manifest.Subject {
     /// Reads the `kind` of `item`; returns `nil` if there is no such kind.
     package init?(of item: Value) {
-        self.init(word: item[Manifest.Key.kind]?.string ?? Self.standard.word)
+        self.init(kindName: item[Manifest.Key.kind]?.string ?? Self.standard.kindName)
     }
 }
 
@@ -107,50 +107,50 @@ private struct Envelope {
 
     var unknownKind: Problem {
         let others = ManifestKind.allCases.map(Manifest.Subject.object).filter { $0 != .standard }
-        let words = ([.standard] + others).map(\.word)
-        return fault(
+        let words = ([.standard] + others).map(\.kindName)
+        return fieldProblem(
             Refusals.manifests.noSuchManifestKind(
                 item[Manifest.Key.kind]?.string ?? "",
                 words,
-                Manifest.Subject.tenant.word
+                Manifest.Subject.tenant.kindName
             ),
             at: .kind
         )
     }
 
-    func demand(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
-        guard let theirs = item[key], theirs != .string(tenant) else { return }
-        let fault = Refusals.manifests.forOtherTenant(theirs.string, tenant)
-        throw Refusals.manifests.manifestOfOtherTenant(fault).at(
+    func require(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
+        guard let named = item[key], named != .string(tenant) else { return }
+        let reason = Refusals.manifests.forOtherTenant(named.string, tenant)
+        throw Refusals.manifests.manifestOfOtherTenant(reason).at(
             "\(pointer)/\(key.rawValue)",
-            fault
+            reason
         )
     }
 
     /// Refuses the fields that only other kinds have.
     func requireFields(of subject: Manifest.Subject) throws(Problem) {
         if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
-            let place = "\(pointer)/\(Manifest.Key.pause.rawValue)"
-            throw Refusals.manifests.pauseIsOfJobs().at(
-                place,
+            let fieldPointer = "\(pointer)/\(Manifest.Key.pause.rawValue)"
+            throw Refusals.manifests.pauseOnlyForJobs().at(
+                fieldPointer,
                 Refusals.manifests.calendarNotPausable()
             )
         }
-        try item.requireMembers(Self.names[subject] ?? [], at: pointer)
+        try item.rejectUnknownMembers(Self.names[subject] ?? [], at: pointer)
     }
 
     func version() throws(Problem) -> Version? {
         guard let value = given(.version) else { return nil }
         guard let number = value.integer else {
-            throw fault(Refusals.manifests.versionNoNumber(), at: .version)
+            throw fieldProblem(Refusals.manifests.versionNotANumber(), at: .version)
         }
         return Version(number)
     }
 
-    func pause(from moment: Instant) throws(Problem) -> Pause? {
+    func pause(from time: Instant) throws(Problem) -> Pause? {
         guard let value = given(.pause) else { return nil }
         do {
-            return try JobDocument.decodePause(value, from: moment)
+            return try JobDocument.decodePause(value, from: time)
         } catch {
             throw Problem(error, pointer: pointer)
         }
@@ -159,7 +159,7 @@ private struct Envelope {
     func takesTenantDefaults() throws(Problem) -> Bool {
         guard let value = given(.tenantDefaults) else { return true }
         guard let flag = value.bool else {
-            throw fault(
+            throw fieldProblem(
                 Reasons.faults.wrongValue(value.inMessage, "true or false"),
                 at: .tenantDefaults
             )
@@ -170,8 +170,8 @@ private struct Envelope {
     func applySet() throws(Problem) -> String? {
         guard let value = given(.set) else { return nil }
         do {
-            let place = "\(pointer)/\(Manifest.Key.set.rawValue)"
-            return try DecodingContext.result(at: place) { Format.applySet.read(value, $0) }
+            let fieldPointer = "\(pointer)/\(Manifest.Key.set.rawValue)"
+            return try DecodingContext.result(at: fieldPointer) { Format.applySet.read(value, $0) }
         } catch {
             throw Problem(error)
         }
@@ -180,14 +180,14 @@ private struct Envelope {
     func formerName() throws(Problem) -> String? {
         guard let value = given(.renamedFrom) else { return nil }
         guard let name = value.string, ObjectKey.isValid(name: name), value != given(.name) else {
-            throw fault(Refusals.renames.formerNameWrong(value.inMessage), at: .renamedFrom)
+            throw fieldProblem(Refusals.renames.formerNameWrong(value.inMessage), at: .renamedFrom)
         }
         return name
     }
 
     private func given(_ key: Manifest.Key) -> Value? { item[key] == .null ? nil : item[key] }
 
-    private func fault(_ fault: Reason, at key: Manifest.Key) -> Problem {
-        .fault(fault, at: "\(pointer)/\(key.rawValue)")
+    private func fieldProblem(_ reason: Reason, at key: Manifest.Key) -> Problem {
+        .fault(reason, at: "\(pointer)/\(key.rawValue)")
     }
 }

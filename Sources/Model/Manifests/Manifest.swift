@@ -16,13 +16,13 @@ package struct Manifest: Equatable, Sendable {
         /// The default subject, for a manifest without a `kind`.
         package static let standard = Self.object(.job)
 
-        package init?(word: String) {
-            guard let subject = Self.allCases.first(where: { $0.word == word }) else { return nil }
+        package init?(kindName: String) {
+            guard let subject = Self.allCases.first(where: { $0.kindName == kindName }) else { return nil }
             self = subject
         }
 
         /// The value of the `kind` field.
-        package var word: String {
+        package var kindName: String {
             switch self {
             case .tenant: "tenant"
             case .object(let kind): kind.rawValue
@@ -49,7 +49,7 @@ package struct Manifest: Equatable, Sendable {
     /// The schema of a manifest; `kind` is required in every variant except a job's.
     package static let shape = Shape.variants(
         key: Key.kind.rawValue,
-        Subject.allCases.map { Shape.Variant(word: $0.word, fields: $0.fields) }
+        Subject.allCases.map { Shape.Variant(word: $0.kindName, fields: $0.fields) }
     )
 
     package let subject: Subject
@@ -62,7 +62,7 @@ package struct Manifest: Equatable, Sendable {
     /// The pause to give a job; `nil` leaves its pause unchanged.
     package var pause: Pause?
     package var takesTenantDefaults = true
-    /// The apply set for the object; `nil` defers to the apply's ``Marking``.
+    /// The apply set for the object; `nil` defers to the apply's ``SetAssignment``.
     package var applySet: String?
     /// The name of the job to rename, if no job has this manifest's name yet.
     package var formerName: String?
@@ -75,7 +75,7 @@ package struct Manifest: Equatable, Sendable {
 
     /// The kind and name, as in `job/etl`; just `tenant` for a tenant, since an apply has only one.
     package var title: String {
-        subject == .tenant ? subject.word : "\(subject.word)/\(name ?? "")"
+        subject == .tenant ? subject.kindName : "\(subject.kindName)/\(name ?? "")"
     }
 
     /// Returns the spec with the applicable tenant defaults filled in.
@@ -102,7 +102,7 @@ extension Manifest.Subject {
         switch (key, self) {
         case (.kind, _):
             return field(
-                .word([word]),
+                .word([kindName]),
                 required: self != .standard,
                 "What it is: `job` if not given."
             )
@@ -117,7 +117,7 @@ extension Manifest.Subject {
         case (.spec, .tenant):
             return field(TenantSpec.format.shape, required: true, "The tenant's settings.")
         case (.spec, .object(let kind)):
-            return field(kind.shape, required: true, "What the \(word) is to be.")
+            return field(kind.shape, required: true, "What the \(kindName) is to be.")
         case (.tenant, _):
             return field(name, "The only tenant that it may be applied to.")
         case (.version, .object):
@@ -128,7 +128,7 @@ extension Manifest.Subject {
         case (.set, .object):
             return field(name, "The set that it is in, as with `rota apply --set`.")
         case (.pause, .object(.job)):
-            return field(Pause.asked.shape, "Pauses the job, unless it is paused already.")
+            return field(Pause.manifestFormat.shape, "Pauses the job, unless it is paused already.")
         case (.tenantDefaults, .object(.job)):
             return field(.flag, "With `false`, the tenant's defaults add nothing to `spec`.")
         case (.renamedFrom, .object(.job)):

@@ -20,18 +20,18 @@ package struct ManifestCheck {
     }
 
     /// The faults found, in the order of the manifests.
-    package private(set) var faults: [Fault] = []
+    package private(set) var errors: [Fault] = []
     /// The sorted titles of the objects that are referenced but have no manifest.
-    package private(set) var outside: [String] = []
+    package private(set) var externalReferences: [String] = []
     /// The titles of the manifests with a placeholder for a secret that only a cluster has.
     package private(set) var withHiddenSecrets: [String] = []
 
     private let zones: ZoneCatalog
     /// The kinds whose objects are deleted unless they have a manifest.
     private let pruned: Set<ManifestKind>
-    private let marking: Marking
+    private let assignment: SetAssignment
     /// The index of each manifest by title, whether or not its spec is valid.
-    private var places: [String: Int] = [:]
+    private var indices: [String: Int] = [:]
     /// The valid specs, by title.
     private var specs: [String: Value] = [:]
     private var settings = TenantSpec.blank
@@ -46,22 +46,22 @@ package struct ManifestCheck {
         _ items: [Value],
         for tenant: String?,
         pruning pruned: Set<ManifestKind> = [],
-        marking: Marking = Marking(),
+        assignment: SetAssignment = SetAssignment(),
         zones: ZoneCatalog,
-        at moment: Instant
+        at time: Instant
     ) {
         self.zones = zones
-        self.pruned = marking.applySet == nil ? pruned : []
-        self.marking = marking
+        self.pruned = assignment.applySet == nil ? pruned : []
+        self.assignment = assignment
         if items.count > Limits.manifestEntries {
             let detail =
                 "these are \(items.count) manifests; at most \(Limits.manifestEntries) "
                 + "are applied at once"
-            faults.append(Fault(index: nil, pointer: "#", detail: detail))
+            errors.append(Fault(index: nil, pointer: "#", detail: detail))
         }
         let subjects = Set(items.compactMap(Manifest.Subject.init(of:)))
-        for refusal in Problem.refusals(toPrune: pruned, beside: subjects, marking) {
-            faults.append(
+        for refusal in Problem.problems(toPrune: pruned, beside: subjects, assignment) {
+            errors.append(
                 Fault(index: nil, pointer: "#", detail: "\(refusal.detail) \(refusal.hint)")
             )
         }
@@ -69,8 +69,8 @@ package struct ManifestCheck {
         var manifests: [(index: Int, manifest: Manifest)] = []
         for (index, item) in items.enumerated() {
             do throws(Problem) {
-                let manifest = try Manifest(item, for: tenant, from: moment, at: "#")
-                try notePlace(of: manifest, index)
+                let manifest = try Manifest(item, for: tenant, from: time, at: "#")
+                try recordIndex(of: manifest, index)
                 manifests.append((index, manifest))
             } catch { add(error, of: index) }
         }
@@ -88,22 +88,22 @@ package struct ManifestCheck {
             add(.fault(Refusals.renames.formerNameInUse(name), at: pointer), of: index)
         }
         checkGraph()
-        outside = Set(outside).sorted()
-        faults.sort { $0.index ?? -1 < $1.index ?? -1 }
+        externalReferences = Set(externalReferences).sorted()
+        errors.sort { $0.index ?? -1 < $1.index ?? -1 }
     }
 
     private mutating func add(_ problem: Problem, of index: Int?) {
-        let told = problem.faults.map {
+        let fieldErrors = problem.faults.map {
             Fault(index: index, pointer: $0.pointer, detail: $0.detail)
         }
-        faults += told.isEmpty ? [Fault(index: index, pointer: "#", detail: problem.detail)] : told
+        errors += fieldErrors.isEmpty ? [Fault(index: index, pointer: "#", detail: problem.detail)] : fieldErrors
     }
 
-    private mutating func notePlace(of manifest: Manifest, _ index: Int) throws(Problem) {
-        guard places[manifest.title] == nil else {
+    private mutating func recordIndex(of manifest: Manifest, _ index: Int) throws(Problem) {
+        guard indices[manifest.title] == nil else {
             throw .fault(Refusals.manifests.namedTwice([manifest.title]), at: "#/name")
         }
-        places[manifest.title] = index
+        indices[manifest.title] = index
     }
 
     private mutating func check(_ manifest: Manifest) throws(Problem) {
@@ -112,16 +112,16 @@ package struct ManifestCheck {
             return
         }
         do throws(Problem) { try ObjectName.check(name) } catch {
-            add(error, of: places[manifest.title])
+            add(error, of: indices[manifest.title])
         }
-        _ = try marking.set(of: manifest, in: nil, at: "#")
+        _ = try assignment.set(of: manifest, in: nil, at: "#")
         var spec = manifest.spec(under: settings, replacing: nil)
         if hasHiddenSecret(spec, of: kind) { withHiddenSecrets.append(manifest.title) }
-        if kind == .job { spec = PingUUID.withStandIn(spec) }
+        if kind == .job { spec = PingUUID.withDummyUUID(spec) }
         spec = try kind.checked(spec, zones: zones, at: "#/spec")
         specs[manifest.title] = spec
         let references = kind.references(in: spec)
-        noteOutside(references, of: manifest)
+        recordExternal(references, of: manifest)
         switch kind {
         case .calendar: calendars[name] = CalendarSpec(lenient: spec).calendar
         case .job: try check(job: name, spec)
@@ -145,25 +145,25 @@ package struct ManifestCheck {
 
     /// Records references that have no manifest; for a pruned kind they would dangle, and are
     /// faults.
-    private mutating func noteOutside(_ references: [Reference], of manifest: Manifest) {
+    private mutating func recordExternal(_ references: [Reference], of manifest: Manifest) {
         var seen: Set<String> = []
-        for reference in references where places[reference.title] == nil {
+        for reference in references where indices[reference.title] == nil {
             guard seen.insert(reference.title).inserted else { continue }
             guard pruned.contains(reference.kind) else {
-                outside.append(reference.title)
+                externalReferences.append(reference.title)
                 continue
             }
             let detail =
                 "this names \(reference.title), which has no manifest and would be pruned; "
                 + "add its manifest, or prune no \(reference.kind.plural)"
-            faults.append(Fault(index: places[manifest.title], pointer: "#/spec", detail: detail))
+            errors.append(Fault(index: indices[manifest.title], pointer: "#/spec", detail: detail))
         }
     }
 
     private func hasHiddenSecret(_ spec: Value, of kind: ManifestKind) -> Bool {
         switch kind {
         case .channel: !Channel.sealedFields(in: spec).isEmpty
-        case .job: PingUUID.text(in: spec) == PingUUID.mark
+        case .job: PingUUID.text(in: spec) == PingUUID.placeholder
         case .calendar, .pool, .secret, .template, .policy: false
         }
     }
@@ -172,8 +172,8 @@ package struct ManifestCheck {
         let spec = try JobSpec(checking: value, zones: zones, at: "#/spec")
         jobs[name] = spec
         guard spec.rules.calendar?.names.allSatisfy(calendars.keys.contains) == true else { return }
-        let faults = CalendarCheck.faults(of: spec, calendars: calendars, known: [], zones: zones)
-        guard faults.isEmpty else { throw Problem(DocumentFaults(faults)) }
+        let errors = CalendarCheck.errors(of: spec, calendars: calendars, known: [], zones: zones)
+        guard errors.isEmpty else { throw Problem(DocumentFaults(errors)) }
     }
 
     /// Reports every cycle, and other errors in chains that lie entirely within the manifests.
@@ -183,7 +183,7 @@ package struct ManifestCheck {
                 _ = try JobGraph(checking: members)
                 return
             } catch {
-                add(error.problem, of: places[Reference(.job, error.job).title])
+                add(error.problem, of: indices[Reference(.job, error.job).title])
                 guard jobs.removeValue(forKey: error.job) != nil else { return }
             }
         }

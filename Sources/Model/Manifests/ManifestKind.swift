@@ -10,7 +10,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     case calendar, pool, secret, channel, template, policy, job
 
     /// The properties of a kind that kind-independent code needs.
-    struct Description {
+    struct Descriptor {
         let objectKind: ObjectKind
         let plural: String
         let spec: any ObjectSpec.Type
@@ -19,104 +19,104 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         let body: (any Document.Type)?
         let owner: ObjectKind.Owner
         let quota: Quota
-        let referents: [ManifestKind]
+        let referencedKinds: [ManifestKind]
         let isMessageRule: Bool
     }
 
-    var described: Description {
+    var descriptor: Descriptor {
         switch self {
         case .calendar:
-            Description(
+            Descriptor(
                 objectKind: .calendar,
                 plural: "calendars",
                 spec: CalendarSpec.self,
                 body: CalendarBody.self,
-                owner: .tenantsWork,
+                owner: .tenantPrimary,
                 quota: .calendars,
-                referents: [],
+                referencedKinds: [],
                 isMessageRule: false
             )
         case .pool:
-            Description(
+            Descriptor(
                 objectKind: .pool,
                 plural: "pools",
                 spec: PoolSpec.self,
                 body: nil,
-                owner: .tenantsSetup,
+                owner: .tenantSupporting,
                 quota: .pools,
-                referents: [],
+                referencedKinds: [],
                 isMessageRule: false
             )
         case .secret:
-            Description(
+            Descriptor(
                 objectKind: .secret,
                 plural: "secrets",
                 spec: SecretSpec.self,
                 body: nil,
-                owner: .tenantsSetup,
+                owner: .tenantSupporting,
                 quota: .secrets,
-                referents: [],
+                referencedKinds: [],
                 isMessageRule: false
             )
         case .channel:
-            Description(
+            Descriptor(
                 objectKind: .channel,
                 plural: "channels",
                 spec: ChannelSpec.self,
                 body: nil,
-                owner: .tenantsSetup,
+                owner: .tenantSupporting,
                 quota: .channels,
-                referents: [.secret],
+                referencedKinds: [.secret],
                 isMessageRule: true
             )
         case .template:
-            Description(
+            Descriptor(
                 objectKind: .template,
                 plural: "templates",
                 spec: TemplateSpec.self,
                 body: nil,
-                owner: .tenantsSetup,
+                owner: .tenantSupporting,
                 quota: .templates,
-                referents: [],
+                referencedKinds: [],
                 isMessageRule: true
             )
         case .policy:
-            Description(
+            Descriptor(
                 objectKind: .policy,
                 plural: "policies",
                 spec: PolicySpec.self,
                 body: nil,
-                owner: .tenantsSetup,
+                owner: .tenantSupporting,
                 quota: .policies,
-                referents: [.channel, .template],
+                referencedKinds: [.channel, .template],
                 isMessageRule: true
             )
         case .job:
-            Description(
+            Descriptor(
                 objectKind: .job,
                 plural: "jobs",
                 spec: JobSpec.self,
                 body: Job.self,
-                owner: .tenantsWork,
+                owner: .tenantPrimary,
                 quota: .jobs,
-                referents: [.calendar, .pool, .secret, .channel, .template, .job],
+                referencedKinds: [.calendar, .pool, .secret, .channel, .template, .job],
                 isMessageRule: false
             )
         }
     }
 
     /// The kind under which these objects are stored in the job list.
-    package var objectKind: ObjectKind { described.objectKind }
+    package var objectKind: ObjectKind { descriptor.objectKind }
     /// The plural name used in routes, topics and messages.
-    package var plural: String { described.plural }
+    package var plural: String { descriptor.plural }
     /// The kinds that a spec of this kind may refer to.
-    package var referents: [Self] { described.referents }
+    package var referencedKinds: [Self] { descriptor.referencedKinds }
     /// Whether objects of this kind configure the notifier.
-    package var isMessageRule: Bool { described.isMessageRule }
+    package var isMessageRule: Bool { descriptor.isMessageRule }
     /// The type that parses a `spec` of this kind.
-    package var specType: any NamedSpec.Type { described.spec }
+    package var specType: any NamedSpec.Type { descriptor.spec }
     /// The schema of a `spec` of this kind.
-    package var shape: Shape { described.spec.shape }
+    package var shape: Shape { descriptor.spec.shape }
 
     /// Validates a user's `spec`, and returns it in the form that is stored and shown.
     ///
@@ -128,7 +128,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         zones: ZoneCatalog,
         at pointer: String
     ) throws(Problem) -> Value {
-        let document = try described.spec.init(checking: value, zones: zones, at: pointer)
+        let document = try descriptor.spec.init(checking: value, zones: zones, at: pointer)
         return switch self {
         case .calendar, .pool, .secret, .job: document.encoded
         // These kinds keep the form that the user wrote, such as `60s` or a one-element list.
@@ -138,7 +138,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
 
     /// Returns the objects that `spec` refers to, as far as this release can parse it.
     package func references(in spec: Value) -> [Reference] {
-        referents.isEmpty ? [] : described.spec.init(lenient: spec).references
+        referencedKinds.isEmpty ? [] : descriptor.spec.init(lenient: spec).references
     }
 }
 

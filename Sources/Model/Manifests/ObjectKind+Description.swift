@@ -8,9 +8,9 @@ extension ObjectKind {
     package enum Owner: Sendable {
         case cluster
         /// A tenant's primary objects; the tenant cannot be removed while it has any.
-        case tenantsWork
+        case tenantPrimary
         /// A tenant's supporting objects, which are deleted with the tenant.
-        case tenantsSetup
+        case tenantSupporting
         /// Cluster-level objects whose body names a tenant; they block that tenant's removal.
         case namedInBody
     }
@@ -50,7 +50,7 @@ extension ObjectKind {
 
     package var owner: Owner {
         switch origin {
-        case .manifests(let kind): kind.described.owner
+        case .manifests(let kind): kind.descriptor.owner
         case .tokens: .namedInBody
         case .members: .cluster
         }
@@ -59,7 +59,7 @@ extension ObjectKind {
     /// The quota that counts objects of this kind; `nil` for kinds that the cluster owns.
     package var quota: Quota? {
         switch origin {
-        case .manifests(let kind): kind.described.quota
+        case .manifests(let kind): kind.descriptor.quota
         case .tokens: .tokens
         case .members: nil
         }
@@ -69,7 +69,7 @@ extension ObjectKind {
     package static func tenant(of key: ObjectKey, body: [UInt8]) -> String? {
         switch key.kind.owner {
         case .cluster: return nil
-        case .tenantsWork, .tenantsSetup: return key.tenant
+        case .tenantPrimary, .tenantSupporting: return key.tenant
         case .namedInBody:
             let name = JSON.parseIfValid(body)?["tenant"]?.string
             return name == "*" ? nil : name

@@ -4,25 +4,25 @@ package import Vocabulary
 
 extension Problem {
     /// The refusal to delete a whole set, which guards against applying an empty folder by mistake.
-    package static func empties(_ applySet: String) -> Self {
+    package static func wouldEmptySet(_ applySet: String) -> Self {
         Refusals.manifests.wouldEmptySet(applySet).at("#/items", Refusals.manifests.noManifest())
     }
 
     /// Returns the refusals for pruning the kinds `pruned`, given the manifests' `subjects`.
-    package static func refusals(
+    package static func problems(
         toPrune pruned: Set<ManifestKind>,
         beside subjects: Set<Manifest.Subject>,
-        _ marking: Marking
+        _ assignment: SetAssignment
     ) -> [Self] {
         let kinds = ManifestKind.allCases.filter(pruned.contains)
-        guard let applySet = marking.applySet else {
-            return kinds.filter { !subjects.contains(.object($0)) }.map(namesNo)
+        guard let applySet = assignment.applySet else {
+            return kinds.filter { !subjects.contains(.object($0)) }.map(wouldPruneAll)
         }
-        return kinds.isEmpty || subjects.contains { $0 != .tenant } ? [] : [empties(applySet)]
+        return kinds.isEmpty || subjects.contains { $0 != .tenant } ? [] : [wouldEmptySet(applySet)]
     }
 
     /// The refusal to prune a kind that no manifest names, which would delete all its objects.
-    package static func namesNo(_ kind: ManifestKind) -> Self {
+    package static func wouldPruneAll(_ kind: ManifestKind) -> Self {
         let word = kind.rawValue
         return Refusals.manifests.wouldPruneAll(word, kind.plural).at(
             "#/items",

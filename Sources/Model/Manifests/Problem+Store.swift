@@ -5,10 +5,10 @@ package import Vocabulary
 
 extension Problem {
     /// The refusal of a ledger write that was based on data that has changed concurrently.
-    package static let overtaken = Refusals.objects.overtaken()
+    package static let concurrentChange = Refusals.objects.concurrentChange()
 
     /// The refusal for a run that does not exist or belongs to another tenant.
-    package static func noRun(_ id: RunID) -> Self {
+    package static func noSuchRun(_ id: RunID) -> Self {
         .noSuch("run", id.text)
     }
 
@@ -18,7 +18,7 @@ extension Problem {
         case .unavailable, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed, .anotherStore,
             .corrupt, .incompatible:
             self = Refusals.objects.storeUnavailable(error.description)
-        case .ledgerChanged: self = .overtaken
+        case .ledgerChanged: self = .concurrentChange
         case .conflict(let conflict): self.init(conflict)
         case .tooLarge: self = Refusals.objects.tooLargeForStore(error.description)
         case .compacted: self = Refusals.objects.revisionCompacted(error.description)

@@ -18,7 +18,7 @@ package enum Quota: String, CaseIterable, Sendable {
     case timers
 
     /// The quotas that release 0.2.0 supports; it cannot read a tenant that has any other.
-    package static let earliest: Set<Self> = [.jobs, .running, .starts, .logBytes, .tokens]
+    package static let legacyQuotas: Set<Self> = [.jobs, .running, .starts, .logBytes, .tokens]
 
     /// The kind of object whose edits this quota limits; `nil` if it counts something else.
     package var kind: ObjectKind? {
@@ -39,7 +39,7 @@ package enum Quota: String, CaseIterable, Sendable {
     }
 
     /// Formats an amount of this resource for display.
-    package func words(_ amount: Int) -> String {
+    package func formatted(_ amount: Int) -> String {
         self == .logBytes ? SizeText.format(amount) : "\(amount)"
     }
 }

@@ -45,12 +45,12 @@ protocol ObjectSpec: NamedSpec {
     /// Every object that the spec refers to.
     var references: [Reference] { get }
 
-    /// The fields of the stored `spec` whose values are among the object's ``SealedValues``.
-    static func sealedFields(in spec: Value) -> [String]
+    /// The fields of the stored `spec` whose values are among the object's ``EncryptedValues``.
+    static func encryptedFields(in spec: Value) -> [String]
 }
 
 extension ObjectSpec {
-    static func sealedFields(in spec: Value) -> [String] { [] }
+    static func encryptedFields(in spec: Value) -> [String] { [] }
 }
 
 extension JobSpec: ObjectSpec {
@@ -91,7 +91,7 @@ extension PoolSpec: ObjectSpec {
 extension ChannelSpec: ObjectSpec {
     var references: [Reference] { secretReferences.storedNames.map { Reference(.secret, $0) } }
 
-    static func sealedFields(in spec: Value) -> [String] { Channel.sealedFields(in: spec) }
+    static func encryptedFields(in spec: Value) -> [String] { Channel.sealedFields(in: spec) }
 }
 
 extension TemplateSpec: ObjectSpec {

@@ -30,8 +30,8 @@ extension SecretSpec: Document {
         Field(
             "value",
             \.value,
-            .secretText(bytes: valueBytes).checked { value, place in
-                if value.isEmpty { place.report(Reasons.jobs.secretValueEmpty()) }
+            .secretText(bytes: valueBytes).checked { value, location in
+                if value.isEmpty { location.report(Reasons.jobs.secretValueEmpty()) }
             },
             [.secret],
             help: "It is sealed, and never shown. Without this, the secret keeps the value it has.",
@@ -43,5 +43,5 @@ extension SecretSpec: Document {
 extension SecretSpec: ObjectSpec {
     var references: [Reference] { [] }
 
-    static func sealedFields(in spec: Value) -> [String] { [name(of: \.value)] }
+    static func encryptedFields(in spec: Value) -> [String] { [name(of: \.value)] }
 }

@@ -23,21 +23,21 @@ package struct TenantSpec: Equatable, Sendable {
     package var value: Value { encoded }
 
     /// Reassembles a spec from the two parts that ``stored`` returns.
-    package init(stored spec: Value?, laterQuotas: Value?) throws(Problem) {
+    package init(stored spec: Value?, newerQuotas: Value?) throws(Problem) {
         try self.init(spec ?? [:])
         // Quotas introduced by a later release are ignored.
-        for (name, limit) in laterQuotas?.object ?? [:] {
+        for (name, limit) in newerQuotas?.object ?? [:] {
             if let quota = Quota(rawValue: name) { quotas[quota] = limit.integer.map { Int($0) } }
         }
     }
 
     /// The stored form: the part of ``value`` that every release can parse, and any newer quotas.
     package var stored: (spec: Value, laterQuotas: Value?) {
-        var earliest = self
-        earliest.quotas = quotas.filter { Quota.earliest.contains($0.key) }
-        var later = self
-        later.quotas = quotas.filter { !Quota.earliest.contains($0.key) }
-        return (earliest.value, later.quotas.isEmpty ? nil : Quotas(limits: later.quotas).encoded)
+        var legacy = self
+        legacy.quotas = quotas.filter { Quota.legacyQuotas.contains($0.key) }
+        var newer = self
+        newer.quotas = quotas.filter { !Quota.legacyQuotas.contains($0.key) }
+        return (legacy.value, newer.quotas.isEmpty ? nil : Quotas(limits: newer.quotas).encoded)
     }
 
     /// The name of the field that holds its quotas.
@@ -58,10 +58,10 @@ package struct TenantSpec: Equatable, Sendable {
         guard !defaults.isEmpty, var fields = spec.object else { return spec }
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
         for (name, value) in defaults where fields[name] ?? .null == .null {
-            let isSaidOtherwise =
+            let isSetInSchedule =
                 name == JobSpec.name(of: \.timeZone)
                 && spec.text(JobSpec.scheduleField).contains("TZ=")
-            if !isSaidOtherwise, old == nil || old?[name] != nil { fields[name] = value }
+            if !isSetInSchedule, old == nil || old?[name] != nil { fields[name] = value }
         }
         return .object(fields)
     }
@@ -126,11 +126,11 @@ extension Format<[String: Value]> {
         let fields = JobSpec.table.descriptions.filter { $0.traits.contains(.tenantDefault) }
         let known = KnownNames(of: fields)
         let sample = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@daily").encoded
-        return Self(.mapping(fields)) { value, place in
-            let defaults = place.members(of: value, known: known)?
+        return Self(.mapping(fields)) { value, location in
+            let defaults = location.members(of: value, known: known)?
                 .filter { known.contains($0) && $1 != .null }
-            if let defaults, !place.context.isStored {
-                _ = JobSpec.format.read(sample.with(defaults), place)
+            if let defaults, !location.context.isStored {
+                _ = JobSpec.format.read(sample.with(defaults), location)
             }
             return defaults
         } write: {

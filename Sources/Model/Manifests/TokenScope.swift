@@ -24,7 +24,7 @@ package struct TokenScope: Equatable, Sendable {
     /// The user who created the token, directly or through other tokens.
     ///
     /// If the body does not record one, this is the author of the token's edit.
-    package var maker: String?
+    package var creator: String?
 
     package init(name: String, tenant: String, role: Role) {
         self.name = name
@@ -42,7 +42,7 @@ package struct TokenScope: Equatable, Sendable {
         self.init(name: name, tenant: tenant, role: role)
         app = limits?[.app]?.string
         expires = limits?[.expires]?.instant
-        maker = body[.maker]?.string ?? record.author
+        creator = body[.maker]?.string ?? record.author
     }
 
     /// The job list key of the token with this digest.
@@ -57,7 +57,7 @@ package struct TokenScope: Equatable, Sendable {
     package static func id(of digest: String) -> String { String(digest.prefix(12)) }
 
     /// Whether a token limited to `app` may access the job `name`.
-    package static func app(_ app: String?, reaches name: String) -> Bool {
+    package static func app(_ app: String?, mayAccess name: String) -> Bool {
         app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
     }
 
@@ -65,7 +65,7 @@ package struct TokenScope: Equatable, Sendable {
     /// limits, refuses it.
     package var body: [UInt8] {
         var body: Body = [
-            .name: .string(name), .tenant: .string(tenant), .maker: maker.map(Value.string),
+            .name: .string(name), .tenant: .string(tenant), .maker: creator.map(Value.string),
         ]
         if app == nil, expires == nil {
             body[.role] = .string(role.word)

@@ -52,7 +52,7 @@ package final class WarningReasons: Catalogue {
         "hook-body-unused",
         "the task never gets the webhook's body; set {field} to false, or use {template}"
     )
-    package let sealUnopened = Sentence<[String]>(
+    package let cannotDecrypt = Sentence<[String]>(
         "seal-unopened",
         """
         its sealed {fields/ and } cannot be opened here, so it sends nothing; write {fields/ and \
@@ -89,7 +89,7 @@ package final class WarningReasons: Catalogue {
         "status-incomplete",
         "the change is saved, but this answer may lack the job's runs and times: {why}"
     )
-    package let timersGoToo = Sentence<Int>(
+    package let timersAlsoDeleted = Sentence<Int>(
         "timers-go-too",
         "its timers that wait, run or have failed are deleted with it, for good: {count}"
     )
@@ -104,7 +104,7 @@ package final class WarningReasons: Catalogue {
         "lost-run-succeeded",
         "the node of the lost run {run} later reported its success, so its work is now done again"
     )
-    package let startWithdrawn = Sentence<Instant, String>(
+    package let startCancelled = Sentence<Instant, String>(
         "start-withdrawn",
         """
         the run for {time} was still waiting out its jitter, and is now skipped; to run the job \
@@ -138,7 +138,7 @@ package final class WarningReasons: Catalogue {
         "starts-after-jobs",
         "after other jobs"
     )
-    package let startsByHand = PlainSentence(
+    package let startsManually = PlainSentence(
         "starts-by-hand",
         "by hand"
     )
@@ -162,7 +162,7 @@ package final class WarningReasons: Catalogue {
         "expire-timers-by-deadline",
         "to drop late ones, write timers.deadline"
     )
-    package let keepTimersByKeep = PlainSentence(
+    package let useTimersKeep = PlainSentence(
         "keep-timers-by-keep",
         "it only limits their logs; for their records, write timers.keep"
     )
@@ -180,7 +180,7 @@ package final class WarningReasons: Catalogue {
         -o pipefail
         """
     )
-    package let firstLineIgnored = Sentence<String>(
+    package let shebangIgnored = Sentence<String>(
         "first-line-ignored",
         """
         its #! line is ignored, and {shell} runs it; write a path that starts with /, end the \
@@ -198,7 +198,7 @@ package final class WarningReasons: Catalogue {
         "brackets-need-bash",
         "/bin/sh may not know tests in double brackets; begin with the line #!/bin/bash"
     )
-    package let firstLineOneArgument = Sentence<String>(
+    package let shebangOneArgument = Sentence<String>(
         "first-line-one-argument",
         """
         its #! line passes "{argument}" as one argument; move the options to a line with set, or \
@@ -212,7 +212,7 @@ package final class WarningReasons: Catalogue {
         the type integer, or the pattern {pattern}
         """
     )
-    package let ignoredBeside = Sentence<String, String, String>(
+    package let overriddenByField = Sentence<String, String, String>(
         "ignored-beside",
         "{field} has no effect while {other} is {value}"
     )
@@ -230,7 +230,7 @@ package final class WarningReasons: Catalogue {
         with sorted members, and 1.50 as 1.5
         """
     )
-    package let timersKeepNoPlace = PlainSentence(
+    package let timersReserveNoSlot = PlainSentence(
         "timers-keep-no-place",
         "they stop giving way to other jobs, but no place is kept free for them"
     )
@@ -241,7 +241,7 @@ package final class WarningReasons: Catalogue {
         to true
         """
     )
-    package let firstLineNeedsRelease = Sentence<[String]>(
+    package let shebangNeedsRelease = Sentence<[String]>(
         "first-line-needs-release",
         """
         nodes before release 0.4.0 ignore its #! line and use /bin/sh; update {members}, or write \

@@ -32,7 +32,7 @@ struct ReferencePage {
         page.collect(subject.spec.fields, below: "")
         let blocks =
             [
-                notice, "# \(subject.word.prefix(1).uppercased() + subject.word.dropFirst())",
+                notice, "# \(subject.kindName.prefix(1).uppercased() + subject.kindName.dropFirst())",
                 subject.introduction, fenced(subject.example), "## Fields of `spec`",
                 "[manifest.md](manifest.md) has the fields around it, and "
                     + "[README.md](README.md) says how values are written.",
@@ -71,7 +71,7 @@ struct ReferencePage {
         var page = Self()
         page.collect(own.filter { $0.name != Manifest.Key.spec.rawValue }, below: "")
         let subjects = Manifest.Subject.allCases
-        let pages = subjects.map { "[\($0.word)](\($0.word).md)" }.listed(with: "or")
+        let pages = subjects.map { "[\($0.kindName)](\($0.kindName).md)" }.listed(with: "or")
         let rows = own.flatMap { page.rows(ofEnvelope: $0, pages: pages) }
         let blocks =
             [

@@ -138,7 +138,7 @@ struct `Changing keys` {
         let old = master.keys.ring
         let id = try await added(master)
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
-        let kinds = ManifestKind.allCases.filter(\.hasSealedValues)
+        let kinds = ManifestKind.allCases.filter(\.hasEncryptedValues)
         var values: [ObjectKey: Value] = [:]
         for (kind, number) in kinds.flatMap({ kind in (0..<120).map { (kind, $0) } }) {
             let key = ObjectKey(tenant: "t\(number % 3)", kind: kind.objectKind, name: "n\(number)")
@@ -146,7 +146,7 @@ struct `Changing keys` {
         }
         // Another master has written them, and this one's copy has not heard of it.
         let edits = values.map { key, value in
-            let sealed = SealedValues.seal(["v": value], for: key, by: old.vault)
+            let sealed = EncryptedValues.encrypt(["v": value], for: key, by: old.vault)
             let body = Array(#"{"sealed":"\#(sealed)","spec":{}}"#.utf8)
             let change = ObjectEdit.Change.put(body: body, gate: nil)
             return ObjectEdit(
@@ -163,7 +163,7 @@ struct `Changing keys` {
         }
         for (key, value) in values {
             let record = try #require(await yard.store.object(key))
-            #expect(SealedValues(of: record).opened(by: ring.vault) == ["v": value])
+            #expect(EncryptedValues(of: record).decrypted(by: ring.vault) == ["v": value])
         }
         let commits = try await yard.store.changes(after: written.position.revision, limit: 100)
         #expect(commits.allSatisfy { $0.records.map(\.body.count).reduce(0, +) <= 256 << 10 })

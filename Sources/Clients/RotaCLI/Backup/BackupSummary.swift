@@ -31,7 +31,7 @@ struct BackupSummary {
     ///
     /// Kinds that belong to a tenant's setup are omitted when their count is zero.
     var words: String {
-        let objects = Self.kinds.filter { $0.owner != .tenantsSetup || count(of: $0) > 0 }
+        let objects = Self.kinds.filter { $0.owner != .tenantSupporting || count(of: $0) > 0 }
             .map { kind in
                 let count = count(of: kind)
                 return "\(count) \(count == 1 ? kind.rawValue : kind.plural)"
@@ -62,7 +62,7 @@ struct BackupSummary {
     /// A note on restoring encrypted values; `nil` if no object in the backup can have any.
     var noteOnSealedValues: String? {
         let kinds = ManifestKind.allCases.filter {
-            $0.hasSealedValues && count(of: $0.objectKind) > 0
+            $0.hasEncryptedValues && count(of: $0.objectKind) > 0
         }
         guard !kinds.isEmpty else { return nil }
         let lists = kinds.map { "rota \($0.rawValue) list" }.joined(separator: " and ")

@@ -59,7 +59,7 @@ enum CalendarImport {
             given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : present.value[weekdays]
         spec.merge(days.members) { $1 }
         let calendar = Manifest(.object(.calendar), name: name, spec: .object(spec))
-        return try await ManifestCommands.apply([calendar.written], session)
+        return try await ManifestCommands.apply([calendar.encoded], session)
     }
 
     private static func sort(

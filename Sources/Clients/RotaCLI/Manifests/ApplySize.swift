@@ -22,7 +22,7 @@ enum ApplySize {
         } else {
             return nil
         }
-        let kinds = Manifest.Subject.allCases.map(\.word).joined(separator: ", ")
+        let kinds = Manifest.Subject.allCases.map(\.kindName).joined(separator: ", ")
         return Failure(
             .failed,
             "The manifests \(excess)",

@@ -63,7 +63,7 @@ struct ManifestChecking {
             files.manifests,
             for: session.settings.isTenantNamed ? session.settings.cluster.tenant : nil,
             pruning: query.pruned,
-            marking: query.marking,
+            assignment: query.marking,
             zones: session.zones,
             at: session.world.clock.now
         )
@@ -76,7 +76,7 @@ struct ManifestChecking {
                 let sentences = [failure.what, failure.why].filter { !$0.isEmpty }
                 return Finding(file: file, detail: sentences.joined(separator: ": "))
             }
-            + check.faults.map { fault in
+            + check.errors.map { fault in
                 Finding(
                     file: fault.index.map { files.origins[$0].path },
                     document: fault.index.map { files.origins[$0].document },
@@ -85,8 +85,8 @@ struct ManifestChecking {
                     detail: fault.detail
                 )
             }
-        if !check.outside.isEmpty {
-            let named = check.outside.listed(atMost: Self.shownTitles)
+        if !check.externalReferences.isEmpty {
+            let named = check.externalReferences.listed(atMost: Self.shownTitles)
             unchecked.append("whether the cluster has \(named)")
         }
         if !check.withHiddenSecrets.isEmpty {

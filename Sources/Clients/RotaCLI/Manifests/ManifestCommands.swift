@@ -122,7 +122,7 @@ extension ApplyQuery {
         self.init()
         prunes = given.flag("prune")
         prunedKinds = given.texts("prune-kind").map(OpenEnum.init(text:))
-        marking = Marking(try given.applySet(), takesOver: given.flag("take-over"))
+        marking = SetAssignment(try given.applySet(), takesOver: given.flag("take-over"))
     }
 }
 

@@ -19,7 +19,7 @@ struct ManifestExport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let named = session.invocation.arguments("KIND")
         var export = Self(session: session, applySet: try session.invocation.applySet())
-        for subject in Manifest.Subject.allCases where named.isEmpty || named.contains(subject.word)
+        for subject in Manifest.Subject.allCases where named.isEmpty || named.contains(subject.kindName)
         {
             do throws(Failure) {
                 try await export.add(subject)
@@ -27,7 +27,7 @@ struct ManifestExport {
                 // The first release lacks these kinds, and not every token may read them.
                 guard named.isEmpty, !subject.isWork, [.notFound, .notAllowed].contains(error.code)
                 else { throw error }
-                session.note("Not exported: the kind \(subject.word). \(error.what)")
+                session.note("Not exported: the kind \(subject.kindName). \(error.what)")
             }
         }
         if let applySet = export.applySet, export.manifests.isEmpty, named.isEmpty {
@@ -39,7 +39,7 @@ struct ManifestExport {
                     + "of sealed secrets."
             )
         }
-        let written = export.manifests.map(\.written)
+        let written = export.manifests.map(\.encoded)
         if let folder = session.invocation.text("split") {
             try export.write(ApplySize.parts(of: written), into: folder)
             return .done
@@ -126,7 +126,7 @@ struct ManifestExport {
         }
         // A job that predates a tenant default would otherwise acquire it when recreated.
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
-        if PingUUID.text(in: spec) == PingUUID.mark {
+        if PingUUID.text(in: spec) == PingUUID.placeholder {
             session.noteWarnings(
                 ["ping.uuid is hidden from readers; write it before you apply this elsewhere"],
                 about: manifest.title
@@ -140,6 +140,6 @@ extension Manifest.Subject {
     /// Whether the kind is part of a tenant's own work, which an export must never skip.
     fileprivate var isWork: Bool {
         guard case .object(let kind) = self else { return false }
-        return kind.objectKind.owner == .tenantsWork
+        return kind.objectKind.owner == .tenantPrimary
     }
 }

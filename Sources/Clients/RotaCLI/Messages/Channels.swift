@@ -79,7 +79,7 @@ enum Channels {
         }
         var manifests = [Manifest(.object(.channel), name: name, spec: spec)]
         let present = try await session.objectIfAny(.channel, name)
-        let plan = try await ManifestCommands.dryRun(manifests.map(\.written), session)
+        let plan = try await ManifestCommands.dryRun(manifests.map(\.encoded), session)
         if plan.content.count(of: .update) > 0 { try session.confirm("Replace channel/\(name)") }
         if let policy = try await firstPolicy(for: ChannelSpec(lenient: spec), name, session) {
             manifests.append(Manifest(.object(.policy), name: name, spec: policy))
@@ -169,7 +169,7 @@ enum Channels {
         next: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let body = ApplyRequest(manifests.map(\.written))
+        let body = ApplyRequest(manifests.map(\.encoded))
         let change = try await session.api.change(Endpoints.apply(body: body))
         let titles = manifests.map(\.title)
         session.report(

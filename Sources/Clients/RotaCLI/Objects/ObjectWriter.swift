@@ -85,7 +85,7 @@ struct ManifestWriter: ObjectWriter {
     ) async throws(Failure) -> Changed<AnyObjectView> {
         var manifest = Manifest(.object(kind), name: name, spec: spec)
         manifest.version = version
-        let items = [manifest.written]
+        let items = [manifest.encoded]
         try await session.requireSecrets(for: items)
         let change: Changed<AppliedView>
         do throws(Failure) {

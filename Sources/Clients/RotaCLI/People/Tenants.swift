@@ -73,7 +73,7 @@ enum Tenants {
         try await session.demand(.tenant, called: name)
         try await session.delete(
             "tenant/\(name)",
-            with: "its \(plurals(of: .tenantsSetup)), messages and runs",
+            with: "its \(plurals(of: .tenantSupporting)), messages and runs",
             by: Endpoints.removeTenant(name),
             // Use the long timeout, because the tenant may have many messages to delete.
             at: session.longTimeoutAPI
@@ -90,12 +90,13 @@ enum Tenants {
 
     private static func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
         let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
-        // Always show the quotas in `Quota.earliest`, and the others only if a tenant sets them.
-        let shown = Quota.allCases.filter { Quota.earliest.contains($0) || set.contains($0) }
+        // Always show the quotas in `Quota.legacyQuotas`, and the others only if a tenant sets
+        // them.
+        let shown = Quota.allCases.filter { Quota.legacyQuotas.contains($0) || set.contains($0) }
         let uses = shown.map { quota in
             ListColumn<TenantView>(.fixed(quota.rawValue.uppercased())) { tenant in
                 [tenant.status.used[quota.rawValue], tenant.spec.read().quotas[quota]]
-                    .compactMap { $0.map(quota.words) }.joined(separator: " of ")
+                    .compactMap { $0.map(quota.formatted) }.joined(separator: " of ")
             }
         }
         return [ListColumn(.fixed("NAME")) { $0.name }] + uses

@@ -98,9 +98,9 @@ extension RotaTable {
         Command(
             "tenant rm",
             "Remove a tenant that has no "
-                + "\(Tenants.plurals(of: .tenantsWork, .namedInBody)) or users",
+                + "\(Tenants.plurals(of: .tenantPrimary, .namedInBody)) or users",
             details: """
-                Its \(Tenants.plurals(of: .tenantsSetup)), messages and settings go with it. A new \
+                Its \(Tenants.plurals(of: .tenantSupporting)), messages and settings go with it. A new \
                 tenant of the same name sees nothing of the old one.
                 """,
             arguments: [tenant],

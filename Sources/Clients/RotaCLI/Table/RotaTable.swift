@@ -237,7 +237,7 @@ package enum RotaTable {
                     "KIND",
                     "What to export; everything unless told",
                     count: .any,
-                    from: .choices(Manifest.Subject.allCases.map(\.word))
+                    from: .choices(Manifest.Subject.allCases.map(\.kindName))
                 )
             ],
             options: [

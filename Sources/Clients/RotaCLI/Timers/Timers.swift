@@ -149,7 +149,7 @@ enum Timers {
         let counts = try await session.api.get(question).more.counts
         let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
         guard case let count = open.reduce(0, +), count > 0 else { return }
-        session.noteWarnings([Reasons.warnings.timersGoToo(count).text], about: "job/\(job)")
+        session.noteWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
     }
 
     static func cancel(_ session: Session) async throws(Failure) -> ExitCode {

@@ -28,7 +28,7 @@ extension KeyManager {
         guard case .current = await StoreTailer(store: store, list: replica).catchUp() else {
             throw .unavailable("this master's list is behind the store's")
         }
-        for kind in ManifestKind.allCases where kind.hasSealedValues {
+        for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var last: ObjectKey?
             while case let page = try await page(of: kind, after: last), !page.isEmpty {
                 try await reseal(page, from: ring.vault, to: next.vault)
@@ -59,7 +59,7 @@ extension KeyManager {
         var edits: [ObjectEdit] = []
         var bytes = 0
         for record in records {
-            guard let body = SealedValues(of: record).body(movedFrom: old, to: new) else {
+            guard let body = EncryptedValues(of: record).body(movedFrom: old, to: new) else {
                 continue
             }
             if !edits.isEmpty, bytes + body.count > Self.resealedBytes {

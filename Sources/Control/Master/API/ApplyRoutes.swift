@@ -28,9 +28,9 @@ struct ApplyRoutes: Sendable {
                 as: master.caller(call),
                 try call.intent(query.dryRun)
             )
-        } catch .namesNo(.job) where query.prunes {
+        } catch .wouldPruneAll(.job) where query.prunes {
             throw Refusals.routes.wouldPruneAllJobs(call.tenant).with(
-                faults: Problem.namesNo(.job).faults
+                faults: Problem.wouldPruneAll(.job).faults
             )
         }
         var view = AppliedView(applied)
@@ -46,7 +46,7 @@ extension AppliedView {
         revision = applied.revision
         results = applied.steps.map { step in
             Result { result in
-                result.kind = step.subject.word
+                result.kind = step.subject.kindName
                 result.name = step.name
                 result.action = OpenEnum(step.action)
                 result.diff = step.diff

@@ -70,7 +70,7 @@ extension MasterAPI {
                 let vault = master.keys.keys.ring.vault
                 return records.map { record in
                     var view = ObjectView<Spec, ObjectStatus>(record)
-                    if kind.hasSealedValues { view.status = ObjectStatus(of: record, for: vault) }
+                    if kind.hasEncryptedValues { view.status = ObjectStatus(of: record, for: vault) }
                     return view
                 }
             }.routes
@@ -87,7 +87,7 @@ extension ObjectStatus {
     /// It takes the keys to find out which values have survived a restore.
     fileprivate init?(of record: ObjectRecord, for vault: Vault) {
         self.init()
-        let values = SealedValues(of: record)
+        let values = EncryptedValues(of: record)
         missingSecrets = values.missingFields(for: vault)
         valueChangedAt = values.writtenAt
         if missingSecrets.isEmpty, valueChangedAt == nil { return nil }

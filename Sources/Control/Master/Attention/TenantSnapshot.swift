@@ -81,10 +81,10 @@ struct TenantSnapshot {
     /// Reports secrets and channels that came from an export or a restore without their values.
     private mutating func findMissingValues() async throws(Problem) {
         let vault = master.keys.keys.ring.vault
-        for kind in ManifestKind.allCases where kind.hasSealedValues {
+        for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var names: [String] = []
             try await master.replica.forEach(kind.objectKind, in: tenant) { record in
-                guard !SealedValues(of: record).missingFields(for: vault).isEmpty else { return }
+                guard !EncryptedValues(of: record).missingFields(for: vault).isEmpty else { return }
                 names.append(record.key.name)
             }
             for name in names {

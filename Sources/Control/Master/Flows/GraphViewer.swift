@@ -71,7 +71,7 @@ struct GraphViewer {
     /// The number of downstream jobs that were skipped because `run` failed.
     func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
         let name = run.name.name
-        let meant = graph.followers(onSuccessOf: graph.firsts[name] ?? name)
+        let meant = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
         let jobs = graph.followers(of: name).filter(meant.contains).compactMap {
             graph.members[$0]?.uid
         }
@@ -84,7 +84,7 @@ struct GraphViewer {
     private func chain(
         of name: String
     ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
-        let chain = graph.order.filter { graph.firsts[$0] == graph.firsts[name] }
+        let chain = graph.order.filter { graph.chainRoots[$0] == graph.chainRoots[name] }
         let jobs = chain.compactMap { graph.members[$0]?.uid }
         let instants = try await master.ask { store async throws(StoreError) in
             try await store.stepInstants(of: jobs[0])
@@ -112,12 +112,12 @@ struct GraphViewer {
     /// The layout of each job by name, without its state.
     private func places() -> [String: GraphView.Step] {
         var items: [String: GraphView.Step] = [:]
-        for (name, place) in graph.places() {
+        for (name, place) in graph.layout() {
             guard let spec = graph.members[name]?.job.spec else { continue }
             items[name] = GraphView.Step { item in
                 item.name = name
                 item.after = spec.flow.after.mapValues(OpenEnum.init)
-                item.first = graph.firsts[name]
+                item.first = graph.chainRoots[name]
                 item.schedule = spec.schedule
                 item.column = place.column
                 item.row = place.row

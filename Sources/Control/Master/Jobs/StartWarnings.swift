@@ -77,7 +77,7 @@ extension MasterParts {
                 withdrawn.editedAt == job.eras.last?.until,
                 withdrawn.editedAt.duration(to: now) < .seconds(15)
             else { return [] }
-            return [Reasons.warnings.startWithdrawn(withdrawn.scheduledAt, record.key.name)]
+            return [Reasons.warnings.startCancelled(withdrawn.scheduledAt, record.key.name)]
         }
     }
 

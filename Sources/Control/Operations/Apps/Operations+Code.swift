@@ -106,7 +106,7 @@ extension Operations {
         if !plan.edits.isEmpty {
             do throws(Problem) {
                 _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
-            } catch { throw [.changed, .nameTaken].contains(error.kind) ? .overtaken : error }
+            } catch { throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error }
         } else if isChanged || wasContested && contested.isEmpty {
             try await Ledger(store).post(writes)
         } else {
@@ -163,7 +163,7 @@ extension Operations {
             let (name, pointer, written) = (
                 item.text("name"), "#/items/\(index)", item["spec"] ?? [:]
             )
-            try item.requireMembers(["kind", "name", "spec"], at: pointer)
+            try item.rejectUnknownMembers(["kind", "name", "spec"], at: pointer)
             try ObjectName.check(name, at: pointer + "/name")
             let implied: Value = ["worker": ["app": .string(app), "handler": .string(name)]]
             let value = implied.patched(by: written)

@@ -93,7 +93,7 @@ package struct EditTrail {
         let planned = Job.name(of: \.plannedPauses)
         func fields(_ stored: Value) -> Value {
             // A pause's reason already describes all of its parts in readable form.
-            let object = JobDocument.removingLaterFacts(from: stored)
+            let object = JobDocument.removingNewerFields(from: stored)
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
             return (object["spec"] ?? object).with(
                 [
@@ -103,9 +103,9 @@ package struct EditTrail {
                 .compactMapValues(\.self)
             )
         }
-        let isRewritten = old[SealedValues.timeField] != new[SealedValues.timeField]
+        let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
         return SpecDiff.lines(from: fields(old), to: fields(new))
-            + (isRewritten && new[SealedValues.timeField] != nil ? [SpecDiff.newSealedValue] : [])
+            + (isRewritten && new[EncryptedValues.timeField] != nil ? [SpecDiff.newSealedValue] : [])
     }
 
     private func keep(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {

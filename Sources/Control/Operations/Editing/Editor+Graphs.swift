@@ -55,7 +55,7 @@ extension Editor {
                 guard error.kind == .changed, try await Ledger(store).value(key) != turn else {
                     throw error
                 }
-                throw .overtaken
+                throw .concurrentChange
             }
         }
     }
@@ -98,7 +98,7 @@ extension Editor {
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             guard let record = try await current(key), record.version == stored[name]?.version
-            else { throw .overtaken }
+            else { throw .concurrentChange }
             var job = try Self.decode(record)
             job.links = member.job.links
             let edit = ObjectEdit((record.uid, job), as: key, expecting: .version(record.version))
@@ -118,8 +118,8 @@ extension Editor {
     ) async throws(Problem) {
         var sizes = stored.mapValues(\.scheduleParameterBytes)
         for one in own { sizes[one.edit.key.name] = one.job?.spec.scheduleParameterBytes }
-        let chains = Dictionary(grouping: graph.firsts.values, by: \.self)
-        let grown = own.filter(\.grows).compactMap { graph.firsts[$0.edit.key.name] }
+        let chains = Dictionary(grouping: graph.chainRoots.values, by: \.self)
+        let grown = own.filter(\.grows).compactMap { graph.chainRoots[$0.edit.key.name] }
         let copies = grown.map { first in
             (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
         }

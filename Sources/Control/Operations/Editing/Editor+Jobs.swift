@@ -77,7 +77,7 @@ extension Editor {
         let older = fleet.lacking(.serialChains)
         try holdBack("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)
         try holdBack("the results of all parts", from: older, whoCannot: "fill", in: steps) {
-            $0.hasPartResults
+            $0.hasShardResults
         }
         try holdBack("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
             $0.timers != nil
@@ -131,11 +131,11 @@ extension Editor {
     /// Earlier releases accepted such a command, so it is not refused.
     package func notesOnTask(of spec: JobSpec) -> [Reason] {
         guard case .shell(let task) = spec.task, task.asStarted != task else {
-            return spec.notesOnTask
+            return spec.shellWarnings
         }
         let outdated = fleet.lacking(.shebangs).map(\.text)
-        return spec.notesOnTask
-            + (outdated.isEmpty ? [] : [Reasons.warnings.firstLineNeedsRelease(outdated)])
+        return spec.shellWarnings
+            + (outdated.isEmpty ? [] : [Reasons.warnings.shebangNeedsRelease(outdated)])
     }
 
     /// Leaves out the parts of pauses and ``Era/keepsDelay`` while a member is too old for them.
@@ -147,7 +147,7 @@ extension Editor {
             guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
                 let job = JSON.parseIfValid(body)
             else { return edit }
-            let legacy = JSON.bytes(JobDocument.removingLaterFacts(from: job))
+            let legacy = JSON.bytes(JobDocument.removingNewerFields(from: job))
             return ObjectEdit(
                 key: edit.key,
                 expecting: edit.expecting,

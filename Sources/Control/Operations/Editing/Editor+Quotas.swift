@@ -121,10 +121,10 @@ extension Quota {
         throw Refusals.edits.overQuota(
             tenant,
             rawValue,
-            words(limit),
-            words(used),
-            words(more),
-            words(used + more)
+            formatted(limit),
+            formatted(used),
+            formatted(more),
+            formatted(used + more)
         ).with(extra: [
             "quota": .string(rawValue), "limit": .of(limit), "used": .of(used),
             "tenant": .string(tenant),

@@ -130,7 +130,7 @@ extension Editor {
         if use.names.contains(where: { found[$0] == nil }) {
             known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
         }
-        let faults = CalendarCheck.faults(of: spec, calendars: found, known: known, zones: zones)
+        let faults = CalendarCheck.errors(of: spec, calendars: found, known: known, zones: zones)
         guard faults.isEmpty else { throw Problem(DocumentFaults(faults), pointer: pointer) }
         return spec
     }

@@ -89,7 +89,7 @@ extension Editor {
             if let used { found = (user, used) }
         }
         try await catchUp()
-        for kind in ManifestKind.allCases.reversed() where !kinds.isDisjoint(with: kind.referents) {
+        for kind in ManifestKind.allCases.reversed() where !kinds.isDisjoint(with: kind.referencedKinds) {
             try await replica.forEach(kind.objectKind, in: tenant) {
                 if edits[$0.key] == nil { search($0.body, of: $0.key) }
             }

@@ -180,7 +180,7 @@ package struct Editor: Sendable {
         knowing known: [DocumentFault]
     ) throws(Problem) {
         for edit in edits {
-            let faults = StoredForm.faults(of: edit).filter { !known.contains($0) }
+            let faults = StoredBodyCheck.errors(of: edit).filter { !known.contains($0) }
             guard let first = faults.first else { continue }
             throw Refusals.edits.wouldBeUnreadable(edit.key.name, first.reason).with(
                 faults: faults.map { .init(pointer: $0.pointer, $0.reason) }

@@ -10,7 +10,7 @@ enum MergePatch {
     static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
         let target = document.encoded
         let shape = Spec.format.shape
-        let kept = shape.fields.outlasting(patch, of: target)
+        let kept = shape.fields.removingShortForms(patch, of: target)
         return target.patched(by: shape.completing(patch, of: kept))
     }
 }

@@ -20,7 +20,7 @@ struct StoredTenant {
         self.entries = entries
         spec = try TenantSpec(
             stored: entries[Editor.tenants + name],
-            laterQuotas: entries[Self.laterQuotas + name]
+            newerQuotas: entries[Self.laterQuotas + name]
         )
     }
 

@@ -15,7 +15,7 @@ struct ManifestReader {
     let caller: Caller
     /// The tenant's settings, which supply the defaults for jobs.
     private(set) var settings: SettingsChange
-    let marking: Marking
+    let marking: SetAssignment
     /// The time at which the manifests take effect.
     let moment: Instant
     /// The request's valid calendars, and the stored ones that its jobs have named.
@@ -35,7 +35,7 @@ struct ManifestReader {
         _ operations: Operations,
         for caller: Caller,
         in stored: StoredTenant,
-        _ marking: Marking,
+        _ marking: SetAssignment,
         moment: Instant
     ) {
         self.operations = operations

@@ -44,13 +44,13 @@ package struct ManifestStep: Equatable, Sendable {
         edit = nil
     }
 
-    var title: String { "\(subject.word)/\(name)" }
+    var title: String { "\(subject.kindName)/\(name)" }
 
     /// Puts the object of `manifest` into the set that `marking` gives, which may be the only
     /// change.
     mutating func mark(
         _ manifest: Manifest,
-        by marking: Marking,
+        by marking: SetAssignment,
         replacing present: ObjectRecord?,
         at pointer: String
     ) throws(Problem) {

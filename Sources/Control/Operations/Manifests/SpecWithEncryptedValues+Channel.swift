@@ -69,11 +69,11 @@ extension SpecWithEncryptedValues {
             ]
         }
         if !hidden.isEmpty {
-            sealed = SealedValues.seal(hidden, for: key, by: vault)
+            sealed = EncryptedValues.encrypt(hidden, for: key, by: vault)
         } else if !missing.isEmpty {
             // A master with a newer key may be able to decrypt what this one cannot.
-            sealed = present.flatMap { SealedValues(of: $0).text } ?? Channel.lostSeal
-            warnings = [Reasons.warnings.sealUnopened(missing)]
+            sealed = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostSeal
+            warnings = [Reasons.warnings.cannotDecrypt(missing)]
         }
         warnings += channel.map(Self.ignoredFields) ?? []
     }

@@ -18,16 +18,16 @@ extension SpecWithEncryptedValues {
         var secret = SecretSpec(lenient: written)
         let given = exchange(&secret.value, with: nil)
         let values = given.map { [SecretSpec.name(of: \.value): Value.string($0)] }
-        let stored = present.map(SealedValues.init)
-        let old = stored?.opened(by: vault)
+        let stored = present.map(EncryptedValues.init)
+        let old = stored?.decrypted(by: vault)
         self.init(spec: secret.encoded)
         bringsValue = values != nil
         isChanged = bringsValue && values != old
         if let values, isChanged {
-            sealed = SealedValues.seal(values, for: key, by: vault)
+            sealed = EncryptedValues.encrypt(values, for: key, by: vault)
             sealedAt = now
         } else {
-            sealed = stored?.text
+            sealed = stored?.ciphertext
             sealedAt = stored?.writtenAt
         }
         guard values == nil, old == nil else { return }

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// A validated spec, split into its public fields and its encrypted values.
 struct SpecWithEncryptedValues {
     var spec: Value
-    /// The ``SealedValues``, as stored in the body.
+    /// The ``EncryptedValues``, as stored in the body.
     var sealed: String?
     /// When the encrypted values last changed, for kinds that record this.
     var sealedAt: Instant?
@@ -23,8 +23,8 @@ struct SpecWithEncryptedValues {
     /// The body to store in the job list.
     var body: [UInt8] {
         var members = [Manifest.Key.spec.rawValue: spec]
-        members[SealedValues.field] = sealed.map(Value.string)
-        members[SealedValues.timeField] = sealedAt.map { .of($0) }
+        members[EncryptedValues.field] = sealed.map(Value.string)
+        members[EncryptedValues.timeField] = sealedAt.map { .of($0) }
         return JSON.bytes(.object(members))
     }
 }

@@ -18,7 +18,7 @@ extension Operations {
         in tenant: String
     ) {
         // A worker retries after a store failure, and a missed ping is reported by its job.
-        let isPassing = problem.kind.status >= 500 || problem == .overtaken
+        let isPassing = problem.kind.status >= 500 || problem == .concurrentChange
         if isPassing, source == .ping || source == .declaration { return }
         // A webhook's content must not be shown to every reader and channel.
         let reason = problem.faults.first.map {

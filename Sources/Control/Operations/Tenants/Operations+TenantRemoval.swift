@@ -60,8 +60,8 @@ extension Operations {
         for kind in ObjectKind.allCases {
             switch kind.owner {
             case .cluster: break
-            case .tenantsSetup: setup += try await tenancy.objects(of: kind, ownedBy: name)
-            case .tenantsWork, .namedInBody:
+            case .tenantSupporting: setup += try await tenancy.objects(of: kind, ownedBy: name)
+            case .tenantPrimary, .namedInBody:
                 if try await !tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
                     obstacles.append((kind.plural, "\(kind.rawValue) list"))
                 }
@@ -92,7 +92,7 @@ extension Operations {
             _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)
         } catch {
             // One of the objects was deleted concurrently.
-            throw error.kind == .notFound ? .overtaken : error
+            throw error.kind == .notFound ? .concurrentChange : error
         }
     }
 }

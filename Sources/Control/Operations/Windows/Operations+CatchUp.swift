@@ -29,7 +29,7 @@ extension Operations {
                 let key = LedgerKind.window.key(name)
                 try await ledger.post(LedgerWrite.replace(key, stored, by: rest?.encoded))
             } catch {
-                guard error == .overtaken else { throw error }
+                guard error == .concurrentChange else { throw error }
             }
         }
     }
@@ -90,7 +90,7 @@ extension Operations {
         let kept = try await ask { store async throws(StoreError) in
             try await store.ledger(window.key)
         }
-        if kept == nil { throw .overtaken }
+        if kept == nil { throw .concurrentChange }
     }
 
     /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.

@@ -30,7 +30,7 @@ extension Operations {
         let warnings = graph.followers(of: name)
             .filter { !window.names($0) && graph.members[$0]?.job.spec.isFollower == false }
             .map { Refusals.windows.preconditionPaused($0) }
-        guard reachesIn, let first = graph.firsts[name], !window.names(first) else {
+        guard reachesIn, let first = graph.chainRoots[name], !window.names(first) else {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)

@@ -24,7 +24,7 @@ extension Manifest.Action: WireEnum {}
 package struct ApplyQuery: Payload {
     package var prunes = false
     package var prunedKinds: [OpenEnum<ManifestKind>] = []
-    package var marking = Marking()
+    package var marking = SetAssignment()
     package var dryRun = TrialQuery()
 
     package init() {}
@@ -149,7 +149,7 @@ extension Field where Owner: Payload {
     static func manifests(_ path: Path<[Value]?>, _ help: String) -> Self {
         let example = Manifest(.standard, name: "report", spec: SpecTree<JobSpec>.example.value)
         let format = Format<[Value]>.list(of: .data.described(as: Manifest.inAPI), count: .max)
-        return Self.optional("items", path, help, as: [example.written], format: format).markedRequired
+        return Self.optional("items", path, help, as: [example.encoded], format: format).markedRequired
     }
 }
 

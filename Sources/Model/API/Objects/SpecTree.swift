@@ -37,7 +37,7 @@ extension Manifest.Subject {
     package var specInAPI: Shape { .named(typeName + "Spec", .patch(of: spec)) }
 
     /// The type name of this kind's objects in the API description.
-    var typeName: String { word.prefix(1).uppercased() + word.dropFirst() }
+    var typeName: String { kindName.prefix(1).uppercased() + kindName.dropFirst() }
 
     /// A short example spec that a master accepts.
     package var exampleSpec: Value {

@@ -56,7 +56,7 @@ package struct TenantView: Payload {
         ])
     }
 
-    package var kind = Manifest.Subject.tenant.word
+    package var kind = Manifest.Subject.tenant.kindName
     package var name = ""
     package var spec = SpecTree<TenantSpec>()
     package var status = Status()

@@ -123,7 +123,7 @@ package struct TokenRequest: Payload {
             \.name,
             "Whom or what it is for.",
             as: "deploys",
-            format: .text(bytes: StoredForm.tokenNameBytes)
+            format: .text(bytes: StoredBodyCheck.tokenNameBytes)
         )
         .checked(checkName),
         .optional("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop", format: shortText),

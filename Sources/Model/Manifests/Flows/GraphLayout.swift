@@ -12,17 +12,17 @@ extension JobGraph {
     /// Places each job one column after its last upstream job, as close to their rows as possible.
     ///
     /// - Complexity: O((jobs + edges) · log jobs).
-    package func places() -> [String: Place] {
-        var places: [String: Place] = [:]
+    package func layout() -> [String: Place] {
+        var layout: [String: Place] = [:]
         var cells = FreeCells()
         for name in order {
-            let before = members[name]?.job.spec.flow.after.keys.compactMap { places[$0] } ?? []
-            places[name] = cells.take(
-                in: before.map { $0.column + 1 }.max() ?? 0,
-                from: before.map(\.row).min() ?? 0
+            let upstream = members[name]?.job.spec.flow.after.keys.compactMap { layout[$0] } ?? []
+            layout[name] = cells.occupy(
+                in: upstream.map { $0.column + 1 }.max() ?? 0,
+                from: upstream.map(\.row).min() ?? 0
             )
         }
-        return places
+        return layout
     }
 }
 
@@ -34,14 +34,14 @@ private struct FreeCells {
     /// For each taken cell, a later row of its column with no free one before it.
     private var laterRows: [JobGraph.Place: Int] = [:]
 
-    mutating func take(in column: Int, from row: Int) -> JobGraph.Place {
-        var place = JobGraph.Place(column: column, row: row)
+    mutating func occupy(in column: Int, from row: Int) -> JobGraph.Place {
+        var cell = JobGraph.Place(column: column, row: row)
         var passed: [JobGraph.Place] = []
-        while let later = laterRows[place] {
-            passed.append(place)
-            place = JobGraph.Place(column: column, row: later)
+        while let later = laterRows[cell] {
+            passed.append(cell)
+            cell = JobGraph.Place(column: column, row: later)
         }
-        for taken in passed + [place] { laterRows[taken] = place.row + 1 }
-        return place
+        for taken in passed + [cell] { laterRows[taken] = cell.row + 1 }
+        return cell
     }
 }

@@ -21,7 +21,7 @@ package struct JobGraph: Sendable {
     /// The job names in topological order: each after all of its upstream jobs.
     package private(set) var order: [String] = []
     /// For each job, the first job of its chain, whose scheduled times it shares.
-    package private(set) var firsts: [String: String] = [:]
+    package private(set) var chainRoots: [String: String] = [:]
 
     /// Builds and validates the graph.
     ///
@@ -34,59 +34,59 @@ package struct JobGraph: Sendable {
         self.members = members
         for name in members.keys { self.members[name]?.job.links = JobLinks() }
         for name in members.keys.sorted() { try visit(name, from: []) }
-        for (first, chain) in Dictionary(grouping: firsts.values, by: \.self)
+        for (first, chain) in Dictionary(grouping: chainRoots.values, by: \.self)
         where chain.count > Self.limit { throw Self.tooLong(first) }
     }
 
     private mutating func visit(_ name: String, from path: [String]) throws(ValidationError) {
-        guard firsts[name] == nil, let (uid, job) = members[name] else { return }
+        guard chainRoots[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {
-            throw Self.fault(
+            throw Self.validationError(
                 of: name,
-                Refusals.manifests.chainCircle(path[start...] + [name])
+                Refusals.manifests.chainCycle(path[start...] + [name])
             )
         }
         guard path.count <= Self.limit else { throw Self.tooLong(name) }
-        let before = job.spec.flow.after.keys.sorted()
-        for other in before {
-            guard let theirs = members[other]?.uid else {
-                throw Self.fault(
+        let upstream = job.spec.flow.after.keys.sorted()
+        for other in upstream {
+            guard let upstreamUID = members[other]?.uid else {
+                throw Self.validationError(
                     of: name,
                     Refusals.manifests.chainBroken(name, other)
                 )
             }
             try visit(other, from: path + [name])
-            let first = job.spec.isFollower ? nil : firsts[other].flatMap { members[$0]?.uid }
-            members[name]?.job.links.after[other] = theirs
+            let first = job.spec.isFollower ? nil : chainRoots[other].flatMap { members[$0]?.uid }
+            members[name]?.job.links.after[other] = upstreamUID
             members[name]?.job.links.firsts[other] = first
             members[other]?.job.links.followers[name] = uid
         }
-        if job.spec.isFollower, let odd = before.first(where: { firsts[$0] != firsts[before[0]] }) {
-            let ways = [before[0], odd].map { [name] + way(from: $0) }
-            throw Self.fault(
+        if job.spec.isFollower, let mismatched = upstream.first(where: { chainRoots[$0] != chainRoots[upstream[0]] }) {
+            let paths = [upstream[0], mismatched].map { [name] + pathToRoot(from: $0) }
+            throw Self.validationError(
                 of: name,
-                Refusals.manifests.chainForked(name, ways[0], ways[1])
+                Refusals.manifests.chainForked(name, paths[0], paths[1])
             )
         }
-        firsts[name] = job.spec.isFollower ? firsts[before[0]] : name
+        chainRoots[name] = job.spec.isFollower ? chainRoots[upstream[0]] : name
         order.append(name)
     }
 
-    private func way(from name: String) -> [String] {
-        guard firsts[name] != name, let next = members[name]?.job.spec.flow.after.keys.min() else {
+    private func pathToRoot(from name: String) -> [String] {
+        guard chainRoots[name] != name, let next = members[name]?.job.spec.flow.after.keys.min() else {
             return [name]
         }
-        return [name] + way(from: next)
+        return [name] + pathToRoot(from: next)
     }
 
     private static func tooLong(_ name: String) -> ValidationError {
-        fault(
+        validationError(
             of: name,
             Refusals.manifests.chainTooLong(name, limit)
         )
     }
 
-    private static func fault(of job: String, _ refusal: Problem) -> ValidationError {
+    private static func validationError(of job: String, _ refusal: Problem) -> ValidationError {
         let problem = Problem(
             .fieldInvalid,
             Reasons.faults.oneFault(refusal.reason),
@@ -97,15 +97,15 @@ package struct JobGraph: Sendable {
 
     /// The jobs that run after `first` in its chain if every run succeeds, in order.
     ///
-    /// Jobs that are paused at `instant` are skipped; if it is `nil`, pauses are ignored.
-    package func followers(onSuccessOf first: String, at instant: Instant? = nil) -> [String] {
+    /// Jobs that are paused at `time` are skipped; if it is `nil`, pauses are ignored.
+    package func followers(onSuccessOf first: String, at time: Instant? = nil) -> [String] {
         var run: Set = [first]
         return order.filter { name in
-            guard name != first, firsts[name] == first, let job = members[name]?.job,
-                instant.map(job.isPaused) != true
+            guard name != first, chainRoots[name] == first, let job = members[name]?.job,
+                time.map(job.isPaused) != true
             else { return false }
-            return job.spec.flow.after.allSatisfy { other, wanted in
-                wanted.isMet(by: run.contains(other) ? .succeeded : .skipped)
+            return job.spec.flow.after.allSatisfy { other, required in
+                required.isMet(by: run.contains(other) ? .succeeded : .skipped)
             } && run.insert(name).inserted
         }
     }

@@ -14,7 +14,7 @@ package enum StartKind: String, CaseIterable, Sendable {
 /// gets a warning otherwise.
 package struct FieldScope: Sendable {
     /// The task or the kinds of start that ignore a field in one job.
-    enum Gap {
+    enum Mismatch {
         case task
         case starts([StartKind])
     }
@@ -24,10 +24,10 @@ package struct FieldScope: Sendable {
     /// A note for the reference manual on how the job's other fields change this scope.
     package fileprivate(set) var remark = ""
     fileprivate var adjust: (@Sendable (JobSpec, inout Self) -> Void)?
-    fileprivate var refusal: (@Sendable (JobSpec) -> Reason?)?
+    fileprivate var rejection: (@Sendable (JobSpec) -> Reason?)?
     fileprivate var adviceForTimers: Reason?
 
-    fileprivate func gap(in spec: JobSpec, startedBy kinds: [StartKind]) -> Gap? {
+    fileprivate func mismatch(in spec: JobSpec, startedBy kinds: [StartKind]) -> Mismatch? {
         var scope = self
         adjust?(spec, &scope)
         guard scope.tasks.contains(spec.task.kind) else { return .task }
@@ -52,10 +52,10 @@ struct ScopedField<Owner: Document>: Sendable {
         return row
     }
 
-    /// Returns a copy that is rejected outside its scope whenever `refusal` returns a reason.
-    func refusedElsewhere(_ refusal: @escaping @Sendable (JobSpec) -> Reason?) -> Self {
+    /// Returns a copy that is rejected outside its scope whenever `rejection` returns a reason.
+    func rejectedElsewhere(_ rejection: @escaping @Sendable (JobSpec) -> Reason?) -> Self {
         var row = self
-        row.scope.refusal = refusal
+        row.scope.rejection = rejection
         return row
     }
 
@@ -72,7 +72,7 @@ struct ScopedField<Owner: Document>: Sendable {
 }
 
 extension Field {
-    func obeyed(by starts: Set<StartKind>, tasks: Set<TaskKind>) -> ScopedField<Owner> {
+    func honored(by starts: Set<StartKind>, tasks: Set<TaskKind>) -> ScopedField<Owner> {
         ScopedField(field: self, scope: FieldScope(starts: starts, tasks: tasks))
     }
 }
@@ -103,11 +103,11 @@ extension JobSpec {
         return kinds.isEmpty ? [.manual] : kinds
     }
 
-    private var gaps: [(row: ScopedField<Self>, gap: FieldScope.Gap, value: Value)] {
+    private var mismatches: [(row: ScopedField<Self>, gap: FieldScope.Mismatch, value: Value)] {
         let kinds = startKinds
         return Self.rows.compactMap { row in
-            guard let gap = row.scope.gap(in: self, startedBy: kinds) else { return nil }
-            return row.field.encoded(in: self).map { (row, gap, $0) }
+            guard let mismatch = row.scope.mismatch(in: self, startedBy: kinds) else { return nil }
+            return row.field.encoded(in: self).map { (row, mismatch, $0) }
         }
     }
 
@@ -116,47 +116,47 @@ extension JobSpec {
         guard !members.location.context.isStored,
             members.has(\.schedules) == members.isRead(\.schedules)
         else { return }
-        for (row, _, _) in spec.gaps {
-            if let reason = row.scope.refusal?(spec) { members.location[row.field.name].report(reason) }
+        for (row, _, _) in spec.mismatches {
+            if let reason = row.scope.rejection?(spec) { members.location[row.field.name].report(reason) }
         }
     }
 
     /// The names of the fields that the spec sets but that affect none of its runs.
     package var fieldsWithoutEffect: Set<String> {
-        let idle = gaps.filter {
+        let ineffective = mismatches.filter {
             if case .starts(let kinds) = $0.gap { kinds == startKinds } else { true }
         }
-        return Set(idle.map(\.row.field.name))
+        return Set(ineffective.map(\.row.field.name))
     }
 
     /// Returns a warning for each field that the job's task, or one of its kinds of start, ignores.
     ///
     /// The tenant's `defaults` apply to all jobs alike, and so get no warning.
     package func ignoredFields(besides defaults: [String: Value] = [:]) -> [Reason] {
-        let shell = shellInPlaceOfFirstLine.map { [Reasons.warnings.firstLineIgnored($0)] }
+        let shell = shellOverridingShebang.map { [Reasons.warnings.shebangIgnored($0)] }
         return (shell ?? []) + overriddenFields(besides: defaults)
-            + gaps.compactMap { row, gap, value in
+            + mismatches.compactMap { row, mismatch, value in
                 let name = row.field.name
                 if let given = defaults[name],
                     row.field.encoded(in: Self(lenient: [name: given])) ?? given == value
                 {
                     return nil
                 }
-                guard case .starts(let kinds) = gap else {
+                guard case .starts(let kinds) = mismatch else {
                     return Reasons.warnings.ignoredByTask(name, task.kind.rawValue)
                 }
                 let advice = timers == nil ? nil : row.scope.adviceForTimers
-                return Reasons.warnings.ignoredByStart(name, kinds.map(\.words), advice)
+                return Reasons.warnings.ignoredByStart(name, kinds.map(\.phrase), advice)
             }
     }
 }
 
 extension StartKind {
-    fileprivate var words: Reason {
+    fileprivate var phrase: Reason {
         switch self {
         case .schedule: Reasons.warnings.startsBySchedule()
         case .follower: Reasons.warnings.startsAfterJobs()
-        case .manual: Reasons.warnings.startsByHand()
+        case .manual: Reasons.warnings.startsManually()
         case .timer: Reasons.warnings.startsByTimers()
         case .webhook: Reasons.warnings.startsByWebhook()
         }

@@ -21,8 +21,8 @@ extension FlowSpec: Document {
             example: "load"
         )
         .shortened(to: .names(each: .string(WantedEnd.succeeded.rawValue)))
-        .obeyed(by: [.schedule, .follower], tasks: .allBut(.ping))
-        .refusedElsewhere {
+        .honored(by: [.schedule, .follower], tasks: .allBut(.ping))
+        .rejectedElsewhere {
             $0.timers != nil ? Reasons.jobs.timersInChain() : Reasons.tasks.scheduleOfPing()
         },
         Field(
@@ -32,9 +32,9 @@ extension FlowSpec: Document {
             [.declarableByCode],
             help: "How long an instant of the job's own schedule waits for the jobs in `after`."
         )
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .adjusted("Only with `after`.") { if $0.flow.after.isEmpty { $1.starts = [] } }
-        .refusedElsewhere { _ in Reasons.jobs.withinNotHere() },
+        .rejectedElsewhere { _ in Reasons.jobs.withinNotApplicable() },
         Field(
             "serial",
             \.isSerial,
@@ -43,8 +43,8 @@ extension FlowSpec: Document {
             help: "Of a chain's first job: the whole chain works on one instant at a time.",
             example: true
         )
-        .obeyed(by: [.schedule, .manual], tasks: .all)
-        .refusedElsewhere {
+        .honored(by: [.schedule, .manual], tasks: .all)
+        .rejectedElsewhere {
             $0.isFollower ? Reasons.jobs.serialOfFollower() : Reasons.jobs.timersInChain()
         },
         Field(
@@ -56,12 +56,12 @@ extension FlowSpec: Document {
             example: "10m"
         )
         .known(as: "fixed_delay")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .adjusted("Only without `after`, and with the `overlap` `forbid` or `queue`.") {
             if !$0.canCoolDown { $1.starts = [] }
         }
-        .refusedElsewhere {
-            $0.canCoolDown ? Reasons.jobs.needsSchedule() : Reasons.jobs.cooldownNotHere()
+        .rejectedElsewhere {
+            $0.canCoolDown ? Reasons.jobs.needsSchedule() : Reasons.jobs.cooldownNotApplicable()
         },
         Field(
             "outage_grace",
@@ -74,7 +74,7 @@ extension FlowSpec: Document {
                 """,
             example: "5m"
         )
-        .obeyed(by: .all, tasks: .allBut(.approval, .ping)),
+        .honored(by: .all, tasks: .allBut(.approval, .ping)),
         Field(
             "shards",
             \.shards,
@@ -86,8 +86,8 @@ extension FlowSpec: Document {
                 """,
             example: 4
         )
-        .obeyed(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
-        .refusedElsewhere {
+        .honored(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
+        .rejectedElsewhere {
             $0.timers != nil ? Reasons.jobs.timersInChain() : Reasons.tasks.scheduleOfPing()
         },
         Field(
@@ -98,7 +98,7 @@ extension FlowSpec: Document {
             help: "The pool in which each of its runs needs a place.",
             example: "warehouse"
         )
-        .obeyed(by: .all, tasks: .all),
+        .honored(by: .all, tasks: .all),
         Field(
             "priority",
             \.priority,
@@ -106,13 +106,13 @@ extension FlowSpec: Document {
             [.declarableByCode],
             help: "Of the runs that wait for a pool, the higher goes first."
         )
-        .obeyed(by: .all, tasks: .all)
+        .honored(by: .all, tasks: .all)
         .adjusted("Only with `pool`. No place is kept free for a timer with a priority above 0.") {
             if $0.flow.priority > 0 { $1.starts = .allBut(.timer, .webhook) }
             if $0.flow.pool == nil { $1.starts = [] }
         }
-        .refusedElsewhere { $0.flow.pool == nil ? Reasons.jobs.priorityNeedsPool() : nil }
-        .advisingTimers(Reasons.warnings.timersKeepNoPlace()),
+        .rejectedElsewhere { $0.flow.pool == nil ? Reasons.jobs.priorityNeedsPool() : nil }
+        .advisingTimers(Reasons.warnings.timersReserveNoSlot()),
         Field(
             "parameters",
             \.parameters,
@@ -125,16 +125,16 @@ extension FlowSpec: Document {
             example: ["day": ["type": "date", "default": "2026-12-01"]]
         )
         .known(as: "params")
-        .obeyed(by: .all, tasks: .allBut(.ping)),
+        .honored(by: .all, tasks: .allBut(.ping)),
     ]
 }
 
 extension Format<[String: WantedEnd]> {
     /// A job name, a map from job names to required outcomes, or a list of either.
     fileprivate static var predecessors: Self {
-        let ends = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
-        let entry = Shape.oneOf([.scalar(bytes: 127), ends])
-        return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, place in
+        let outcomes = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
+        let entry = Shape.oneOf([.scalar(bytes: 127), outcomes])
+        return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, location in
             var after: [String: WantedEnd] = [:]
             for item in value.array ?? [value] {
                 // `2024` is a valid name too. A fraction is not accepted, as its original digits
@@ -145,9 +145,9 @@ extension Format<[String: WantedEnd]> {
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
                     after[name] = word.string.flatMap(WantedEnd.init)
                     if !ObjectKey.isValid(name: name) {
-                        place.reportInvalid(item, write: "a job's name, a list, or {JOB: failed}")
+                        location.reportInvalid(item, write: "a job's name, a list, or {JOB: failed}")
                     } else if after[name] == nil {
-                        place.reportInvalid(word, write: "succeeded, failed or ended")
+                        location.reportInvalid(word, write: "succeeded, failed or ended")
                     }
                 }
             }
@@ -167,10 +167,10 @@ extension Format<Sharding> {
             forms: [Sharding.nodes.text, Sharding.executors.text, "{{after.JOB.NAME}}"],
             pattern: #"^ *(nodes|executors|\+?[0-9]+|\{\{ *after\..*\}\}) *$"#
         )
-        return Self(.oneOf([.integer(1...Sharding.limit), words])) { value, place in
+        return Self(.oneOf([.integer(1...Sharding.limit), words])) { value, location in
             let sharding = value.scalarText.flatMap { Sharding(text: $0.filter { $0 != " " }) }
             if sharding == nil {
-                place.reportInvalid(
+                location.reportInvalid(
                     value,
                     write: #"1 to \#(Sharding.limit), nodes, or "{{after.JOB.NAME}}""#
                 )

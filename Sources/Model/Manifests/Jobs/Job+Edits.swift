@@ -4,17 +4,17 @@
 package import Vocabulary
 
 extension Job {
-    /// Returns the job with `newSpec` in effect after `instant`.
+    /// Returns the job with `newSpec` in effect after `time`.
     ///
-    /// Scheduled times up to and including `instant` keep the old schedule; later ones use the new
+    /// Scheduled times up to and including `time` keep the old schedule; later ones use the new
     /// one. A pause stays, unless it has expired by then.
-    package func edited(with newSpec: JobSpec, at instant: Instant) -> Job {
+    package func edited(with newSpec: JobSpec, at time: Instant) -> Job {
         var job = self
-        let isSameClock =
+        let isSameSchedule =
             newSpec.schedule == spec.schedule && newSpec.timeZone == spec.timeZone
             && newSpec.rules == spec.rules
-        job.advance(to: instant)
-        if !isSameClock { job.closeEra(until: instant, isPaused: job.pause != nil) }
+        job.advance(to: time)
+        if !isSameSchedule { job.closeEra(until: time, isPaused: job.pause != nil) }
         if newSpec.rules.jitter != spec.rules.jitter, let last = job.eras.indices.last {
             job.eras[last].keepsDelay = true
         }
@@ -22,20 +22,20 @@ extension Job {
         return job
     }
 
-    /// Returns the job paused from `instant` on; nothing that was due up to then is lost.
+    /// Returns the job paused from `time` on; nothing that was due up to then is lost.
     ///
     /// Without an end, the pause lasts until the job is resumed. An already paused job runs again
     /// when both pauses have ended.
-    package func paused(reason: String, until end: Instant? = nil, at instant: Instant) -> Job {
-        paused(by: [Pause.Part(reason: reason, until: end)], at: instant)
+    package func paused(reason: String, until end: Instant? = nil, at time: Instant) -> Job {
+        paused(by: [Pause.Part(reason: reason, until: end)], at: time)
     }
 
     /// Returns the job with more pauses; a duplicate pause lasts until the later of its two ends.
-    package func paused(by added: [Pause.Part], at instant: Instant) -> Job {
+    package func paused(by added: [Pause.Part], at time: Instant) -> Job {
         var job = self
-        job.advance(to: instant)
-        if job.pause == nil { job.closeEra(until: instant, isPaused: false) }
-        var parts = job.pauseParts(after: instant)
+        job.advance(to: time)
+        if job.pause == nil { job.closeEra(until: time, isPaused: false) }
+        var parts = job.pauseParts(after: time)
         for part in added {
             guard let index = parts.firstIndex(where: part.isSame) else {
                 parts.append(part)
@@ -45,16 +45,16 @@ extension Job {
                 parts[index].until = part.until
             }
         }
-        job.pause = Pause(parts, since: job.pause?.since ?? instant)
+        job.pause = Pause(parts, since: job.pause?.since ?? time)
         return job
     }
 
     /// Returns the job with one owner's pause added or removed; other pauses are unchanged.
-    package func setting(_ part: Pause.Part, to isPaused: Bool, at instant: Instant) -> Job {
+    package func setting(_ part: Pause.Part, to isPaused: Bool, at time: Instant) -> Job {
         guard isPaused else {
-            return isHeld(by: part.owner) ? released(by: part.owner, at: instant) : self
+            return isHeld(by: part.owner) ? released(by: part.owner, at: time) : self
         }
-        return pause?.parts.contains(part) == true ? self : paused(by: [part], at: instant)
+        return pause?.parts.contains(part) == true ? self : paused(by: [part], at: time)
     }
 
     /// Whether `owner` has a present or a planned pause.
@@ -63,31 +63,31 @@ extension Job {
     }
 
     /// The job without the present and planned pauses of `owner`.
-    package func released(by owner: Pause.Owner, at instant: Instant) -> Job {
-        var job = resumed(at: instant) { $0.owner == owner }
+    package func released(by owner: Pause.Owner, at time: Instant) -> Job {
+        var job = resumed(at: time) { $0.owner == owner }
         job.plannedPauses.removeAll { $0.isHeld(by: owner) }
         return job
     }
 
     /// Returns the job with a future `pause`, which replaces any with the same start and reason.
-    package func planning(_ pause: Pause, at instant: Instant) -> Job {
+    package func planning(_ pause: Pause, at time: Instant) -> Job {
         var job = self
-        job.advance(to: instant)
+        job.advance(to: time)
         job.plannedPauses.removeAll { $0.since == pause.since && $0.reason == pause.reason }
         job.plannedPauses = (job.plannedPauses + [pause]).sorted { $0.since < $1.since }
         return job
     }
 
-    /// Returns the job without the planned pauses that have not begun by `instant`.
+    /// Returns the job without the planned pauses that have not begun by `time`.
     ///
     /// If `reason` or `start` is given, only the pauses that match are removed.
     package func withoutPlannedPauses(
         for reason: String?,
         from start: Instant? = nil,
-        at instant: Instant
+        at time: Instant
     ) -> Job {
         var job = self
-        job.advance(to: instant)
+        job.advance(to: time)
         job.plannedPauses.removeAll {
             $0.reason == reason ?? $0.reason && $0.since == start ?? $0.since
         }
@@ -97,48 +97,48 @@ extension Job {
     /// Returns the job resumed; times that were due during the pause stay skipped.
     ///
     /// A `reason` ends only the matching pause, and others keep the job paused; `nil` ends all.
-    package func resumed(from reason: String? = nil, at instant: Instant) -> Job {
-        resumed(at: instant) { reason.map($0.hasReason) ?? true }
+    package func resumed(from reason: String? = nil, at time: Instant) -> Job {
+        resumed(at: time) { reason.map($0.hasReason) ?? true }
     }
 
-    private func resumed(at instant: Instant, ending isEnded: (Pause.Part) -> Bool) -> Job {
+    private func resumed(at time: Instant, ending isEnded: (Pause.Part) -> Bool) -> Job {
         var job = self
-        job.advance(to: instant)
+        job.advance(to: time)
         guard let pause = job.pause else { return job }
-        let rest = job.pauseParts(after: instant).filter { !isEnded($0) }
-        if rest.isEmpty { job.closeEra(until: instant, isPaused: true) }
+        let rest = job.pauseParts(after: time).filter { !isEnded($0) }
+        if rest.isEmpty { job.closeEra(until: time, isPaused: true) }
         job.pause = rest.isEmpty ? nil : Pause(rest, since: pause.since)
         return job
     }
 
-    private func pauseParts(after instant: Instant) -> [Pause.Part] {
-        pause?.parts.filter { $0.until ?? .endOfTime > instant } ?? []
+    private func pauseParts(after time: Instant) -> [Pause.Part] {
+        pause?.parts.filter { $0.until ?? .endOfTime > time } ?? []
     }
 
-    /// Begins and ends the pauses that are due by `instant`, each as of its own time.
-    private mutating func advance(to instant: Instant) {
-        let begun = plannedPauses.filter { $0.since <= instant }.map(\.begun)
-        plannedPauses.removeAll { $0.since <= instant }
+    /// Begins and ends the pauses that are due by `time`, each as of its own time.
+    private mutating func advance(to time: Instant) {
+        let begun = plannedPauses.filter { $0.since <= time }.map(\.begun)
+        plannedPauses.removeAll { $0.since <= time }
         for pause in begun {
             self = paused(by: pause.parts, at: pause.since)
         }
-        endPauseIfOver(by: instant)
+        endPauseIfOver(by: time)
     }
 
     /// Ends an expired pause as of its own end time, not that of the edit that notices it.
-    private mutating func endPauseIfOver(by instant: Instant) {
-        guard let end = pause?.until, end <= instant else { return }
+    private mutating func endPauseIfOver(by time: Instant) {
+        guard let end = pause?.until, end <= time else { return }
         closeEra(until: end, isPaused: true)
         pause = nil
     }
 
-    /// Records that the current schedule applied up to `instant`.
+    /// Records that the current schedule applied up to `time`.
     ///
     /// An edit dated before the previous one (clock skew between masters) adds nothing, so that
     /// recorded history never changes.
-    private mutating func closeEra(until instant: Instant, isPaused: Bool) {
+    private mutating func closeEra(until time: Instant, isPaused: Bool) {
         if let last = eras.last {
-            guard last.until < instant else { return }
+            guard last.until < time else { return }
             if last.schedule == spec.schedule, last.timeZone == spec.timeZone,
                 last.rules == spec.rules, last.isPaused == isPaused
             {
@@ -151,11 +151,11 @@ extension Job {
                 timeZone: spec.timeZone,
                 rules: spec.rules,
                 isPaused: isPaused,
-                until: instant
+                until: time
             )
         )
         guard eras.count > JobSpec.eraLimit else { return }
-        let needed = jitterChanges.filter { $0.isPending(at: instant) }.map(\.former)
+        let needed = jitterChanges.filter { $0.isPending(at: time) }.map(\.former)
         eras.remove(at: eras.dropLast().firstIndex { !needed.contains($0) } ?? 0)
     }
 }

@@ -57,7 +57,7 @@ extension Pause: Document {
     ])
 
     /// The format of a pause in a manifest, which begins when the manifest is applied.
-    package static let asked = table.without([\.since, \.storedParts]).format
+    package static let manifestFormat = table.without([\.since, \.storedParts]).format
 }
 
 extension Pause.Part: Document {

@@ -22,18 +22,18 @@ package enum JobDocument {
         try DecodingContext.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
     }
 
-    /// Decodes a manifest's pause, which begins at `instant`; `reason` and `until` are optional.
+    /// Decodes a manifest's pause, which begins at `time`; `reason` and `until` are optional.
     ///
     /// - Returns: `nil` if the pause has ended by then.
     /// - Throws: All faults at once.
     package static func decodePause(
         _ value: Value,
-        from instant: Instant,
+        from time: Instant,
         at pointer: String = "#/pause"
     ) throws(DocumentFaults) -> Pause? {
-        var pause = try DecodingContext.result(at: pointer) { Pause.asked.read(value, $0) }
-        if let until = pause.until, until <= instant { return nil }
-        pause.since = instant
+        var pause = try DecodingContext.result(at: pointer) { Pause.manifestFormat.read(value, $0) }
+        if let until = pause.until, until <= time { return nil }
+        pause.since = time
         return pause
     }
 
@@ -78,8 +78,8 @@ package enum JobDocument {
     /// - Returns: `nil` if not even the task can be decoded.
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [DocumentFault])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
-        let reading = DecodingContext()
-        return Job.format.read(value, Place("#", in: reading)).map { ($0, reading.errors) }
+        let context = DecodingContext()
+        return Job.format.read(value, Place("#", in: context)).map { ($0, context.errors) }
     }
 
     /// Returns `bytes` with the pauses and eras of `job`; other fields stay, even unreadable ones.
@@ -95,7 +95,7 @@ package enum JobDocument {
     }
 
     /// A stored job without the facts about its pauses and eras that 0.3.0 cannot read.
-    package static func removingLaterFacts(from job: Value) -> Value {
+    package static func removingNewerFields(from job: Value) -> Value {
         guard var members = job.object else { return job }
         func withoutParts(_ pause: Value) -> Value {
             pause.object.map { .object($0.filter { $0.key != Pause.name(of: \.storedParts) }) }

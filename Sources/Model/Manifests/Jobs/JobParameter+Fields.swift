@@ -53,14 +53,14 @@ extension JobParameter: Document {
 
     /// The format that validates this parameter's values.
     fileprivate var values: Format<String> {
-        Format.anyScalar.inspected { value, place in
-            if let advice = value.scalarText.flatMap(advice) { place.reportInvalid(value, write: advice) }
+        Format.anyScalar.inspected { value, location in
+            if let advice = value.scalarText.flatMap(advice) { location.reportInvalid(value, write: advice) }
         }
     }
 
-    private static func checkPattern(_ pattern: String, at place: Place) {
+    private static func checkPattern(_ pattern: String, at location: Place) {
         guard ifValid({ try BytePattern("^(\(pattern))$") }) == nil else { return }
-        place.reportInvalid(.string(pattern), write: "a regular expression such as [a-z]+")
+        location.reportInvalid(.string(pattern), write: "a regular expression such as [a-z]+")
     }
 }
 
@@ -71,10 +71,10 @@ extension JobSpec {
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
         do throws(DocumentFaults) {
-            return try DecodingContext.result(at: "#/parameters") { place in
-                let values = given == .null ? [:] : format.read(given ?? [:], place) ?? [:]
-                for name in flow.lacking(in: values) {
-                    place.report(Reasons.jobs.parameterNeeded(name))
+            return try DecodingContext.result(at: "#/parameters") { location in
+                let values = given == .null ? [:] : format.read(given ?? [:], location) ?? [:]
+                for name in flow.missingParameters(in: values) {
+                    location.report(Reasons.jobs.parameterNeeded(name))
                 }
                 return Dictionary(
                     uniqueKeysWithValues: values.map { (InputName.parameter($0), $1) }
@@ -88,7 +88,7 @@ extension JobSpec {
 
 extension FlowSpec {
     /// The parameters that have neither a default nor one of `values`.
-    package func lacking(in values: [String: String]) -> [String] {
+    package func missingParameters(in values: [String: String]) -> [String] {
         parameters.filter { $1.standard == nil && values[$0] == nil }.keys.sorted()
     }
 }
@@ -98,15 +98,15 @@ extension Format<[String: JobParameter]> {
     static var parameters: Self {
         let parameter = JobParameter.format
         let limit = Limits.jobParameters
-        return Self(.map(of: .oneOf([parameter.shape, .null]), count: limit)) { value, place in
-            guard let members = place.freeMembers(of: value) else { return nil }
-            if members.count > limit { place.report(Reasons.jobs.tooManyParameters(limit)) }
+        return Self(.map(of: .oneOf([parameter.shape, .null]), count: limit)) { value, location in
+            guard let members = location.sortedMembers(of: value) else { return nil }
+            if members.count > limit { location.report(Reasons.jobs.tooManyParameters(limit)) }
             var parameters: [String: JobParameter] = [:]
             for (name, member) in members.prefix(limit) {
                 if let validationError = ShellTask.validationError(ofVariable: name) {
-                    place[name].report(.relaying(validationError))
+                    location[name].report(.relaying(validationError))
                 }
-                let written = member == .null ? nil : parameter.read(member, place[name])
+                let written = member == .null ? nil : parameter.read(member, location[name])
                 parameters[name] = written ?? JobParameter()
             }
             return parameters
@@ -120,14 +120,14 @@ extension Format<[String: String]> {
     /// The values of the `declared` parameters; `nil` accepts any name, for already validated data.
     static func parameterValues(declared: [String: JobParameter]?) -> Self {
         let value = Shape.oneOf([Format<String>.anyScalar.shape, .null])
-        return Self(.map(of: value, count: Limits.jobParameters)) { value, place in
+        return Self(.map(of: value, count: Limits.jobParameters)) { value, location in
             if let known = declared.map({ KnownNames($0.keys.sorted()) }) {
-                guard place.members(of: value, known: known) != nil else { return nil }
+                guard location.members(of: value, known: known) != nil else { return nil }
             }
             var values: [String: String] = [:]
-            for (name, member) in place.freeMembers(of: value) ?? []
-            where member != .null && place.context.collectsErrors {
-                values[name] = (declared?[name] ?? JobParameter()).values.read(member, place[name])
+            for (name, member) in location.sortedMembers(of: value) ?? []
+            where member != .null && location.context.collectsErrors {
+                values[name] = (declared?[name] ?? JobParameter()).values.read(member, location[name])
             }
             return values
         } write: {
@@ -138,8 +138,8 @@ extension Format<[String: String]> {
 
 extension Format<String> {
     fileprivate static var anyScalar: Self {
-        Self(.scalar(bytes: JobParameter.valueBytes)) { value, place in
-            if value.scalarText == nil { place.reportInvalid(value, write: "a text") }
+        Self(.scalar(bytes: JobParameter.valueBytes)) { value, location in
+            if value.scalarText == nil { location.reportInvalid(value, write: "a text") }
             return value.scalarText
         } write: {
             .string($0)
@@ -150,10 +150,10 @@ extension Format<String> {
 extension Format<[String]> {
     fileprivate static var choices: Self {
         let limit = 100
-        return Self(.list(of: .scalar(bytes: .max), count: limit)) { value, place in
+        return Self(.list(of: .scalar(bytes: .max), count: limit)) { value, location in
             let choices = value.array?.compactMap(\.scalarText) ?? []
             if choices.count != value.array?.count || choices.count > limit {
-                place.reportInvalid(value, write: "a list of at most \(limit) values")
+                location.reportInvalid(value, write: "a list of at most \(limit) values")
             }
             return choices
         } write: {
@@ -164,7 +164,7 @@ extension Format<[String]> {
 
 extension Place {
     /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
-    fileprivate func freeMembers(of value: Value) -> [(key: String, value: Value)]? {
+    fileprivate func sortedMembers(of value: Value) -> [(key: String, value: Value)]? {
         if value.object == nil { reportInvalid(value, write: "a mapping by the names of parameters") }
         return value.object?.sorted { $0.key < $1.key }
     }

@@ -14,14 +14,14 @@ extension RetryPolicy: Document {
             .duration(in: Limits.backoff),
             help: "The first delay is up to this long. It doubles with each attempt."
         )
-        .then { policy, _ in policy.backoffLimit = policy.standardBackoffLimit },
+        .then { policy, _ in policy.backoffLimit = policy.defaultBackoffLimit },
         Field(
             "backoff_limit",
             \.backoffLimit,
             .duration(in: Limits.backoff),
             help: "The longest delay. If not given, it is at least `backoff`."
         )
-        .encoded { $0.backoffLimit != $0.standardBackoffLimit }
+        .encoded { $0.backoffLimit != $0.defaultBackoffLimit }
         .checked { policy, members in
             guard policy.backoff > policy.backoffLimit else { return }
             let least = DurationText.format(policy.backoff)
@@ -46,7 +46,7 @@ extension RetryPolicy: Document {
     }
 
     /// The default for the longest delay, raised if needed so that it never shortens the first.
-    private var standardBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }
+    private var defaultBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }
 }
 
 extension NodeSelector: Document {

@@ -25,7 +25,7 @@ package final class JobReasons: Catalogue {
         "shards-need-executor",
         "only an executor task has executors; write nodes or a number"
     )
-    package let withinNotHere = PlainSentence(
+    package let withinNotApplicable = PlainSentence(
         "within-not-here",
         "only a job with both schedule and after waits so; remove this"
     )
@@ -41,7 +41,7 @@ package final class JobReasons: Catalogue {
         "bounds-empty",
         "the schedule is never due from first_day to last_day; write other days"
     )
-    package let cooldownNotHere = PlainSentence(
+    package let cooldownNotApplicable = PlainSentence(
         "cooldown-not-here",
         "a cooldown needs overlap forbid or queue, and goes with neither after nor timers"
     )

@@ -9,7 +9,7 @@ extension JobSpec: Document {
     package static let blank = Self(task: .shell(ShellTask(command: "")))
 
     static let rows: [ScopedField<Self>] = [
-        notes, timing.then(ScheduleCheck.complete), tasks, attempts, lateness, placing, flows,
+        metadataFields, timingFields.then(ScheduleCheck.complete), taskFields, runFields, misfireFields, placementFields, flowFields,
         timerFields,
     ].flatMap(\.self)
 
@@ -29,9 +29,9 @@ extension JobSpec: Document {
         .checked(checkTimers)
 
     /// The traits of the timing and placement fields for which a tenant may set defaults.
-    private static let planning: Set<FieldTrait> = [.scheduling, .tenantDefault, .declarableByCode]
+    private static let schedulingTraits: Set<FieldTrait> = [.scheduling, .tenantDefault, .declarableByCode]
 
-    private static let notes: [ScopedField<Self>] = [
+    private static let metadataFields: [ScopedField<Self>] = [
         Field(
             "description",
             \.description,
@@ -40,7 +40,7 @@ extension JobSpec: Document {
             help: "What the job is for.",
             example: "Sends the day's bills."
         )
-        .obeyed(by: .all, tasks: .all),
+        .honored(by: .all, tasks: .all),
         Field(
             "owner",
             \.owner,
@@ -49,7 +49,7 @@ extension JobSpec: Document {
             help: "Who looks after it. Lists and policies can go by this.",
             example: "ada@example.com"
         )
-        .obeyed(by: .all, tasks: .all),
+        .honored(by: .all, tasks: .all),
         Field(
             "labels",
             \.labels,
@@ -58,10 +58,10 @@ extension JobSpec: Document {
             help: "Words to find it by, in lists and policies.",
             example: ["billing", "nightly"]
         )
-        .obeyed(by: .all, tasks: .all),
+        .honored(by: .all, tasks: .all),
     ]
 
-    private static let timing: [ScopedField<Self>] =
+    private static let timingFields: [ScopedField<Self>] =
         [
             Field(
                 "schedule",
@@ -75,26 +75,26 @@ extension JobSpec: Document {
                 example: "30 6 * * 1-5"
             )
             .known(as: "cron")
-            .obeyed(by: .all, tasks: .allBut(.ping))
-            .refusedElsewhere { _ in Reasons.tasks.scheduleOfPing() },
+            .honored(by: .all, tasks: .allBut(.ping))
+            .rejectedElsewhere { _ in Reasons.tasks.scheduleOfPing() },
             Field(
                 "time_zone",
                 \.timeZone,
                 .text(bytes: Manifests.Limits.tagBytes),
-                planning,
+                schedulingTraits,
                 help: "The zone in which the schedule is read, by its name in the tz database.",
                 example: "Europe/Berlin"
             )
             .known(as: "tz")
-            .obeyed(by: .all, tasks: .all),
+            .honored(by: .all, tasks: .all),
         ] + ScheduleRules.rows.map { $0.within(\.rules) }
 
-    private static let tasks = TaskKind.allCases.map(\.row).then { spec, members in
+    private static let taskFields = TaskKind.allCases.map(\.row).then { spec, members in
         readQuery(&spec, members)
         checkTask(spec, members)
     }
 
-    private static let attempts: [ScopedField<Self>] = [
+    private static let runFields: [ScopedField<Self>] = [
         Field(
             "secrets",
             \.secrets,
@@ -108,11 +108,11 @@ extension JobSpec: Document {
             narrowed: { .secrets(besides: $0.task.process?.environment ?? [:]) }
         )
         .checked(checkSecrets)
-        .obeyed(by: .all, tasks: [.shell, .container, .http, .sql])
+        .honored(by: .all, tasks: [.shell, .container, .http, .sql])
         .adjusted("Also by `message` with `sql`.") {
             if $0.task.sqlTask != nil { $1.tasks.insert(.message) }
         }
-        .refusedElsewhere { spec in
+        .rejectedElsewhere { spec in
             spec.task.app != nil
                 ? Reasons.jobs.secretsOfApp() : spec.pod.map { _ in Reasons.tasks.secretsOfPod() }
         },
@@ -127,7 +127,7 @@ extension JobSpec: Document {
                 """,
             example: true
         )
-        .obeyed(by: .all, tasks: [.shell, .container, .pod, .worker, .executor]),
+        .honored(by: .all, tasks: [.shell, .container, .pod, .worker, .executor]),
         Field(
             "timeout",
             \.timeout,
@@ -136,7 +136,7 @@ extension JobSpec: Document {
             help: "How long a run may take before it is ended. Without it, as long as it likes.",
             example: "1h"
         )
-        .obeyed(by: .all, tasks: .allBut(.approval, .ping)),
+        .honored(by: .all, tasks: .allBut(.approval, .ping)),
         Field(
             "kill_grace",
             \.killGrace,
@@ -144,7 +144,7 @@ extension JobSpec: Document {
             [.tenantDefault, .declarableByCode],
             help: "The time between TERM and KILL when a run is ended."
         )
-        .obeyed(by: .all, tasks: .allBut(.http, .message, .approval, .ping))
+        .honored(by: .all, tasks: .allBut(.http, .message, .approval, .ping))
         .adjusted("Also by `http` with `async`, and by `message` with `sql`.") { spec, scope in
             if spec.task.httpTask?.isAsynchronous == true || spec.task.sqlTask != nil {
                 scope.tasks.insert(spec.task.kind)
@@ -160,7 +160,7 @@ extension JobSpec: Document {
         )
         .known(as: "retry")
         .shortened(to: .field(RetryPolicy.name(of: \.limit)))
-        .obeyed(by: .all, tasks: .allBut(.approval, .ping)),
+        .honored(by: .all, tasks: .allBut(.approval, .ping)),
         Field(
             "overlap",
             \.overlap,
@@ -176,24 +176,24 @@ extension JobSpec: Document {
         )
         .known(as: "concurrency")
         .encoded { $0.overlap != .forbid || $0.forbidsOverlapOfTimers }
-        .obeyed(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
+        .honored(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
         .adjusted("A follower does not obey `replace`. Timers always run as under `allow`.") {
             if case .allow(nil) = $0.overlap { $1.starts = .all }
             if $0.overlap == .replace { $1.starts.remove(.follower) }
         }
-        .refusedElsewhere { spec in
+        .rejectedElsewhere { spec in
             let isAccepted = spec.timers == nil || spec.schedule != nil || spec.overlap == .forbid
             return isAccepted ? nil : Reasons.jobs.overlapOfTimers()
         }
         .advisingTimers(Reasons.warnings.limitTimersByPool()),
     ]
 
-    private static let lateness: [ScopedField<Self>] = [
+    private static let misfireFields: [ScopedField<Self>] = [
         Field(
             "misfire",
             \.misfire,
             .misfire,
-            planning,
+            schedulingTraits,
             help: """
                 What becomes of instants that nobody started in time. The newest runs (`latest`), \
                 none (`skip`), or up to N, the oldest first (`all(N)`). N is at most \
@@ -202,23 +202,23 @@ extension JobSpec: Document {
             example: "all(100)"
         )
         .known(as: "on_missed")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
         Field(
             "start_deadline",
             \.startDeadline,
             .duration(in: Manifests.Limits.startDeadline),
-            planning,
+            schedulingTraits,
             help: """
                 An instant that has not started after this long counts as missed. So does one that \
                 is 5s late when a newer one is due.
                 """
         )
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .adjusted("With `shards: nodes`, by every start.") {
             if $0.flow.shards == .nodes { $1.starts = .all }
         }
-        .refusedElsewhere {
+        .rejectedElsewhere {
             $0.timers != nil && $0.schedule == nil ? Reasons.jobs.deadlineOfTimers() : nil
         }
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
@@ -226,10 +226,10 @@ extension JobSpec: Document {
             "catch_up_window",
             \.catchUpWindow,
             .duration(in: Manifests.Limits.catchUpWindow),
-            planning,
+            schedulingTraits,
             help: "Missed instants that are older than this never run."
         )
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
         Field(
             "node_loss",
@@ -243,40 +243,40 @@ extension JobSpec: Document {
                 """,
             example: "retry(1)"
         )
-        .obeyed(by: .all, tasks: .allBut(.approval, .ping)),
+        .honored(by: .all, tasks: .allBut(.approval, .ping)),
         Field(
             "store_loss",
             \.storeLoss,
             .enumeration(advice: { _ in #""hold" or "skip""# }),
-            planning,
+            schedulingTraits,
             help:
                 "Whether instants that are due while the store is away wait for it, or are skipped."
         )
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
+        .honored(by: [.schedule], tasks: .allBut(.ping))
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
     ]
 
-    private static let placing: [ScopedField<Self>] = [
-        Field("where", \.selector, .document, planning, help: "Which nodes may run it.").known(
+    private static let placementFields: [ScopedField<Self>] = [
+        Field("where", \.selector, .document, schedulingTraits, help: "Which nodes may run it.").known(
             as: "selector"
         )
-        .obeyed(by: .all, tasks: .all),
+        .honored(by: .all, tasks: .all),
         Field(
             "route",
             \.route,
             .route,
-            planning,
+            schedulingTraits,
             help: """
                 Which of those nodes goes first. Others cover for it, except with `node=NAME`.
                 """,
             example: "sticky"
         )
         .checked(checkRoute)
-        .obeyed(by: .all, tasks: .all)
+        .honored(by: .all, tasks: .all)
         .adjusted("Timers and webhooks do not obey `sticky` and `round-robin`.") {
             if [.sticky, .roundRobin].contains($0.route) { $1.starts = .allBut(.timer, .webhook) }
         }
-        .refusedElsewhere { _ in Reasons.jobs.routeOfTimers() },
+        .rejectedElsewhere { _ in Reasons.jobs.routeOfTimers() },
         Field(
             "keep",
             \.keep,
@@ -284,13 +284,13 @@ extension JobSpec: Document {
             [.tenantDefault, .declarableByCode],
             help: "How much of its history is kept."
         )
-        .obeyed(by: .all, tasks: .all)
+        .honored(by: .all, tasks: .all)
         .adjusted("Of timers and webhooks, it limits only the logs.") {
             if $0.keep.runs != blank.keep.runs || $0.keep.age != blank.keep.age {
                 $1.starts = .allBut(.timer, .webhook)
             }
         }
-        .advisingTimers(Reasons.warnings.keepTimersByKeep()),
+        .advisingTimers(Reasons.warnings.useTimersKeep()),
         Field(
             "mailto",
             \.mailTo,
@@ -299,13 +299,13 @@ extension JobSpec: Document {
             help: "Who is mailed what a run has printed, if anything, as under cron.",
             example: "ops@example.com"
         )
-        .obeyed(by: .all, tasks: .allBut(.message, .approval))
+        .honored(by: .all, tasks: .allBut(.message, .approval))
         .adjusted("Also by `message` with `sql`.") {
             if $0.task.sqlTask != nil { $1.tasks.insert(.message) }
         },
     ]
 
-    private static let flows: [ScopedField<Self>] = FlowSpec.rows.map { $0.within(\.flow) }
+    private static let flowFields: [ScopedField<Self>] = FlowSpec.rows.map { $0.within(\.flow) }
 
     private static let timerFields: [ScopedField<Self>] = [
         Field(
@@ -316,8 +316,8 @@ extension JobSpec: Document {
             help: "Lets callers set timers, each of which starts the task once at its own time.",
             example: ["keep": "1d"]
         )
-        .obeyed(by: .all, tasks: [.shell, .container, .http, .sql, .worker])
-        .refusedElsewhere { Reasons.jobs.timersOfOtherTask($0.task.kind.rawValue) },
+        .honored(by: .all, tasks: [.shell, .container, .http, .sql, .worker])
+        .rejectedElsewhere { Reasons.jobs.timersOfOtherTask($0.task.kind.rawValue) },
         Field(
             "hook",
             \.hook,
@@ -327,7 +327,7 @@ extension JobSpec: Document {
                 + "that are due at once.",
             example: ["verify": "github", "secret": "github-hook"]
         )
-        .obeyed(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),
+        .honored(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),
     ]
 
     /// Rejects a route to a node that the selector excludes, since the job would never run.
@@ -341,9 +341,9 @@ extension JobSpec: Document {
         )
     }
 
-    private static func checkMailboxes(_ addresses: [String], at place: Place) {
+    private static func checkMailboxes(_ addresses: [String], at location: Place) {
         for validationError in addresses.compactMap(Channel.sendmail.validationError) {
-            place.report(.relaying(validationError))
+            location.report(.relaying(validationError))
         }
     }
 }

@@ -22,7 +22,7 @@ extension JobSpec {
         }
         guard schedule != nil || isFollower else { return }
         let starts = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
-        for name in Set(starts.flatMap(flow.lacking)).sorted() {
+        for name in Set(starts.flatMap(flow.missingParameters)).sorted() {
             members.report(
                 \.parameters,
                 Reasons.jobs.parameterNeedsDefault(name)
@@ -50,30 +50,30 @@ extension JobSpec {
             let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
             members.location[field].report(Reasons.jobs.inputUndeclared(name, field))
         }
-        let place = members.location[task.kind.rawValue]
+        let location = members.location[task.kind.rawValue]
         // Earlier releases fail a run whose template has both an input and an unknown name.
         for (name, template) in environmentTemplates.sorted(by: { $0.key < $1.key })
         where template.namesInputOrTimer {
             let text = task.program?.environment[name] ?? ""
-            place[ShellTask.name(of: \.environment)][name].checkPublicTemplate(text)
+            location[ShellTask.name(of: \.environment)][name].checkPublicTemplate(text)
         }
         let hasFlow = flow != FlowSpec()
         switch task {
         case .shell(let task) where hasFlow && task.script?.text.namesInput == true:
-            place[ShellTask.name(of: \.script)].report(
+            location[ShellTask.name(of: \.script)].report(
                 Reasons.jobs.inputInScript()
             )
         case .shell(let task) where hasFlow && task.arguments.contains(where: \.namesInput):
-            place.report(
+            location.report(
                 Reasons.jobs.inputInCommand()
             )
         case .pod(let task) where hasFlow && task.spec.allTexts.contains(where: \.namesInput):
-            place.report(Reasons.jobs.inputInCommand())
+            location.report(Reasons.jobs.inputInCommand())
         case .container(let task) where hasFlow && task.words.contains(where: \.namesInput):
-            place.report(Reasons.jobs.inputInCommand())
+            location.report(Reasons.jobs.inputInCommand())
         case .sql(let task)
         where task.connection.namesInput || hasFlow && task.statement.namesInput:
-            place.report(
+            location.report(
                 Reasons.jobs.inputInStatement()
             )
         case .shell, .container, .pod, .sql, .http, .approval, .message, .worker, .executor, .ping:
@@ -93,7 +93,7 @@ extension JobSpec {
     }
 
     /// Whether the job uses the results of all shards of another, which 0.2.0 does not collect.
-    package var hasPartResults: Bool {
+    package var hasShardResults: Bool {
         !flow.after.isEmpty
             && inputNames.contains {
                 results(namedBy: $0).contains { $0.hasPrefix(ResultName.partsPrefix) }

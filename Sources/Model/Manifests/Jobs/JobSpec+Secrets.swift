@@ -8,9 +8,9 @@ extension Format<[String: SecretReference]> {
     /// Secret references by variable name; a name must not also be in the task's `environment`.
     static func secrets(besides environment: [String: String]) -> Self {
         let texts = Format<[String: String]>.map(
-            of: .looseText(bytes: Limits.pathBytes).checked { text, place in
+            of: .looseText(bytes: Limits.pathBytes).checked { text, location in
                 if SecretReference(text: text) == nil {
-                    place.report(Reasons.messages.secretPlaceInvalid())
+                    location.report(Reasons.messages.secretPlaceInvalid())
                 }
             },
             count: Limits.secrets

@@ -11,9 +11,9 @@ extension JobSpec {
             return [Reasons.warnings.pingWithoutUUID()]
         }
         let templates = inputTemplates
-        let ofJSON = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
+        let jsonWarnings = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
             .flatMap { found in found.template.jsonPlaces.compactMap { warning($0, found.field) } }
-        let ofNames = dataWithBraces.flatMap { found -> [Reason] in
+        let nameWarnings = dataWithBraces.flatMap { found -> [Reason] in
             let known = fills(found.template) ? [] : found.template.names
             return known.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
                 + found.template.unknownNames.map {
@@ -21,7 +21,7 @@ extension JobSpec {
                 }
         }
         var all =
-            ofJSON + (ofNames + warningsOfPlainTexts).prefix(Self.listedNames) + warningsOfCommand
+            jsonWarnings + (nameWarnings + plainTextWarnings).prefix(Self.nameWarningLimit) + commandWarnings
         // A hook that picks parameters from the body has made use of it.
         if let hook, hook.passesBody, hook.parameters.isEmpty, !takesPayload {
             let field = "\(Self.name(of: \.hook)).\(HookSpec.name(of: \.passesBody))"
@@ -33,25 +33,25 @@ extension JobSpec {
 
     /// The limit on warnings about names, as a payload may hold an application's own whole
     /// template.
-    private static let listedNames = 10
+    private static let nameWarningLimit = 10
 
     /// Warnings about placeholders in a command, which are never expanded, to prevent injection.
-    private var warningsOfCommand: [Reason] {
-        let words: [String] =
+    private var commandWarnings: [Reason] {
+        let arguments: [String] =
             switch task {
             case .shell(let task): task.arguments
             case .container(let task): task.words
             case .pod(let task): task.spec.allTexts.sorted()
             case .http, .sql, .approval, .message, .worker, .executor, .ping: []
             }
-        return words.compactMap(possibleTemplate).flatMap(\.facts).compactMap { fact in
+        return arguments.compactMap(possibleTemplate).flatMap(\.facts).compactMap { fact in
             fact.variable.map { Reasons.warnings.nameInCommand(fact.rawValue, $0) }
         }
     }
 
     /// Warnings about placeholders in standard input and parameter defaults, which are not
     /// templates.
-    private var warningsOfPlainTexts: [Reason] {
+    private var plainTextWarnings: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
             let path = [FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.standard)]
@@ -75,12 +75,12 @@ extension JobSpec {
         {
             let backoff = "\(retrying).\(RetryPolicy.name(of: \.backoff))"
             let limit = "\(retrying).\(RetryPolicy.name(of: \.limit))"
-            found.append(Reasons.warnings.ignoredBeside(backoff, limit, "0"))
+            found.append(Reasons.warnings.overriddenByField(backoff, limit, "0"))
         }
         if schedule != nil, misfire == .skip, catchUpWindow != Self.blank.catchUpWindow,
             defaults[window] == nil
         {
-            found.append(Reasons.warnings.ignoredBeside(window, Self.name(of: \.misfire), "skip"))
+            found.append(Reasons.warnings.overriddenByField(window, Self.name(of: \.misfire), "skip"))
         }
         return found
     }
@@ -102,28 +102,28 @@ extension JobSpec {
         return [Reasons.warnings.pingUUIDIsUID()]
     }
 
-    private func warning(_ place: TaskTemplate.JSONPlace, _ field: String) -> Reason? {
-        let name = place.name
+    private func warning(_ position: TaskTemplate.JSONPlace, _ field: String) -> Reason? {
+        let name = position.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
         let isFreeText = parameter.map { $0.kind == .text && $0.choices.isEmpty } ?? false
         let escaped = "{{\(TaskTemplate.jsonPrefix)\(name)}}"
-        let isForeign =
+        let isExternal =
             name.hasPrefix(InputName.resultPrefix) || RunVariable(rawValue: name)?.isOfTimer == true
-        if let parameter, parameter.kind == .number, parameter.choices.isEmpty, !place.isInString,
+        if let parameter, parameter.kind == .number, parameter.choices.isEmpty, !position.isInString,
             parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])
         {
             return Reasons.warnings.numberInJSON(field, name, "-?(0|[1-9][0-9]*)([.][0-9]+)?")
         }
-        guard isFreeText || isForeign else { return nil }
-        if place.isInString {
-            return place.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
+        guard isFreeText || isExternal else { return nil }
+        if position.isInString {
+            return position.isEscaped ? nil : Reasons.warnings.quoteInJSON(field, name, escaped)
         }
         if isFreeText {
             return parameter?.patternAdmits(anyOf: ["a", "1,2", #"1,"a":2"#, #""a","b""#]) == true
                 ? Reasons.warnings.textInJSON(field, name, escaped) : nil
         }
         // A timer's payload was checked to be one JSON value. A webhook's body may be any text.
-        if name == InputName.payload, hook == nil, !place.isEscaped { return nil }
+        if name == InputName.payload, hook == nil, !position.isEscaped { return nil }
         return Reasons.warnings.valueInJSON(field, name, escaped)
     }
 }

@@ -6,20 +6,20 @@ package import Vocabulary
 /// Replaces `ping.uuid` with a placeholder, and restores the UUID from that placeholder.
 package enum PingUUID {
     /// The placeholder that readers see; in an edit it means the job's current UUID.
-    package static let mark = "hidden"
+    package static let placeholder = "hidden"
 
     /// Returns the UUID in a job's spec, or the placeholder.
     package static func text(in spec: Value?) -> String? { spec?["ping"]?["uuid"]?.string }
 
     /// Returns a job's `spec` with its UUID, if any, replaced by the placeholder.
     package static func hidden(inSpec spec: Value) -> Value {
-        text(in: spec) == nil ? spec : setting(mark, in: spec)
+        text(in: spec) == nil ? spec : setting(placeholder, in: spec)
     }
 
     /// Hides the UUID in a document that has a `spec`: a view, a version or a stored body.
     package static func hidden(in document: Value) -> Value {
         guard let spec = document["spec"], text(in: spec) != nil else { return document }
-        return document.with(["spec": setting(mark, in: spec)])
+        return document.with(["spec": setting(placeholder, in: spec)])
     }
 
     /// Hides the UUID in a record; the result is for display, and must never be stored or run.
@@ -34,15 +34,15 @@ package enum PingUUID {
 
     /// Replaces the placeholder in `spec` with the UUID of the `present` job, if that has one.
     package static func restored(in spec: Value, from present: ObjectRecord?) -> Value {
-        guard text(in: spec) == mark, let present,
+        guard text(in: spec) == placeholder, let present,
             let uuid = text(in: ObjectDocument.spec(of: present))
         else { return spec }
         return setting(uuid, in: spec)
     }
 
     /// Replaces the placeholder with a dummy UUID, so that the rest of `spec` can be validated.
-    static func withStandIn(_ spec: Value) -> Value {
-        text(in: spec) == mark ? setting("00000000-0000-4000-8000-000000000000", in: spec) : spec
+    static func withDummyUUID(_ spec: Value) -> Value {
+        text(in: spec) == placeholder ? setting("00000000-0000-4000-8000-000000000000", in: spec) : spec
     }
 
     private static func setting(_ uuid: String, in spec: Value) -> Value {

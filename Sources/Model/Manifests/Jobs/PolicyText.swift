@@ -4,7 +4,7 @@ internal import Fields
 package import Vocabulary
 
 /// A word with an optional number in parentheses.
-private struct CallText {
+private struct PolicyExpression {
     let word: String
     let number: Int?
 
@@ -36,7 +36,7 @@ extension OverlapPolicy {
     }
 
     init?(text: String) {
-        guard let call = CallText(text) else { return nil }
+        guard let call = PolicyExpression(text) else { return nil }
         switch (call.word, call.number) {
         case ("forbid", nil): self = .forbid
         case ("queue", nil): self = .queue
@@ -60,7 +60,7 @@ extension MisfirePolicy {
     }
 
     init?(text: String) {
-        guard let call = CallText(text) else { return nil }
+        guard let call = PolicyExpression(text) else { return nil }
         switch (call.word, call.number) {
         case ("latest", nil): self = .latest
         case ("skip", nil): self = .skip
@@ -79,7 +79,7 @@ extension NodeLossPolicy {
     }
 
     init?(text: String) {
-        guard let call = CallText(text) else { return nil }
+        guard let call = PolicyExpression(text) else { return nil }
         switch (call.word, call.number) {
         case ("lost", nil): self = .lost
         case ("retry", let limit?) where Limits.nodeLossRetries.contains(limit):
@@ -90,7 +90,7 @@ extension NodeLossPolicy {
 }
 
 extension RoutePolicy {
-    private static let pin = "node="
+    private static let nodePrefix = "node="
 
     var text: String {
         switch self {
@@ -98,7 +98,7 @@ extension RoutePolicy {
         case .leastLoaded: "least-loaded"
         case .sticky: "sticky"
         case .roundRobin: "round-robin"
-        case .node(let name): "\(Self.pin)\(name.text)"
+        case .node(let name): "\(Self.nodePrefix)\(name.text)"
         }
     }
 
@@ -109,8 +109,8 @@ extension RoutePolicy {
         case "sticky": self = .sticky
         case "round-robin": self = .roundRobin
         case _:
-            guard text.hasPrefix(Self.pin) else { return nil }
-            let name = text.dropFirst(Self.pin.count)
+            guard text.hasPrefix(Self.nodePrefix) else { return nil }
+            let name = text.dropFirst(Self.nodePrefix.count)
             guard !name.isEmpty, name.utf8.count <= Limits.tagBytes,
                 name.allSatisfy({ !$0.isWhitespace })
             else { return nil }

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Validates a schedule, and reports errors at its location in the document.
 struct ScheduleCheck {
     let zones: ZoneCatalog
-    let place: Place
+    let location: Place
 
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///
@@ -28,10 +28,10 @@ struct ScheduleCheck {
         guard let zones = members.location.context.zones else { return }
         let isKnown =
             !members.isRead(\.timeZone)
-            || Self(zones: zones, place: members.location(of: \.timeZone)).isZone(written.timeZone)
+            || Self(zones: zones, location: members.location(of: \.timeZone)).isZone(written.timeZone)
         if isKnown { checkBounds(of: spec, in: zones, MappingMembers(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
-        Self(zones: zones, place: members.location(of: \.schedules))
+        Self(zones: zones, location: members.location(of: \.schedules))
             .check(text, zone: isKnown ? written.timeZone : "UTC")
         for text in Schedule.alternatives(in: body) {
             check(spec.rules, of: text, MappingMembers(members))
@@ -55,7 +55,7 @@ struct ScheduleCheck {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
         } catch {
-            place.report(error.detail)
+            location.report(error.detail)
             return false
         }
     }
@@ -67,7 +67,7 @@ struct ScheduleCheck {
     ) {
         let bounds = spec.rules.bounds
         guard !bounds.isOpen else { return }
-        let place = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
+        let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         guard let text = spec.schedule else { return }
         // The times that `H` and a calendar's shift produce are not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
@@ -80,7 +80,7 @@ struct ScheduleCheck {
         if let schedule,
             [bounds, anchored].allSatisfy({ schedule.within($0).next(after: .epoch) == nil })
         {
-            place.report(Reasons.jobs.boundsEmpty())
+            location.report(Reasons.jobs.boundsEmpty())
         }
     }
 
@@ -110,13 +110,13 @@ struct ScheduleCheck {
             // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
             guard schedule.neverFires else { return }
-            place.report(
+            location.report(
                 Reasons.jobs.neverDue(Value.string(text).inMessage)
             )
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)
-            place.report(
+            location.report(
                 error.reason,
                 span: error.length > 0 ? start..<start + error.length : nil
             )

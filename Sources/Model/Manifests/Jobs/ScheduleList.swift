@@ -36,12 +36,12 @@ struct ScheduleList: Sendable {
         let values = Format.parameterValues(declared: isStored ? nil : spec.flow.parameters)
         let name = Entry.name(of: \.parameters)
         spec.flow.scheduleParameters = items.enumerated().flatMap { index, item in
-            let place = members.location[JobSpec.scheduleField][index]
+            let location = members.location[JobSpec.scheduleField][index]
             var parameters: [String: String] = [:]
             if item.object != nil,
-                let given = place.members(of: item, known: Entry.table.known)?[name], given != .null
+                let given = location.members(of: item, known: Entry.table.known)?[name], given != .null
             {
-                parameters = values.read(given, place[name]) ?? [:]
+                parameters = values.read(given, location[name]) ?? [:]
             }
             // A sentence may stand for several schedules.
             let cron = Entry.text(of: item).flatMap { text in
@@ -84,15 +84,15 @@ extension Format<ScheduleList> {
     static var schedules: Self {
         let text = Format<String>.text(bytes: Limits.scheduleBytes)
         let entry = ScheduleList.Entry.format
-        return Self(ScheduleList.shape(entry: entry.shape)) { value, place in
-            let whole = value.array.map { joined($0, at: place) } ?? text.read(value, place)
+        return Self(ScheduleList.shape(entry: entry.shape)) { value, location in
+            let whole = value.array.map { joined($0, at: location) } ?? text.read(value, location)
             guard let whole else { return nil }
             do throws(ScheduleSentence.Fault) {
                 return ScheduleList(
-                    text: place.context.isStored ? whole : try ScheduleSentence.cron(of: whole)
+                    text: location.context.isStored ? whole : try ScheduleSentence.cron(of: whole)
                 )
             } catch {
-                place.report(error.reason)
+                location.report(error.reason)
                 return nil
             }
         } write: { list in
@@ -102,12 +102,12 @@ extension Format<ScheduleList> {
         }
     }
 
-    private static func joined(_ items: [Value], at place: Place) -> String {
+    private static func joined(_ items: [Value], at location: Place) -> String {
         let texts = items.compactMap(ScheduleList.Entry.text)
         if texts.count != items.count || !ScheduleList.counts.contains(items.count) {
-            place.report(Reasons.jobs.scheduleListInvalid())
+            location.report(Reasons.jobs.scheduleListInvalid())
         } else if texts.contains(where: { $0.contains("TZ=") || $0.contains("|") }) {
-            place.report(Reasons.jobs.zoneInEntry())
+            location.report(Reasons.jobs.zoneInEntry())
         }
         return texts.joined(separator: Schedule.separator)
     }

@@ -20,7 +20,7 @@ extension ScheduleRules: Document {
             example: "5m"
         )
         .known(as: "random_delay", "splay")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping)),
+        .honored(by: [.schedule], tasks: .allBut(.ping)),
         Field(
             "dst",
             \.clockChanges,
@@ -29,7 +29,7 @@ extension ScheduleRules: Document {
             help: "What becomes of times that a change of the clocks skips or repeats."
         )
         .known(as: "clock_changes")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping)),
+        .honored(by: [.schedule], tasks: .allBut(.ping)),
         Field(
             "calendar",
             \.calendar,
@@ -38,8 +38,8 @@ extension ScheduleRules: Document {
             help: "The calendars that say on which days it may be due."
         )
         .known(as: "calendars")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
-        .refusedElsewhere { $0.isFollower ? Reasons.jobs.calendarOfFollower() : nil }
+        .honored(by: [.schedule], tasks: .allBut(.ping))
+        .rejectedElsewhere { $0.isFollower ? Reasons.jobs.calendarOfFollower() : nil }
         .advisingTimers(Reasons.warnings.holdTimersByWindow()),
         Field(
             "first_day",
@@ -50,8 +50,8 @@ extension ScheduleRules: Document {
             example: "2027-03-01"
         )
         .known(as: "starts_at", "start_date")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
-        .refusedElsewhere { $0.schedule == nil ? Reasons.jobs.needsSchedule() : nil },
+        .honored(by: [.schedule], tasks: .allBut(.ping))
+        .rejectedElsewhere { $0.schedule == nil ? Reasons.jobs.needsSchedule() : nil },
         Field(
             "last_day",
             \.bounds.last,
@@ -61,8 +61,8 @@ extension ScheduleRules: Document {
             example: "2027-10-31"
         )
         .known(as: "expires_at", "end_date")
-        .obeyed(by: [.schedule], tasks: .allBut(.ping))
-        .refusedElsewhere { $0.schedule == nil ? Reasons.jobs.needsSchedule() : nil },
+        .honored(by: [.schedule], tasks: .allBut(.ping))
+        .rejectedElsewhere { $0.schedule == nil ? Reasons.jobs.needsSchedule() : nil },
         Field(
             "anchor",
             \.bounds.anchor,
@@ -73,7 +73,7 @@ extension ScheduleRules: Document {
                 `first-day` when a job gets an interval with a first day.
                 """
         )
-        .obeyed(by: [.schedule], tasks: .allBut(.ping)),
+        .honored(by: [.schedule], tasks: .allBut(.ping)),
     ]
 }
 

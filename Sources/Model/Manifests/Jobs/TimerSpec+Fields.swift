@@ -133,23 +133,23 @@ extension JobSpec {
     /// Reports timer placeholders that cannot be expanded, and errors in the webhook.
     static func checkTimers(_ spec: Self, _ members: MappingMembers<Self>) {
         guard !members.location.context.isStored else { return }
-        let place = members.location[spec.task.kind.rawValue]
+        let location = members.location[spec.task.kind.rawValue]
         guard spec.timers != nil else {
             if let fact = spec.inputTemplates.flatMap(\.template.facts).first(where: \.isOfTimer) {
-                place.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
+                location.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
             }
             return
         }
         switch spec.task {
         case .shell(let task) where task.arguments.contains(where: \.namesTimer):
-            place.report(Reasons.jobs.inputInCommand())
+            location.report(Reasons.jobs.inputInCommand())
         case .container(let task) where task.words.contains(where: \.namesTimer):
-            place.report(Reasons.jobs.inputInCommand())
+            location.report(Reasons.jobs.inputInCommand())
         case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
-            place.report(Reasons.jobs.inputInStatement())
+            location.report(Reasons.jobs.inputInStatement())
         case .worker(let task):
             for text in task.payload.allTexts.sorted() where text.namesTimer {
-                place.checkPublicTemplate(text)
+                location.checkPublicTemplate(text)
             }
         case .shell, .container, .http, .sql, .approval, .message, .executor, .ping, .pod: break
         }
@@ -157,11 +157,11 @@ extension JobSpec {
     }
 
     private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: MappingMembers<Self>) {
-        let place = members.location[name(of: \.hook)]
+        let location = members.location[name(of: \.hook)]
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
-            place.report(Reasons.jobs.hookFieldNeedsToken())
+            location.report(Reasons.jobs.hookFieldNeedsToken())
         }
-        let parameters = place[HookSpec.name(of: \.parameters)]
+        let parameters = location[HookSpec.name(of: \.parameters)]
         for name in hook.parameters.keys.sorted() where spec.flow.parameters[name] == nil {
             parameters.report(
                 Reasons.jobs.inputUndeclared(
@@ -170,7 +170,7 @@ extension JobSpec {
                 )
             )
         }
-        for name in spec.flow.lacking(in: hook.parameters.mapValues(\.text)).sorted() {
+        for name in spec.flow.missingParameters(in: hook.parameters.mapValues(\.text)).sorted() {
             parameters.report(Reasons.jobs.parameterNeedsDefault(name))
         }
     }

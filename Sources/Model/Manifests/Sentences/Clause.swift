@@ -24,7 +24,7 @@ struct Clause {
         }
         for (index, phrase) in zip(phrases.indices, phrases) {
             // In "except on Sundays in June", June may belong to the exception.
-            guard except == nil || phrase.saysTime || phrase == .comma else {
+            guard except == nil || phrase.specifiesTime || phrase == .comma else {
                 throw .unclearClauses
             }
             switch phrase {
@@ -38,7 +38,7 @@ struct Clause {
             case .times(let named):
                 // "Daily at 9 and 10 on Monday" may be one clause or two.
                 let sides = [phrases[..<index], phrases[index...]]
-                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }) {
+                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.specifiesDay) }) {
                     narrowsEveryDay =
                         Self.isEveryDayOfRange(phrases)
                         && !named.dropFirst().contains(where: \.hasOwnAt)
@@ -52,7 +52,7 @@ struct Clause {
 
     /// Whether "every day" is narrowed to most of the week, as in "every day at 9 mon-fri".
     private static func isEveryDayOfRange(_ phrases: ArraySlice<Phrase>) -> Bool {
-        let named = phrases.filter(\.saysDay)
+        let named = phrases.filter(\.specifiesDay)
         guard named.count == 2, case .days(.weekdays(let days)) = named[1] else { return false }
         return named[0] == .every(.init(unit: .day)) && days.count > 3
     }
@@ -60,13 +60,13 @@ struct Clause {
     /// Whether this clause has its own time, and omits nothing that `other` specifies.
     func standsAlone(beside other: Self) -> Bool {
         (times != nil || interval != nil) && except == nil && namesDays == other.namesDays
-            && (months == nil) == (other.months == nil) && !isSpaced
+            && (months == nil) == (other.months == nil) && !skipsPeriods
             && (interval == nil || other.interval == nil || namesDays
                 || (window == nil) == (other.window == nil))
     }
 
     private var namesDays: Bool { days != nil || period != nil || months != nil || except != nil }
-    private var isSpaced: Bool { period.map { $0.count > 1 || $0.unit == .quarter } == true }
+    private var skipsPeriods: Bool { period.map { $0.count > 1 || $0.unit == .quarter } == true }
     private var isEveryDay: Bool {
         days == nil && months == nil && except == nil
             && (period == nil || period == .init(unit: .day))
@@ -92,7 +92,7 @@ struct Clause {
 
     private func timeFields() throws(Fault) -> [String] {
         let written = times ?? window.map { [$0.from, $0.to] } ?? []
-        guard !zip(written, written.dropFirst()).contains(where: { $0.isInDoubt(before: $1) })
+        guard !zip(written, written.dropFirst()).contains(where: { $0.isAmbiguous(before: $1) })
         else { throw .unclearTime }
         guard isEveryDay || !written.contains(where: \.isAfterMidnight) else {
             throw Fault(reason: Reasons.sentences.nightUnclear())
@@ -159,7 +159,7 @@ struct Clause {
         case .weekdays(let named) where !named.isSubset(of: excluded):
             let kept = named.subtracting(excluded)
             // A user who names Sunday and Monday without Saturday may start the week on Sunday.
-            if isSpaced, kept.isSuperset(of: [7, 1]), !kept.contains(6) { throw .unclearDays }
+            if skipsPeriods, kept.isSuperset(of: [7, 1]), !kept.contains(6) { throw .unclearDays }
             let names = Self.list(kept) { SentenceWords.weekdays[$0 - 1].prefix(3).uppercased() }
             return "* \(month) \(kept.count == 7 ? "*" : names)\(cycle)"
         case .dates(let dates) where excluded.isEmpty:
@@ -181,7 +181,7 @@ struct Clause {
             return unit == .week ? .weekdays([1]) : .dates(["1"])
         }
         let isWeekly = if case .weekdays = days { true } else { false }
-        guard unit == .day ? !isSpaced : isWeekly == (unit == .week) else { throw .unclearDays }
+        guard unit == .day ? !skipsPeriods : isWeekly == (unit == .week) else { throw .unclearDays }
         return days
     }
 

@@ -36,7 +36,7 @@ enum Phrase: Equatable {
     case and
     case comma
 
-    var saysTime: Bool {
+    var specifiesTime: Bool {
         switch self {
         case .times: true
         case .every(let every): every.isWithinDay
@@ -44,7 +44,7 @@ enum Phrase: Equatable {
         }
     }
 
-    var saysDay: Bool {
+    var specifiesDay: Bool {
         switch self {
         case .days, .months: true
         case .every(let every): every.unit == .day
@@ -56,18 +56,18 @@ enum Phrase: Equatable {
 /// A time of day as it was written.
 struct ClockTime: Equatable {
     /// The part of the day, which distinguishes 9:00 from 21:00.
-    enum Half { case am, pm, evening, night }
+    enum DayPeriod { case am, pm, evening, night }
 
     let hour: Int
     let minute: Int
-    var half: Half?
+    var half: DayPeriod?
     var hasLeadingZero = false
     /// Whether "at" directly precedes this time, as at the beginning of a clause.
     var hasOwnAt = false
 
     var minuteOfDay: Int {
-        let isLate = half != .am && !isAfterMidnight
-        return (half == nil ? hour : hour % 12 + (isLate ? 12 : 0)) * 60 + minute
+        let isPM = half != .am && !isAfterMidnight
+        return (half == nil ? hour : hour % 12 + (isPM ? 12 : 0)) * 60 + minute
     }
 
     /// Whether the time is past midnight, so its day is ambiguous, as in "Friday night at 2".
@@ -75,13 +75,13 @@ struct ClockTime: Equatable {
         (half == .night || half == .evening) && hour <= 12 && hour % 12 < (half == .night ? 5 : 1)
     }
 
-    private var couldBeLate: Bool { half == nil && !hasLeadingZero && (1...11).contains(hour) }
+    private var couldBePM: Bool { half == nil && !hasLeadingZero && (1...11).contains(hour) }
 
     /// Whether this time or `next` might mean the afternoon, as in "9 to 5" and "2 and 5pm".
-    func isInDoubt(before next: Self) -> Bool {
-        if next.couldBeLate || next.half == nil && next.hour == 12 {
+    func isAmbiguous(before next: Self) -> Bool {
+        if next.couldBePM || next.half == nil && next.hour == 12 {
             return hour <= 12 && next.minuteOfDay <= minuteOfDay
         }
-        return couldBeLate && next.half != nil && minuteOfDay + 720 < next.minuteOfDay
+        return couldBePM && next.half != nil && minuteOfDay + 720 < next.minuteOfDay
     }
 }

@@ -238,7 +238,7 @@ extension SentenceWords {
         return [.minutesPast(minutes)]
     }
 
-    private mutating func partOfDay() -> ClockTime.Half? {
+    private mutating func partOfDay() -> ClockTime.DayPeriod? {
         attempt { words in
             words.accept("in the", "at")
             return words.take {
@@ -251,7 +251,7 @@ extension SentenceWords {
     }
 
     /// Parses a time; with `mayBeBare`, a number without minutes, am or pm counts as an hour.
-    private mutating func time(in half: ClockTime.Half? = nil, mayBeBare: Bool = true) -> ClockTime?
+    private mutating func time(in half: ClockTime.DayPeriod? = nil, mayBeBare: Bool = true) -> ClockTime?
     {
         if accept("noon") { return ClockTime(hour: 12, minute: 0, half: .pm) }
         if accept("midnight") {

@@ -75,7 +75,7 @@ package enum ScheduleSentence {
         var clauses: [Clause] = []
         for part in phrases.split(separator: .and) {
             let pieces = part.split(separator: .comma)
-            let isList = pieces.allSatisfy { $0.contains(where: \.saysTime) }
+            let isList = pieces.allSatisfy { $0.contains(where: \.specifiesTime) }
             for piece in isList ? pieces : [part] { clauses.append(try Clause(piece)) }
         }
         guard let first = clauses.first else { throw .unclearDays }

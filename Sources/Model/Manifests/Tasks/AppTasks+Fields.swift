@@ -30,7 +30,7 @@ extension WorkerTask: Document {
             ),
             Field(
                 "deaf",
-                \.ifDeaf,
+                \.ifUnresponsive,
                 .oneOfCases,
                 [.scheduling, .declarableByCode],
                 help:
@@ -40,22 +40,22 @@ extension WorkerTask: Document {
     )
 
     /// The worker's action when a handler ignores a cancellation beyond its grace period.
-    private enum Deafness: String, CaseIterable {
+    private enum UnresponsiveAction: String, CaseIterable {
         case wait, exit
     }
 
-    private var ifDeaf: Deafness {
+    private var ifUnresponsive: UnresponsiveAction {
         get { exitsIfDeaf ? .exit : .wait }
         set { exitsIfDeaf = newValue == .exit }
     }
 
-    private static func checkPayload(_ payload: Value, at place: Place) {
+    private static func checkPayload(_ payload: Value, at location: Place) {
         let size = JSON.bytes(payload).count
         if size > payloadBytes {
-            place.report(Reasons.fields.tooManyBytes(size, payloadBytes))
+            location.report(Reasons.fields.tooManyBytes(size, payloadBytes))
         }
         for text in payload.allTexts.sorted() where text.namesInput {
-            place.checkPublicTemplate(text)
+            location.checkPublicTemplate(text)
         }
     }
 }
@@ -71,8 +71,8 @@ extension ExecutorTask: Document {
             Field(
                 "param",
                 \.param,
-                .text(bytes: WorkerTask.payloadBytes).checked { text, place in
-                    if text.namesInput { place.checkPublicTemplate(text) }
+                .text(bytes: WorkerTask.payloadBytes).checked { text, location in
+                    if text.namesInput { location.checkPublicTemplate(text) }
                 },
                 [.writableInApp],
                 help: "What the handler is given. It can be a template: see `fill_names`.",
@@ -139,7 +139,7 @@ extension PingTask: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("period", \.period, waits, help: "How often a ping is expected.")
+        Field("period", \.period, intervalFormat, help: "How often a ping is expected.")
             .encoded { $0.schedule == nil },
         Field(
             "schedule",
@@ -153,7 +153,7 @@ extension PingTask: Document {
             guard task.schedule != nil, members.has(\.period) else { return }
             members.report(\.period, Reasons.tasks.periodAndSchedule())
         },
-        Field("grace", \.grace, waits, help: "How much later a ping may come.").encoded { _ in true
+        Field("grace", \.grace, intervalFormat, help: "How much later a ping may come.").encoded { _ in true
         },
         Field(
             "uuid",
@@ -164,15 +164,15 @@ extension PingTask: Document {
         ),
     ])
 
-    private static let waits = Format.duration(in: .seconds(1) ... .seconds(366 * 86_400))
+    private static let intervalFormat = Format.duration(in: .seconds(1) ... .seconds(366 * 86_400))
 
-    private static func checkUUID(_ uuid: String, at place: Place) {
-        if uuid == PingUUID.mark {
-            place.report(
+    private static func checkUUID(_ uuid: String, at location: Place) {
+        if uuid == PingUUID.placeholder {
+            location.report(
                 Reasons.tasks.uuidHidden()
             )
         } else if digits(of: uuid) == nil {
-            place.reportInvalid(.string(uuid), write: "a UUID, as uuidgen prints it")
+            location.reportInvalid(.string(uuid), write: "a UUID, as uuidgen prints it")
         }
     }
 }
@@ -185,8 +185,8 @@ extension Format<String> {
         let schedules = Format<ScheduleList>.schedules.described(
             as: ScheduleList.shape(entry: entry)
         )
-        return schedules.converted { list, place in
-            ScheduleCheck(zones: ZoneCatalog { _ in nil }, place: place)
+        return schedules.converted { list, location in
+            ScheduleCheck(zones: ZoneCatalog { _ in nil }, location: location)
                 .check(list.text, zone: "UTC")
             return ScheduleCheck.split(list.text)?.body ?? list.text
         } back: {

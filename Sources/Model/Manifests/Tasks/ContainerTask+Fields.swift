@@ -7,7 +7,7 @@ package import Vocabulary
 extension ContainerTask: Document {
     package static let blank = Self(image: .placeholder)
 
-    package static let table = FieldTable<Self>(whatRuns, surroundings, pulls, ends)
+    package static let table = FieldTable<Self>(commandFields, environmentFields, pullFields, exitCodeFields)
 
     /// The task's format: a mapping, or just the image name if no other field is set.
     package static let format = table.format.or(Format<ImageName>.image) {
@@ -18,7 +18,7 @@ extension ContainerTask: Document {
         task == Self(image: task.image) ? task.image : nil
     }
 
-    private static let whatRuns: [Field<Self>] = [
+    private static let commandFields: [Field<Self>] = [
         Field(
             "image",
             \.image,
@@ -30,7 +30,7 @@ extension ContainerTask: Document {
         Field(
             "argv",
             \.arguments,
-            .containerWords,
+            .containerArguments,
             help: "The words in place of the image's `CMD`.",
             example: ["report", "--full"]
         )
@@ -38,13 +38,13 @@ extension ContainerTask: Document {
         Field(
             "entrypoint",
             \.entrypoint,
-            .containerWords,
+            .containerArguments,
             help: "The words in place of the image's `ENTRYPOINT`; its `CMD` is then left out.",
             example: ["/bin/sh", "-c"]
         ),
     ]
 
-    private static let surroundings: [Field<Self>] = [
+    private static let environmentFields: [Field<Self>] = [
         Field(
             "directory",
             \.directory,
@@ -79,7 +79,7 @@ extension ContainerTask: Document {
         limitsField(\.limits),
     ]
 
-    private static let pulls: [Field<Self>] = [
+    private static let pullFields: [Field<Self>] = [
         Field(
             "pull",
             \.pull,
@@ -96,7 +96,7 @@ extension ContainerTask: Document {
         ),
     ]
 
-    private static let ends = [successField(\.successCodes), skipField(\.skipCodes)]
+    private static let exitCodeFields = [successField(\.successCodes), skipField(\.skipCodes)]
 }
 
 extension Format<ImageName> {
@@ -125,12 +125,12 @@ extension Format<Mount> {
 }
 
 extension Format<[String]> {
-    fileprivate static var containerWords: Self {
+    fileprivate static var containerArguments: Self {
         let limit = ShellTask.Limits.commandBytes
         return list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
-            .refined { words, place in
-                let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
-                return place.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))
+            .refined { arguments, location in
+                let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
+                return location.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))
             }
     }
 }

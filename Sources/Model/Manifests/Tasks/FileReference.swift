@@ -56,10 +56,10 @@ extension Format<String> {
         let reference = FileReference.format
         return Self(
             .oneOf([shape, reference.shape]),
-            read: { value, place in
-                guard value.object != nil else { return read(value, place) }
-                if reference.read(value, place) != nil {
-                    place.report(
+            read: { value, location in
+                guard value.object != nil else { return read(value, location) }
+                if reference.read(value, location) != nil {
+                    location.report(
                         Reasons.tasks.fileBesideManifest()
                     )
                 }

@@ -30,9 +30,9 @@ extension Format<String> {
 
     /// The format of a credential, such as a password, which must refer to a secret by name.
     static func secretTemplate(bytes: Int) -> Self {
-        text(bytes: bytes).checked { text, place in
-            guard place.checkTemplate(text)?.secrets.isEmpty == true else { return }
-            place.report(
+        text(bytes: bytes).checked { text, location in
+            guard location.checkTemplate(text)?.secrets.isEmpty == true else { return }
+            location.report(
                 Reasons.tasks.credentialExposed()
             )
         }
@@ -40,6 +40,6 @@ extension Format<String> {
 
     /// Returns this format, extended to refuse a blank string with `reason`.
     func notBlank(_ reason: Reason) -> Self {
-        refined { text, place in place.require(text.contains { !$0.isWhitespace }, reason) }
+        refined { text, location in location.require(text.contains { !$0.isWhitespace }, reason) }
     }
 }

@@ -7,9 +7,9 @@ package import Vocabulary
 extension HTTPTask: Document {
     package static let blank = Self(url: "")
 
-    package static let table = FieldTable<Self>(request, connection, answer)
+    package static let table = FieldTable<Self>(requestFields, connectionFields, responseFields)
 
-    private static let request: [Field<Self>] = [
+    private static let requestFields: [Field<Self>] = [
         Field(
             "url",
             \.url,
@@ -52,7 +52,7 @@ extension HTTPTask: Document {
         },
     ]
 
-    private static let connection: [Field<Self>] = [
+    private static let connectionFields: [Field<Self>] = [
         Field(
             "fallbacks",
             \.fallbacks,
@@ -83,7 +83,7 @@ extension HTTPTask: Document {
         ),
     ]
 
-    private static let answer: [Field<Self>] = [
+    private static let responseFields: [Field<Self>] = [
         Field(
             "expect",
             \.expectedStatus,
@@ -139,11 +139,11 @@ extension HTTPTask: Document {
         }
     }
 
-    private static func checkPattern(_ text: String, at place: Place) {
+    private static func checkPattern(_ text: String, at location: Place) {
         do throws(BytePattern.ValidationError) {
             _ = try BytePattern(text)
         } catch {
-            place.report(.relaying(error.detail))
+            location.report(.relaying(error.detail))
         }
     }
 }
@@ -183,7 +183,7 @@ extension HTTPFiles: Document {
 }
 
 /// The manifest form of ``HTTPCredentials``.
-private struct WrittenCredentials: Document {
+private struct CredentialsDocument: Document {
     var user: String?
     var password: String?
     var token: String?
@@ -201,8 +201,8 @@ private struct WrittenCredentials: Document {
         Field(
             "user",
             \.user,
-            .template(bytes: Limits.headerBytes).checked { user, place in
-                if user.contains(":") { place.report(Reasons.tasks.userHasColon()) }
+            .template(bytes: Limits.headerBytes).checked { user, location in
+                if user.contains(":") { location.report(Reasons.tasks.userHasColon()) }
             },
             help: "The user's name, a template.",
             example: "rota"
@@ -232,14 +232,14 @@ private struct WrittenCredentials: Document {
 
 extension Format<HTTPCredentials> {
     fileprivate static var credentials: Self {
-        WrittenCredentials.format.converted { written, _ in
+        CredentialsDocument.format.converted { written, _ in
             if let token = written.token { return .bearer(token: token) }
             guard let user = written.user, let password = written.password else { return nil }
             return .basic(user: user, password: password)
         } back: { credentials in
             switch credentials {
-            case .basic(let user, let password): WrittenCredentials(user: user, password: password)
-            case .bearer(let token): WrittenCredentials(token: token)
+            case .basic(let user, let password): CredentialsDocument(user: user, password: password)
+            case .bearer(let token): CredentialsDocument(token: token)
             }
         }
     }
@@ -256,14 +256,14 @@ extension Format<String> {
                 return first != UInt8(ascii: ":")
                     && tight.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
             }
-            .checked { url, place in
+            .checked { url, location in
                 let authority = authority(of: url) ?? ""
                 if authority.utf8.contains(UInt8(ascii: "{")), authority.contains("{{") {
-                    place.report(Reasons.tasks.hostVaries())
+                    location.report(Reasons.tasks.hostVaries())
                 } else if authority.utf8.contains(UInt8(ascii: "@")) {
-                    place.report(Reasons.tasks.credentialsInURL())
+                    location.report(Reasons.tasks.credentialsInURL())
                 }
-                place.checkPublicTemplate(url)
+                location.checkPublicTemplate(url)
             }
     }
 
@@ -282,10 +282,10 @@ extension Format<String> {
     }
 
     fileprivate static var method: Self {
-        let words = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
-        return text(bytes: 32).described(as: .word(words)).checked { method, place in
-            guard !words.contains(method) else { return }
-            place.reportInvalid(.string(method), write: words.joined(separator: ", "))
+        let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
+        return text(bytes: 32).described(as: .word(methods)).checked { method, location in
+            guard !methods.contains(method) else { return }
+            location.reportInvalid(.string(method), write: methods.joined(separator: ", "))
         }
     }
 }
@@ -295,7 +295,7 @@ extension Format<ClosedRange<Int>> {
     fileprivate static var statuses: Self {
         let all = Limits.expectedStatus
         let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "[0-9]{3}-.*[0-9]{3}")
-        return Self(.oneOf([.integer(all), range])) { value, place in
+        return Self(.oneOf([.integer(all), range])) { value, location in
             let ends =
                 value.integer.map { [Int($0)] }
                 ?? value.string?.split(separator: "-", omittingEmptySubsequences: false)
@@ -304,7 +304,7 @@ extension Format<ClosedRange<Int>> {
                 all.contains(high), value.integer != nil || ends.count == 2
             else {
                 let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
-                place.reportInvalid(value, write: #"\#(codes), or a range such as "200-299""#)
+                location.reportInvalid(value, write: #"\#(codes), or a range such as "200-299""#)
                 return nil
             }
             return low...high

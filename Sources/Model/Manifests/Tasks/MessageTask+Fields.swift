@@ -55,7 +55,7 @@ extension MessageTask: Document {
         guard let name = task.names.first(where: MessageTemplate.alertNames.contains) else {
             return
         }
-        members.report(\.template, Reasons.tasks.nameOfAlerts(name))
+        members.report(\.template, Reasons.tasks.alertOnlyName(name))
     }
 
     /// The task's format, which returns even an incomplete task, so that related job fields are
@@ -76,9 +76,9 @@ extension MessageTask: Document {
         }
     }
 
-    private static func checkFileName(_ name: String, at place: Place) {
+    private static func checkFileName(_ name: String, at location: Place) {
         guard !name.hasSuffix(".xlsx"), !name.hasSuffix(".csv") else { return }
-        place.reportInvalid(.string(name), write: "a name that ends in .xlsx or .csv")
+        location.reportInvalid(.string(name), write: "a name that ends in .xlsx or .csv")
     }
 }
 

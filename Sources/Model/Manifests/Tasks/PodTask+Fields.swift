@@ -7,11 +7,11 @@ package import Vocabulary
 extension PodTask: Document {
     package static let blank = Self()
 
-    package static let table = FieldTable<Self>(place, content, marks)
+    package static let table = FieldTable<Self>(location, contentFields, metadataFields)
 
     private static let specBytes = 128 << 10
 
-    private static let place: [Field<Self>] = [
+    private static let location: [Field<Self>] = [
         Field(
             "cluster",
             \.site.cluster,
@@ -28,7 +28,7 @@ extension PodTask: Document {
         ),
     ]
 
-    private static let content: [Field<Self>] = [
+    private static let contentFields: [Field<Self>] = [
         Field(
             "spec",
             \.spec,
@@ -59,7 +59,7 @@ extension PodTask: Document {
         environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),
     ]
 
-    private static let marks: [Field<Self>] = [
+    private static let metadataFields: [Field<Self>] = [
         Field(
             "labels",
             \.labels,
@@ -78,19 +78,19 @@ extension PodTask: Document {
 
     /// Validates only the fields that Rota depends on; Kubernetes checks the rest when it creates
     /// the Pod.
-    private static func check(_ spec: Value, at place: Place) {
+    private static func check(_ spec: Value, at location: Place) {
         let size = JSON.bytes(spec).count
-        if size > specBytes { place.report(Reasons.fields.tooManyBytes(size, specBytes)) }
+        if size > specBytes { location.report(Reasons.fields.tooManyBytes(size, specBytes)) }
         // `rota job set` produces such keys from a path like `containers[0].image`.
         for name in (spec.object ?? [:]).keys.sorted() where name.contains("[") {
-            place[name].report(Reasons.tasks.podFieldIndexed())
+            location[name].report(Reasons.tasks.podFieldIndexed())
         }
         let names = spec.items("containers").map { $0.text("name") }
         if names.isEmpty || !names.allSatisfy(PodSite.isName) {
-            place.report(Reasons.tasks.podWithoutContainers())
+            location.report(Reasons.tasks.podWithoutContainers())
         }
-        if spec["restartPolicy"] ?? "Never" != "Never" { place.report(Reasons.tasks.podRestarts()) }
-        if !spec.text("nodeName").isEmpty { place.report(Reasons.tasks.podHasNode()) }
+        if spec["restartPolicy"] ?? "Never" != "Never" { location.report(Reasons.tasks.podRestarts()) }
+        if !spec.text("nodeName").isEmpty { location.report(Reasons.tasks.podHasNode()) }
     }
 }
 

@@ -82,8 +82,8 @@ extension Format<[Int]> {
 
     /// The format of successful exit codes, where `[0]` is the same as omitting the field.
     fileprivate static var successCodes: Self {
-        exitCodes.inspected { value, place in
-            if value == [] { place.report(Reasons.tasks.noSuccessfulExit()) }
+        exitCodes.inspected { value, location in
+            if value == [] { location.report(Reasons.tasks.noSuccessfulExit()) }
         }
         .converted { codes, _ in
             codes == [0] ? [] : codes

@@ -6,13 +6,13 @@ package import Vocabulary
 extension SQLTask: Document {
     package static let blank = Self(connection: "", statement: "")
 
-    package static let table = FieldTable<Self>(whatRuns, howItRuns)
+    package static let table = FieldTable<Self>(statementFields, executionFields)
 
     private static let connectionAdvice =
         "ODBC's connection string, or the name of a data source"
     private static let statementAdvice = "what the database is to do"
 
-    private static let whatRuns: [Field<Self>] = [
+    private static let statementFields: [Field<Self>] = [
         Field(
             "connection",
             \.connection,
@@ -55,7 +55,7 @@ extension SQLTask: Document {
         .known(as: "params"),
     ]
 
-    private static let howItRuns: [Field<Self>] = [
+    private static let executionFields: [Field<Self>] = [
         Field(
             "once",
             \.once,
@@ -100,12 +100,12 @@ extension SQLTask: Document {
         set { skipsWithoutRows = newValue != nil }
     }
 
-    private static func checkConnection(_ connection: String, at place: Place) {
-        place.checkTemplate(connection)
+    private static func checkConnection(_ connection: String, at location: Place) {
+        location.checkTemplate(connection)
         do throws(ConnectionString.ValidationError) {
             _ = try ConnectionString(template: connection)
         } catch {
-            place.report(.relaying(error.detail))
+            location.report(.relaying(error.detail))
         }
     }
 }
@@ -114,17 +114,17 @@ extension Format<String?> {
     /// The format of a bound parameter, which is passed as a string for the database to convert.
     fileprivate static var boundValue: Self {
         let limit = Limits.parameterBytes
-        return Self(.oneOf([.scalar(bytes: limit), .null])) { value, place in
+        return Self(.oneOf([.scalar(bytes: limit), .null])) { value, location in
             guard value != .null else { return .some(nil) }
             guard let text = value.scalarText else {
-                place.reportInvalid(value, write: "text, a number, true, false or null")
+                location.reportInvalid(value, write: "text, a number, true, false or null")
                 return nil
             }
             guard text.utf8.count <= limit, !text.utf8.contains(0) else {
-                place.report(Reasons.tasks.sqlValueTooLong(limit))
+                location.report(Reasons.tasks.sqlValueTooLong(limit))
                 return nil
             }
-            place.checkTemplate(text)
+            location.checkTemplate(text)
             return text
         } write: {
             .of($0)

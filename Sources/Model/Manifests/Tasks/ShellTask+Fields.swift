@@ -7,7 +7,7 @@ package import Vocabulary
 extension ShellTask: Document {
     package static let blank = Self(command: "")
 
-    package static let table = FieldTable<Self>(whatRuns, surroundings, ends)
+    package static let table = FieldTable<Self>(commandFields, environmentFields, exitFields)
         .choosing(for: "task") {
             $0.report(\.command, Reasons.faults.fieldMissing("a command, argv or a script"))
         }
@@ -21,7 +21,7 @@ extension ShellTask: Document {
         task.command.flatMap { task == Self(command: $0) ? $0 : nil }
     }
 
-    private static let whatRuns: [Field<Self>] = [
+    private static let commandFields: [Field<Self>] = [
         Field(
             "command",
             \.command,
@@ -78,7 +78,7 @@ extension ShellTask: Document {
         },
     ]
 
-    private static let surroundings: [Field<Self>] = [
+    private static let environmentFields: [Field<Self>] = [
         Field(
             "directory",
             \.directory,
@@ -112,7 +112,7 @@ extension ShellTask: Document {
         limitsField(\.limits),
     ]
 
-    private static let ends: [Field<Self>] = [
+    private static let exitFields: [Field<Self>] = [
         successField(\.successCodes),
         Field(
             "leftovers",
@@ -134,7 +134,7 @@ extension ShellTask: Document {
 
     /// The program and its arguments; `nil` if the task has another form.
     package var program: [String]? {
-        get { if case .program(let words) = form { words } else { nil } }
+        get { if case .program(let arguments) = form { arguments } else { nil } }
         set { form = newValue.map(Form.program) ?? form }
     }
 }
@@ -208,27 +208,27 @@ extension Format<[String]> {
         let list = list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
         return Self(
             list.shape,
-            read: { value, place in
+            read: { value, location in
                 guard let items = value.array, !items.isEmpty else {
                     let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
-                    place.reportInvalid(value, write: "a list of texts such as \(example)")
+                    location.reportInvalid(value, write: "a list of texts such as \(example)")
                     return nil
                 }
-                guard let words = list.read(value, place), words.count == items.count else {
+                guard let arguments = list.read(value, location), arguments.count == items.count else {
                     return nil
                 }
-                let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
-                let isTaken =
-                    place.require(
+                let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
+                let isValid =
+                    location.require(
                         bytes <= limit,
                         Reasons.tasks.commandTooLong(limit)
                     )
-                    && place[0].require(
-                        words[0].hasPrefix("/"),
+                    && location[0].require(
+                        arguments[0].hasPrefix("/"),
                         of: items[0],
                         write: "a path that starts with /"
                     )
-                return isTaken ? words : nil
+                return isValid ? arguments : nil
             },
             write: list.write
         )

@@ -6,15 +6,15 @@ internal import Fields
 extension JobSpec {
     /// Warnings that the shell may hide a failure, shown only on saving since that is often
     /// intended.
-    package var notesOnTask: [Reason] {
+    package var shellWarnings: [Reason] {
         guard let started = task.shellTask?.asStarted else { return [] }
         // The runner splits the arguments of a shell in a pasted command.
         let isSplit = task.shellTask?.script == nil && started.isRunByShell
-        return (isSplit ? [] : started.notesOnFirstLine) + started.hiddenFailures
+        return (isSplit ? [] : started.shebangWarnings) + started.hiddenFailureWarnings
     }
 
     /// The shell that runs the job's command, if its `#!` line names a different program.
-    var shellInPlaceOfFirstLine: String? {
+    var shellOverridingShebang: String? {
         var started = task.shellTask?.asStarted
         if let container = task.containerTask, container.words.count == 3,
             container.words[1] == "-c"
@@ -36,23 +36,23 @@ extension ShellTask {
     }
 
     /// Whether the command or script is run by a shell of the Bourne family.
-    package var isRunByShell: Bool { interpreterWords.contains(where: Self.shells.contains) }
+    package var isRunByShell: Bool { interpreterTokens.contains(where: Self.shells.contains) }
 
-    private var interpreterWords: [Substring] {
+    private var interpreterTokens: [Substring] {
         (script?.interpreter ?? [shell]).flatMap { $0.split { " /".contains($0) } }
     }
 
     /// Warns of several `#!` arguments, which Perl and `env -S` split but shells and plain `env` do
     /// not.
-    fileprivate var notesOnFirstLine: [Reason] {
+    fileprivate var shebangWarnings: [Reason] {
         guard script != nil, isRunByShell || executable.hasSuffix("/env"),
             let argument = arguments.first,
             argument.contains(where: \.isWhitespace), !argument.hasPrefix("-S")
         else { return [] }
-        return [Reasons.warnings.firstLineOneArgument(argument.inMessage)]
+        return [Reasons.warnings.shebangOneArgument(argument.inMessage)]
     }
 
-    fileprivate var hiddenFailures: [Reason] {
+    fileprivate var hiddenFailureWarnings: [Reason] {
         guard let text = command ?? script?.text, isRunByShell else { return [] }
         // Code after a here-document or `case` cannot be checked without parsing the shell's
         // grammar.
@@ -62,24 +62,24 @@ extension ShellTask {
         }
         let lines = code.split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty }
         let options =
-            interpreterWords
+            interpreterTokens
             + lines.filter { $0.hasPrefix("set ") }.flatMap { $0.split { " ;".contains($0) } }
         let stopsAtErrors = options.contains {
             $0 == "errexit" || $0.hasPrefix("-") && $0.contains("e")
         }
-        var notes: [Reason] = []
+        var warnings: [Reason] = []
         if !stopsAtErrors, lines.count(where: { !$0.hasSuffix("&&") && !$0.hasSuffix("|") }) > 1 {
-            notes.append(Reasons.warnings.linesHideFailure())
+            warnings.append(Reasons.warnings.linesHideFailure())
         } else if !stopsAtErrors, lines.contains(where: { Self.isSequence(String($0)) }) {
-            notes.append(Reasons.warnings.semicolonHidesFailure())
+            warnings.append(Reasons.warnings.semicolonHidesFailure())
         }
         if executable == Self(command: "").shell, code.contains("[[ ") {
-            notes.append(Reasons.warnings.bracketsNeedBash())
+            warnings.append(Reasons.warnings.bracketsNeedBash())
         }
         if !options.contains("pipefail"), code.replacing("||", with: "").contains("|") {
-            notes.append(Reasons.warnings.pipeHidesFailure())
+            warnings.append(Reasons.warnings.pipeHidesFailure())
         }
-        return notes
+        return warnings
     }
 
     /// Whether `line` is like `a; b`; loops, conditions and groups need their semicolons.

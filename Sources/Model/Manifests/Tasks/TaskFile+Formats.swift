@@ -11,9 +11,9 @@ extension Format<TaskFile> {
         } back: {
             $0.text
         }
-        .refined { script, place in
-            let validationError = script.errorAsScript
-            return place.require(validationError == nil, .relaying(validationError ?? ""))
+        .refined { script, location in
+            let validationError = script.scriptError
+            return location.require(validationError == nil, .relaying(validationError ?? ""))
         }
     }
 }
@@ -24,12 +24,12 @@ extension Format<[TaskFile]> {
         Format<[String: String]>.map(of: .fileText, count: TaskFile.Limits.count) { name, _ in
             TaskFile.validationError(ofName: name)
         }
-        .checked { texts, place in
+        .checked { texts, location in
             for name in texts.keys.sorted() {
-                let steps = TaskFile.steps(of: name)
-                let folders = steps.indices.map { steps[..<$0].joined(separator: "/") }
+                let segments = TaskFile.steps(of: name)
+                let folders = segments.indices.map { segments[..<$0].joined(separator: "/") }
                 guard let file = folders.first(where: { texts[$0] != nil }) else { continue }
-                place[file].report(Reasons.tasks.fileIsFolder(name.showingTheInvisible))
+                location[file].report(Reasons.tasks.fileIsFolder(name.showingTheInvisible))
             }
         }
         .converted { texts, _ in
@@ -46,12 +46,12 @@ extension Format<String> {
 
 extension ShellTask {
     /// Records a fault if the script, files and file names together exceed the size limit.
-    func checkAttachedSize(at place: Place) {
+    func checkAttachedSize(at location: Place) {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count
         }
         guard bytes > TaskFile.Limits.bytes else { return }
-        place.report(
+        location.report(
             Reasons.tasks.filesTooLarge(bytes, TaskFile.Limits.bytes)
         )
     }
@@ -59,7 +59,7 @@ extension ShellTask {
 
 extension TaskFile {
     /// The reason why this file cannot run as a script, or `nil` if it can.
-    fileprivate var errorAsScript: String? {
+    fileprivate var scriptError: String? {
         guard text.unicodeScalars.first != "\u{FEFF}" else {
             return "a byte order mark stands before its #!; save it as UTF-8 without one"
         }

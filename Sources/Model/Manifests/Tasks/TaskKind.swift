@@ -10,7 +10,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
     /// This kind's row in the job's field table; limits on starts are declared by the starts' own
     /// fields.
     var row: ScopedField<JobSpec> {
-        field.obeyed(by: .all, tasks: self == .sql ? [.sql, .message] : [self])
+        field.honored(by: .all, tasks: self == .sql ? [.sql, .message] : [self])
     }
 
     private var field: Field<JobSpec> {

@@ -95,7 +95,7 @@ package final class TaskReasons: Catalogue {
         "schedule-of-ping",
         "pings start this job; write ping.period or ping.schedule instead"
     )
-    package let nameOfAlerts = Sentence<String>(
+    package let alertOnlyName = Sentence<String>(
         "name-of-alerts",
         "only alerts have {{{name}}}; remove it"
     )

@@ -5,18 +5,18 @@ package import LockLease
 package import Vocabulary
 
 /// Checks that readers of the job list will be able to parse the body that an edit stores.
-package enum StoredForm {
+package enum StoredBodyCheck {
     /// The size limit for a token's name, which is shown in tables and with every change it makes.
     package static let tokenNameBytes = 256
 
     /// Parses the edit's body and returns the faults, each with its location in the stored
     /// document.
-    package static func faults(of edit: ObjectEdit) -> [DocumentFault] {
+    package static func errors(of edit: ObjectEdit) -> [DocumentFault] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
         do throws(DocumentFaults) {
             switch edit.key.kind.origin {
             case .manifests(let kind):
-                if let type = kind.described.body {
+                if let type = kind.descriptor.body {
                     _ = try type.init(stored: body)
                 } else {
                     _ = try mapping(body)
@@ -34,8 +34,8 @@ package enum StoredForm {
         let token = try mapping(body)
         let name = token["name"]?.string ?? ""
         guard !name.isEmpty, name.utf8.count <= tokenNameBytes, name == name.plain else {
-            let fault = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
-            throw DocumentFaults([DocumentFault(pointer: "#/name", fault)])
+            let reason = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
+            throw DocumentFaults([DocumentFault(pointer: "#/name", reason)])
         }
     }
 

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let renames = RenameRefusals()
+    package static let renames = RenameProblems()
 }
 
 /// The refusals and warnings of renames.
-package final class RenameRefusals: Catalogue {
+package final class RenameProblems: Catalogue {
     package let formerNameWrong = Sentence<String>(
         "rename-former-name-wrong",
         "this is {value}; write the name that the job had before"

@@ -9,7 +9,7 @@ package import Vocabulary
 ///
 /// They are bound to their object's `ObjectKey`, so a copy in another tenant's object cannot be
 /// decrypted.
-package struct SealedValues: Sendable {
+package struct EncryptedValues: Sendable {
     /// The body field that holds the encrypted values.
     package static let field = "sealed"
     /// The body field for the time a user last set the values, as key rotation also edits the
@@ -25,7 +25,7 @@ package struct SealedValues: Sendable {
     }
 
     /// Encrypts `values` for storage in the body of the object at `key`.
-    package static func seal(
+    package static func encrypt(
         _ values: [String: Value],
         for key: ObjectKey,
         by vault: Vault
@@ -34,34 +34,34 @@ package struct SealedValues: Sendable {
     }
 
     /// The stored ciphertext; `nil` if the body has none.
-    package var text: String? { body[Self.field]?.string }
+    package var ciphertext: String? { body[Self.field]?.string }
 
     /// The time at which a user last changed the values, if the body records it.
     package var writtenAt: Instant? { body[Self.timeField]?.instant }
 
     /// Decrypts the values; returns `nil` if there are none, or `vault` has no key for them.
-    package func opened(by vault: Vault) -> [String: Value]? {
-        guard let bytes = text.flatMap({ vault.open($0, for: key.description) }) else { return nil }
+    package func decrypted(by vault: Vault) -> [String: Value]? {
+        guard let bytes = ciphertext.flatMap({ vault.open($0, for: key.description) }) else { return nil }
         return JSON.parseIfValid(bytes, limit: bytes.count)?.object
     }
 
     /// Returns the secret fields that must be set because `vault` cannot decrypt values for them.
     package func missingFields(for vault: Vault) -> [String] {
-        guard let kind = key.kind.manifestKind, opened(by: vault) == nil else { return [] }
-        return kind.described.spec.sealedFields(in: body[Manifest.Key.spec] ?? .null)
+        guard let kind = key.kind.manifestKind, decrypted(by: vault) == nil else { return [] }
+        return kind.descriptor.spec.encryptedFields(in: body[Manifest.Key.spec] ?? .null)
     }
 
     /// Returns the body re-encrypted with `new`, or `nil` unless only `old` can decrypt it.
     package func body(movedFrom old: Vault, to new: Vault) -> [UInt8]? {
-        guard opened(by: new) == nil, let values = opened(by: old) else { return nil }
-        let text = Self.seal(values, for: key, by: new)
-        return JSON.bytes(body.with([Self.field: .string(text)]))
+        guard decrypted(by: new) == nil, let values = decrypted(by: old) else { return nil }
+        let ciphertext = Self.encrypt(values, for: key, by: new)
+        return JSON.bytes(body.with([Self.field: .string(ciphertext)]))
     }
 }
 
 extension ManifestKind {
-    /// Whether objects of this kind may have ``SealedValues``.
-    package var hasSealedValues: Bool {
+    /// Whether objects of this kind may have ``EncryptedValues``.
+    package var hasEncryptedValues: Bool {
         shape.mergedFields.contains { $0.traits.contains(.secret) }
     }
 }

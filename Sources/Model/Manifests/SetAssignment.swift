@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// An object is in at most one set. The set's name is stored in the object's body, so it is
 /// committed, backed up and deleted with the object.
-package struct Marking: Equatable, Sendable {
+package struct SetAssignment: Equatable, Sendable {
     /// The set being applied; with `nil`, objects stay in their current sets.
     package var applySet: String?
     /// Whether objects may be moved out of their current sets.
@@ -28,14 +28,14 @@ package struct Marking: Equatable, Sendable {
         at pointer: String
     ) throws(Problem) -> String? {
         if let own = manifest.applySet, let applySet, own != applySet {
-            let fault = Refusals.manifests.otherSetNamed(own, applySet)
-            throw .fault(fault, at: "\(pointer)/\(Manifest.Key.set.rawValue)")
+            let reason = Refusals.manifests.otherSetNamed(own, applySet)
+            throw .fault(reason, at: "\(pointer)/\(Manifest.Key.set.rawValue)")
         }
         let wanted = manifest.applySet ?? applySet
         guard !takesOver else { return wanted }
         if let wanted, let present, wanted != present {
-            let fault = Refusals.manifests.inOtherSet(present, wanted)
-            throw .fault(fault, at: "\(pointer)/\(Manifest.Key.name.rawValue)")
+            let reason = Refusals.manifests.inOtherSet(present, wanted)
+            throw .fault(reason, at: "\(pointer)/\(Manifest.Key.name.rawValue)")
         }
         return wanted ?? present
     }
@@ -47,9 +47,9 @@ package struct Marking: Equatable, Sendable {
 extension Format<String> {
     /// The format of a set's name, which follows the rule for object names.
     package static var applySet: Self {
-        text(bytes: 127).checked { name, place in
+        text(bytes: 127).checked { name, location in
             guard !ObjectKey.isValid(name: name) else { return }
-            place.reportInvalid(.string(name), write: "a-z, 0-9, and . _ / - after the first letter")
+            location.reportInvalid(.string(name), write: "a-z, 0-9, and . _ / - after the first letter")
         }
     }
 }

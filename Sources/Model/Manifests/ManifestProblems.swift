@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let manifests = ManifestRefusals()
+    package static let manifests = ManifestProblems()
 }
 
 /// Refusals of manifests, and the faults that they list.
-package final class ManifestRefusals: Catalogue {
+package final class ManifestProblems: Catalogue {
     package let manifestMalformed = PlainRefusal(
         "manifest-malformed",
         .fieldInvalid,
@@ -26,12 +26,12 @@ package final class ManifestRefusals: Catalogue {
         .fieldInvalid,
         "A manifest is of another tenant: {fault}."
     )
-    package let pauseIsOfJobs = PlainRefusal("pause-is-of-jobs", .fieldInvalid, "pause is of jobs.")
+    package let pauseOnlyForJobs = PlainRefusal("pause-is-of-jobs", .fieldInvalid, "pause is of jobs.")
     package let calendarNotPausable = PlainSentence(
         "calendar-not-pausable",
         "a calendar cannot be paused; remove this"
     )
-    package let versionNoNumber = PlainSentence(
+    package let versionNotANumber = PlainSentence(
         "version-no-number",
         "version is the number that GET answers, or left out"
     )
@@ -73,7 +73,7 @@ package final class ManifestRefusals: Catalogue {
         "job-without-task",
         "the job does nothing; write shell with a command, or one of {tasks}"
     )
-    package let chainCircle = Refusal<[String]>(
+    package let chainCycle = Refusal<[String]>(
         "chain-circle",
         .fieldInvalid,
         "These jobs form a circle: {jobs/ after }",

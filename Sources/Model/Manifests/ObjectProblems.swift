@@ -3,12 +3,12 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let objects = ObjectRefusals()
+    package static let objects = ObjectProblems()
 }
 
 /// The refusals that correspond to store errors.
-package final class ObjectRefusals: Catalogue {
-    package let overtaken = PlainRefusal(
+package final class ObjectProblems: Catalogue {
+    package let concurrentChange = PlainRefusal(
         "overtaken",
         .conflict,
         "Others are changing the same; nothing was changed.",

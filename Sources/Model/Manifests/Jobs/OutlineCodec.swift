@@ -8,7 +8,7 @@ package import Vocabulary
 ///
 /// Equal jobs have equal bytes, so equal outlines nearly always do too. If they do not, the same
 /// outline is merely kept twice.
-package enum OutlineForm {
+package enum OutlineCodec {
     /// The field names of one mapping, each with whether it affects scheduling.
     private struct Names {
         private let scheduling: [String: Bool]
@@ -25,12 +25,12 @@ package enum OutlineForm {
         func isKept(_ name: String) -> Bool? { scheduling[name] }
     }
 
-    private static let ofJob = Names(Job.table)
-    private static let ofSpec = Names(JobSpec.table)
-    private static let ofWorker = Names(WorkerTask.table)
+    private static let jobFields = Names(Job.table)
+    private static let specFields = Names(JobSpec.table)
+    private static let workerFields = Names(WorkerTask.table)
     private static let specName = Job.name(of: \.spec)
     private static let clusterName = PodTask.name(of: \.site.cluster)
-    private static let anyCommand = JSON.bytes(":")
+    private static let placeholderCommand = JSON.bytes(":")
     private static let tenantName = "tenant"
 
     /// Extracts the outline from `body`, a job of `tenant`.
@@ -44,16 +44,16 @@ package enum OutlineForm {
         var outline = Array("{".utf8)
         outline.reserveCapacity(256)
         var hasSpec = false
-        let isSound = scanner.forEachField { key, scanner in
+        let isValid = scanner.forEachField { key, scanner in
             if key == specName {
                 hasSpec = true
                 return appendSpec(&scanner, body, to: &outline)
             }
-            guard let isKept = ofJob.isKept(key), let value = scanner.value() else { return false }
+            guard let isKept = jobFields.isKept(key), let value = scanner.value() else { return false }
             if isKept { append(key, body[value], to: &outline) }
             return true
         }
-        guard isSound, hasSpec, scanner.isAtEnd else { return nil }
+        guard isValid, hasSpec, scanner.isAtEnd else { return nil }
         append(tenantName, JSON.bytes(.string(tenant))[...], to: &outline)
         outline.append(UInt8(ascii: "}"))
         return outline
@@ -67,15 +67,15 @@ package enum OutlineForm {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
         var kind = TaskKind.shell
-        var standIn = anyCommand
-        let isSound = scanner.forEachField { key, scanner in
+        var placeholder = placeholderCommand
+        let isValid = scanner.forEachField { key, scanner in
             if key == TaskKind.container.rawValue {
                 kind = .container
-                standIn = JSON.bytes(.string(ImageName.placeholder.text))
+                placeholder = JSON.bytes(.string(ImageName.placeholder.text))
             }
             if key == TaskKind.pod.rawValue {
                 var cluster = PodSite.standardName
-                defer { standIn = JSON.bytes(PodTask(anyOf: cluster).encoded) }
+                defer { placeholder = JSON.bytes(PodTask(anyOf: cluster).encoded) }
                 kind = .pod
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
@@ -88,23 +88,23 @@ package enum OutlineForm {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
-                    if ofWorker.isKept(key) != false { append(key, body[value], to: &worker) }
+                    if workerFields.isKept(key) != false { append(key, body[value], to: &worker) }
                     return true
                 }
             }
-            guard let isKept = ofSpec.isKept(key), let value = scanner.value() else { return false }
+            guard let isKept = specFields.isKept(key), let value = scanner.value() else { return false }
             if isKept { append(key, body[value], to: &spec) }
             return true
         }
         // A spec without a task would be invalid.
         if worker.isEmpty {
-            append(kind.rawValue, standIn[...], to: &spec)
+            append(kind.rawValue, placeholder[...], to: &spec)
         } else {
             append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
         }
         spec.append(UInt8(ascii: "}"))
         append(specName, spec[...], to: &outline)
-        return isSound
+        return isValid
     }
 
     private static func append(
@@ -134,50 +134,50 @@ package enum OutlineForm {
 /// Scans compact, machine-written JSON, and fails on anything else.
 struct FieldScanner {
     private let bytes: ArraySlice<UInt8>
-    private var place: Int
+    private var position: Int
 
     init(_ bytes: ArraySlice<UInt8>) {
         self.bytes = bytes
-        place = bytes.startIndex
+        position = bytes.startIndex
     }
 
-    var isAtEnd: Bool { place == bytes.endIndex }
+    var isAtEnd: Bool { position == bytes.endIndex }
 
-    /// Calls `take` with each key and the scanner at its value, which `take` must consume.
+    /// Calls `visit` with each key and the scanner at its value, which `visit` must consume.
     ///
-    /// - Returns: Whether there was an object, and `take` accepted every field.
-    mutating func forEachField(_ take: (String, inout FieldScanner) -> Bool) -> Bool {
-        guard step("{") else { return false }
-        if step("}") { return true }
+    /// - Returns: Whether there was an object, and `visit` accepted every field.
+    mutating func forEachField(_ visit: (String, inout FieldScanner) -> Bool) -> Bool {
+        guard accept("{") else { return false }
+        if accept("}") { return true }
         while true {
-            guard let key = string(), step(":"), take(key, &self) else { return false }
-            if step("}") { return true }
-            guard step(",") else { return false }
+            guard let key = string(), accept(":"), visit(key, &self) else { return false }
+            if accept("}") { return true }
+            guard accept(",") else { return false }
         }
     }
 
     /// Advances past the next value, and returns its byte range.
     mutating func value() -> Range<Int>? {
-        let start = place
+        let start = position
         var depth = 0
-        while place < bytes.endIndex {
-            switch bytes[place] {
+        while position < bytes.endIndex {
+            switch bytes[position] {
             case UInt8(ascii: "\""):
                 guard skipString() else { return nil }
             case UInt8(ascii: "{"), UInt8(ascii: "["):
                 depth += 1
-                place += 1
+                position += 1
             case UInt8(ascii: "}"), UInt8(ascii: "]"):
-                guard depth > 0 else { return start < place ? start..<place : nil }
+                guard depth > 0 else { return start < position ? start..<position : nil }
                 depth -= 1
-                place += 1
+                position += 1
             case UInt8(ascii: ",") where depth == 0:
-                return start < place ? start..<place : nil
+                return start < position ? start..<position : nil
             case UInt8(ascii: " "), UInt8(ascii: "\n"), UInt8(ascii: "\t"), UInt8(ascii: "\r"):
                 // Rota's canonical JSON has no white space.
                 return nil
             case _:
-                place += 1
+                position += 1
             }
         }
         return nil
@@ -185,32 +185,32 @@ struct FieldScanner {
 
     /// A key without escapes.
     private mutating func string() -> String? {
-        let start = place
-        guard place < bytes.endIndex, bytes[place] == UInt8(ascii: "\""), skipString() else {
+        let start = position
+        guard position < bytes.endIndex, bytes[position] == UInt8(ascii: "\""), skipString() else {
             return nil
         }
-        let text = bytes[start + 1..<place - 1]
+        let text = bytes[start + 1..<position - 1]
         guard !text.contains(UInt8(ascii: "\\")) else { return nil }
         return String(decoding: text, as: UTF8.self)
     }
 
     private mutating func skipString() -> Bool {
-        place += 1
-        while place < bytes.endIndex {
-            switch bytes[place] {
+        position += 1
+        while position < bytes.endIndex {
+            switch bytes[position] {
             case UInt8(ascii: "\""):
-                place += 1
+                position += 1
                 return true
-            case UInt8(ascii: "\\"): place += 2
-            case _: place += 1
+            case UInt8(ascii: "\\"): position += 2
+            case _: position += 1
             }
         }
         return false
     }
 
-    private mutating func step(_ character: Unicode.Scalar) -> Bool {
-        guard place < bytes.endIndex, bytes[place] == UInt8(ascii: character) else { return false }
-        place += 1
+    private mutating func accept(_ character: Unicode.Scalar) -> Bool {
+        guard position < bytes.endIndex, bytes[position] == UInt8(ascii: character) else { return false }
+        position += 1
         return true
     }
 }
