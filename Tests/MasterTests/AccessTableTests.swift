@@ -62,7 +62,7 @@ struct `Every route` {
         )
         let silence = try await yard.ask("POST", "/v1/silences", ["subject": "hidden"])
         #expect([message.status, silence.status] == [202, 201])
-        let end = yard.master.parts.clock.now.advanced(by: .seconds(600))
+        let end = yard.master.context.clock.now.advanced(by: .seconds(600))
         let window = try await yard.ask(
             "POST",
             "/v1/windows",
@@ -155,7 +155,7 @@ struct `Every route` {
     @Test func `is described, with all that it takes`() async throws {
         let yard = try await ClusterYard()
         let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
-        for route in MasterAPI.routes(yard.master.parts)
+        for route in MasterAPI.routes(yard.master.context)
         where route.pattern.hasPrefix("/v1") && route.access != .cluster {
             let operation = try #require(
                 paths?[route.pattern]?[route.method.lowercased()],

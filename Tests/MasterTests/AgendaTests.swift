@@ -65,7 +65,7 @@ import Vocabulary
 
     /// The hours of the day after tomorrow.
     private func hours(_ desk: Desk) -> (Int64) -> Instant {
-        let day = desk.yard.master.parts.clock.now.unixSeconds / 86_400 + 2
+        let day = desk.yard.master.context.clock.now.unixSeconds / 86_400 + 2
         return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
     }
 
@@ -115,7 +115,7 @@ import Vocabulary
             let whole = try await agenda()
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
             #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
-            let parts = desk.yard.master.parts
+            let parts = desk.yard.master.context
             let cut = SharedPauses(
                 of: try await parts.jobs(in: "default"),
                 at: parts.clock.now,

@@ -37,7 +37,7 @@ extension Desk {
         minutes: [Int] = [0],
         change: (inout Message) -> Void = { $0.state = .sent }
     ) async throws -> [Message] {
-        let parts = yard.master.parts
+        let parts = yard.master.context
         let caller = Caller(name: "li", tenant: "default", role: .admin)
         let run = RunID(try await runs(1, of: "a", ending: .failed)[0])
         var machine = AlertMachine([try await parts.operations.incident(about: run, caller)])

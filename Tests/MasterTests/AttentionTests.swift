@@ -20,7 +20,7 @@ struct `What a master says needs somebody` {
     @Test func `is a restore, until it is finished`() async throws {
         let yard = try await ClusterYard()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-        let operations = yard.master.parts.operations
+        let operations = yard.master.context.operations
         let mark = try await operations.backup(as: admin).begin()
         try await operations.restore(as: admin).begin(mark)
         let item = try #require(try await items(yard)[""])

@@ -36,7 +36,7 @@ import Workers
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
         Reasons.results,
         Reasons.scheduleErrors, Reasons.schedules,
-        Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.troubles,
+        Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.health,
         Reasons.sentences, Reasons.waits, Reasons.warnings, Reasons.why,
     ]
     private static let stored: [any Catalogue] = [

@@ -56,12 +56,12 @@ struct `Members as a master tells of them` {
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
-        let snapshot = await MemberSnapshot(yard.master.parts)
-        var unheard = try #require(yard.master.parts.gossip.members.first { $0.name.text == "n1" })
+        let snapshot = await MemberSnapshot(yard.master.context)
+        var unheard = try #require(yard.master.context.gossip.members.first { $0.name.text == "n1" })
         unheard.position = .start
         unheard.isKnownIndirectly = true
-        #expect(snapshot.troubles(of: unheard).isEmpty)
-        let findings = FleetFindings.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
+        #expect(snapshot.incidents(of: unheard).isEmpty)
+        let findings = FleetChecks.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not told of its list yet")))
         // Who said goodbye is no trouble.
         await ill.gossip.leave()

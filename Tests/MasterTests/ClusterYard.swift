@@ -53,7 +53,7 @@ final class ClusterYard: Sendable {
         running = Task { await master.run(until: stopping) }
         // Its own record is the first commit, which a test's first edit is not to race with.
         try await requireEventually {
-            try await master.parts.replica.record(MemberDocument.key(of: NodeName("m1"))) != nil
+            try await master.context.replica.record(MemberDocument.key(of: NodeName("m1"))) != nil
         }
     }
 

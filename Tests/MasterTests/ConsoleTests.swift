@@ -21,7 +21,7 @@ import Vocabulary
 
     @Test func `its page names what the overview needs, and no other view's scripts`() {
         let files = ConsoleFiles.current
-        let named = Set(files.firstNeeded)
+        let named = Set(files.preloadPaths)
         #expect(named.isSubset(of: files.contents.keys))
         #expect(named.isSuperset(of: ["style/base.css", "views/overview.js", "logic/troubles.js"]))
         #expect(

@@ -9,7 +9,7 @@ import Testing
 @Suite(.tags(.integration)) struct `The console's types` {
     @Test func `are what the tables of the API's answers say`() async throws {
         let yard = try await ClusterYard()
-        let endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint)
+        let endpoints = MasterAPI.routes(yard.master.context).compactMap(\.endpoint)
         try await yard.end()
         var types = TypeScript()
         let payloads = endpoints.flatMap { [$0.responseType] + $0.lineTypes } + [ProblemView.self]

@@ -28,7 +28,7 @@ extension Desk {
     }
 
     /// Filters go by the master's copy, which follows the store.
-    func catchUp() async throws { try await yard.master.parts.editor.catchUp() }
+    func catchUp() async throws { try await yard.master.context.editor.catchUp() }
 }
 
 extension Value {

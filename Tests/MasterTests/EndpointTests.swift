@@ -19,7 +19,7 @@ import Vocabulary
 
     init() async throws {
         let yard = try await ClusterYard()
-        endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint) + Self.ofNodes
+        endpoints = MasterAPI.routes(yard.master.context).compactMap(\.endpoint) + Self.ofNodes
         try await yard.end()
     }
 

@@ -38,7 +38,7 @@ import Vocabulary
     @Test func `names an old member that has joined a list with secrets`() async throws {
         try await Desk.with { desk in
             func troubles(of member: Member) async -> [String] {
-                await MemberSnapshot(desk.yard.master.parts).troubles(of: member).map(\.code)
+                await MemberSnapshot(desk.yard.master.context).incidents(of: member).map(\.code)
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))
@@ -51,22 +51,22 @@ import Vocabulary
 
     @Test func `compares the members that are there`() {
         #expect(
-            troubles(FleetFindings.of([node("a"), node("b", .left, release: "0.1.0")], racing: []))
+            troubles(FleetChecks.of([node("a"), node("b", .left, release: "0.1.0")], liveNodes: []))
                 == []
         )
         #expect(
-            troubles(FleetFindings.of([node("a"), node("b", release: "0.1.0")], racing: [])) == [
+            troubles(FleetChecks.of([node("a"), node("b", release: "0.1.0")], liveNodes: [])) == [
                 "WARN versions"
             ]
         )
-        #expect(troubles(FleetFindings.of([node("a")], racing: [NodeName("b")])) == ["FAIL ports"])
-        #expect(troubles(FleetFindings.of([], racing: [])) == ["FAIL members"])
+        #expect(troubles(FleetChecks.of([node("a")], liveNodes: [NodeName("b")])) == ["FAIL ports"])
+        #expect(troubles(FleetChecks.of([], liveNodes: [])) == ["FAIL members"])
     }
 
     @Test func `judges a member's clock and list`() {
         func judge(_ milliseconds: Int, lag: Int64?) -> [String] {
             troubles(
-                FleetFindings.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag)
+                FleetChecks.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag)
             )
         }
         #expect(judge(250, lag: 10) == [])

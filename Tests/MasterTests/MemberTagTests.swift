@@ -11,7 +11,7 @@ struct `The tags of members` {
     @Test func `name other tenants in no answer`() async throws {
         let yard = try await ClusterYard(compat: [.dkron])
         // A master has no workers; its tags stand for those of a node that serves `/v1/leader`.
-        await yard.master.parts.gossip.setTags([
+        await yard.master.context.gossip.setTags([
             "app.bank:pay": "3", "app.shop:cart": "1", "rota.tenants": "bank,shop",
         ])
         let reader = try await yard.token(tenant: "shop", role: .reader)

@@ -68,7 +68,7 @@ import Vocabulary
 
     @Test func `tell of an incident by its job, and who has heard of it`() async throws {
         try await Desk.furnished { desk in
-            let earlier = desk.yard.master.parts.clock.now.advanced(by: .seconds(-7_200))
+            let earlier = desk.yard.master.context.clock.now.advanced(by: .seconds(-7_200))
             let late = try await desk.incident(.late, of: "hello", since: earlier)
             let page = await desk.done("incident show \(late)").output
             #expect(page.contains(/alert for +ada on channel\/ops by policy\/ops/), "\(page)")

@@ -323,7 +323,7 @@ extension ClusterYard {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job set extract schedule=@hourly")
-            let now = desk.yard.master.parts.clock.now
+            let now = desk.yard.master.context.clock.now
             let day = Instant(unixSeconds: (now.unixSeconds / 86_400 + 2) * 86_400)
             let start = day.advanced(by: .seconds(5 * 3_600))
             await desk.done("job pause extract --from \(start) --for 2h")

@@ -62,7 +62,7 @@ extension ChainDesk {
                 _ = try await store.cancel(start.id, of: start.key.job)
             }
             // What an acceptance leaves behind; a real one would end the master too.
-            let note = HistoryAcceptance(ofEpoch: 1, at: chain.desk.yard.master.parts.clock.now)
+            let note = HistoryAcceptance(ofEpoch: 1, at: chain.desk.yard.master.context.clock.now)
             try await store.post([.put(HistoryAcceptance.key, note.bytes)])
             #expect(await chain.desk.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])

@@ -17,7 +17,7 @@ import Vocabulary
 
     private func value(_ desk: Desk) async -> String? {
         let key = ObjectKey(tenant: "default", kind: .secret, name: "db")
-        let vault = desk.yard.master.parts.keys.keys.ring.vault
+        let vault = desk.yard.master.context.keys.keys.ring.vault
         let record = try? await desk.yard.store.object(key)
         return record.flatMap { EncryptedValues(of: $0).decrypted(by: vault)?["value"]?.string }
     }

@@ -18,7 +18,7 @@ private struct SmallMaster {
 
     init() async throws {
         yard = try await ClusterYard(compat: [.dkron, .ping])
-        router = MasterAPI.router(yard.master.parts, shares: shares)
+        router = MasterAPI.router(yard.master.context, shares: shares)
     }
 
     mutating func useUpShare(of party: ShareParty) {

@@ -12,8 +12,8 @@ import Vocabulary
 struct `Signing in` {
     @Test func `begins with one link that works once`() async throws {
         let yard = try await ClusterYard()
-        let (browser, link) = (Browser(yard), try #require(await yard.master.welcome()))
-        #expect(await yard.master.welcome() == nil)
+        let (browser, link) = (Browser(yard), try #require(await yard.master.createFirstUser()))
+        #expect(await yard.master.createFirstUser() == nil)
         #expect(try await browser.signIn("admin", "").status == 401)
         #expect(try await browser.send("GET", "/").header("location") == "/sign-in")
         #expect(try await browser.send("GET", link).text.contains("Welcome, admin"))

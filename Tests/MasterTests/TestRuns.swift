@@ -65,9 +65,9 @@ struct TestRuns {
     func take() async throws -> [Grant] {
         var items: [ClaimItem] = []
         var chance = SystemRandomNumberGenerator()
-        let now = yard.master.parts.clock.now
+        let now = yard.master.context.clock.now
         for trigger in try await yard.store.dueTriggers(perJob: 100) {
-            let job = try await yard.master.parts.operations.editor.current(trigger.name)
+            let job = try await yard.master.context.operations.editor.current(trigger.name)
             let subject = ClaimItem.Subject.trigger(trigger.id, run: .make(at: now, using: &chance))
             let revision = try #require(job?.revision)
             items.append(ClaimItem(job: trigger.key.job, revision: revision, subject: subject))

@@ -84,7 +84,7 @@ import Vocabulary
     @Test func `change nothing while a restore may yet bring the same key`() async throws {
         let yard = try await ClusterYard()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-        let operations = yard.master.parts.operations
+        let operations = yard.master.context.operations
         let mark = try await operations.backup(as: admin).begin()
         try await operations.restore(as: admin).begin(mark)
         try await yard.put("order", ["shell": "true", "timers": [:]])

@@ -80,7 +80,7 @@ import Vocabulary
         try await Desk.with { desk in
             try await desk.yard.make("etl")
             for kind in [Incident.Kind.late, .failed, .tooLong] {
-                try await desk.incident(kind, of: "etl", since: desk.yard.master.parts.clock.now)
+                try await desk.incident(kind, of: "etl", since: desk.yard.master.context.clock.now)
             }
             let status = await desk.done("status").output
             #expect(status.contains("1 needs you") && status.contains("(also too-long, late)"))
@@ -100,7 +100,7 @@ import Vocabulary
     @Test func `says which trouble explains another`() async throws {
         try await Desk.with { desk in
             try await desk.yard.make("etl")
-            let now = desk.yard.master.parts.clock.now
+            let now = desk.yard.master.context.clock.now
             let node = Incident(.init(.nodeDown, "n9", in: "default"), since: now, reason: "")
             var lost = Incident(.init(.lost, "etl", in: "default"), since: now, reason: "")
             lost.cause = node.topic
@@ -158,12 +158,12 @@ import Vocabulary
         async throws
     {
         try await Desk.with { desk in
-            let watch = desk.yard.master.parts.nodeWatch
+            let watch = desk.yard.master.context.nodeWatch
             #expect(await kinds(desk) == [])
-            for _ in 0..<15 { watch.see([], at: .epoch) }
+            for _ in 0..<15 { watch.record([], at: .epoch) }
             #expect(await desk.done("status").output.contains("no node is alive"))
             let shown = await desk.done("incident list -o json").document.items("items")
-            #expect(shown.map { $0["since"]?.instant } == [watch.troubledSince])
+            #expect(shown.map { $0["since"]?.instant } == [watch.outageStart])
 
             await desk.done("incident ack \(try #require(shown.first).text("id"))")
             #expect(await desk.done("status").output.contains("has it"))
@@ -174,8 +174,8 @@ import Vocabulary
                 address: PeerAddress(""),
                 version: standing
             )
-            watch.see([node], at: .epoch)
-            for _ in 0..<15 { watch.see([], at: Instant(unixSeconds: 4_000_000_000)) }
+            watch.record([node], at: .epoch)
+            for _ in 0..<15 { watch.record([], at: Instant(unixSeconds: 4_000_000_000)) }
             #expect(await !desk.done("status").output.contains("has it"))
             // Another master has seen it begin at another time.
             let later = await desk.done("incident list -o json").document.items("items")
@@ -189,8 +189,8 @@ import Vocabulary
             await node.gossip.start()
             await node.gossip.setFlags(.runnerUnresponsive)
             try await requireEventually { await kinds(desk) == ["runner-silent n1"] }
-            let parts = desk.yard.master.parts
-            for _ in 0..<15 { parts.nodeWatch.see(parts.gossip.members, at: .epoch) }
+            let parts = desk.yard.master.context
+            for _ in 0..<15 { parts.nodeWatch.record(parts.gossip.members, at: .epoch) }
             #expect(await desk.done("status").output.contains("no node has a runner that answers"))
             await node.gossip.leave()
         }
@@ -278,13 +278,13 @@ import Vocabulary
 
     @Test func `hears through the inbox of an alert that nobody has answered`() async throws {
         try await Desk.with { desk in
-            let log = desk.yard.master.parts.operations.messages
+            let log = desk.yard.master.context.operations.messages
             var alert = Message(
                 key: [],
                 tenant: "default",
                 to: .init(channel: "phone", recipient: "+1"),
                 .init(),
-                at: desk.yard.master.parts.clock.now
+                at: desk.yard.master.context.clock.now
             )
             alert.alert = Message.Alert(lenient: ["incident": "i", "kind": "failed"])
             try await Ledger(desk.yard.store).post(MessageKeys.writes(adding: alert, keep: nil))

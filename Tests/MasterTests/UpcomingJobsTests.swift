@@ -16,7 +16,7 @@ import Vocabulary
         try await yard.make("nightly")
         let unreadable = try Replica(ReplicaSettings(path: yard.folder + "/closed.db"))
         await unreadable.close()
-        let parts = yard.master.parts
+        let parts = yard.master.context
         _ = await parts.tailer.catchUp()
         let index = UpcomingJobs(
             feed: parts.services.feed,
@@ -50,7 +50,7 @@ import Vocabulary
         )
         let closed = try Replica(ReplicaSettings(path: yard.folder + "/closed.db"))
         await closed.close()
-        let parts = yard.master.parts
+        let parts = yard.master.context
         _ = await parts.tailer.catchUp()
         let calendars = CalendarCache(replica: canRead ? parts.replica : closed)
         let index = UpcomingJobs(

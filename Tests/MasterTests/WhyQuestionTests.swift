@@ -111,7 +111,7 @@ import Vocabulary
         #expect(try old.at == at("2026-01-01T05:30:00Z"))
         #expect(try old.before == at("2026-01-01T05:00:00Z"))
         #expect(try old.after == at("2026-01-01T06:00:00Z"))
-        let clock = try timeline().clock(
+        let clock = try timeline().scheduleInForce(
             at: old.at,
             of: Job(spec: JobSpec(task: .shell(.init(command: ""))))
         )

@@ -22,7 +22,7 @@ import Vocabulary
         var manager = ZoneManager(zones)
         let start = MonotonicInstant(sinceBoot: .seconds(10))
         func look(_ release: String, _ milliseconds: Int) -> Bool {
-            manager.look(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
+            manager.update(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
         }
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
         #expect(!look("2025a", 0))

@@ -19,9 +19,9 @@ internal import Vocabulary
 /// One `rota-master`.
 package struct Master: Sendable {
     /// The timeout of a long poll of the store.
-    private static let patience = Duration.seconds(1)
+    private static let pollTimeout = Duration.seconds(1)
 
-    let parts: MasterParts
+    let context: MasterContext
     private let server: MemberServer
     /// The replica's positions, to be announced by gossip.
     private let positions: AsyncStream<Position>
@@ -39,11 +39,11 @@ package struct Master: Sendable {
             of: Position.self,
             bufferingPolicy: .bufferingNewest(1)
         )
-        let parts = try await make(settings, api, server: server, log: log) { queue.yield($0) }
+        let context = try await make(settings, api, server: server, log: log) { queue.yield($0) }
         // Tokens are in the job list, so sign-in needs an up-to-date replica.
-        _ = await parts.tailer.catchUp()
-        server.gate.open(MasterAPI.router(parts))
-        return Master(parts: parts, server: server, positions: positions)
+        _ = await context.tailer.catchUp()
+        server.gate.open(MasterAPI.router(context))
+        return Master(context: context, server: server, positions: positions)
     }
 
     private static func make(
@@ -51,8 +51,8 @@ package struct Master: Sendable {
         _ api: APISettings,
         server: MemberServer,
         log: DaemonLog,
-        moved: @escaping @Sendable (Position) -> Void
-    ) async throws -> MasterParts {
+        onPositionChange: @escaping @Sendable (Position) -> Void
+    ) async throws -> MasterContext {
         let ownURL = "\(settings.tls == nil ? "http" : "https")://\(server.address)"
         let origin = AlertOrigin(name: api.clusterName, console: api.publicURL ?? ownURL)
         let plan = MemberServices.Plan(
@@ -64,7 +64,7 @@ package struct Master: Sendable {
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             _ in
         }
-        services.replica.observe { moved($0) }
+        services.replica.observe { onPositionChange($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let clock = EditClock(services.gossip)
         let operations = Operations(services, zones: zones, clock: clock)
@@ -88,7 +88,7 @@ package struct Master: Sendable {
             services.keys.keys.memberToken
         }
         let limiter = RateLimiter(api)
-        return MasterParts(
+        return MasterContext(
             settings: settings,
             api: api,
             sessions: sessions,
@@ -120,117 +120,117 @@ package struct Master: Sendable {
 
     /// Where the API is served.
     package var port: Int { server.port }
-    package var gossipPort: Int { parts.gossip.boundPort }
+    package var gossipPort: Int { context.gossip.boundPort }
 
     /// Serves until `stopping` yields, or this master was removed from the cluster.
     package func run(until stopping: AsyncStream<Void>) async {
-        await parts.keys.lookAtStart()
-        await parts.gossip.start()
+        await context.keys.lookAtStart()
+        await context.gossip.start()
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await work() }
-            group.addTask { await parts.keys.run(under: parts.monitor) }
+            group.addTask { await runBackgroundLoops() }
+            group.addTask { await context.keys.run(under: context.monitor) }
             group.addTask { for await _ in stopping { break } }
             await group.next()
             group.cancelAll()
         }
         ServiceManager.reportStopping(within: .seconds(10))
-        parts.log.info("master.stopping")
-        await parts.gossip.leave()
+        context.log.info("master.stopping")
+        await context.gossip.leave()
         server.stop()
     }
 
     /// Runs the master's background loops until cancelled.
-    private func work() async {
+    private func runBackgroundLoops() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await follow() }
-            group.addTask { await keepZones() }
-            group.addTask { await parts.nodeWatch.run(parts) }
+            group.addTask { await followStore() }
+            group.addTask { await watchTimeZones() }
+            group.addTask { await context.nodeWatch.run(context) }
             group.addTask {
-                await parts.doctor.keepChecking {
-                    await DoctorRoutes(master: parts).findingsOfOthers()
+                await context.doctor.keepChecking {
+                    await DoctorRoutes(master: context).checkOtherMembers()
                 }
             }
-            group.addTask { await parts.operations.saveRefusals(under: parts.monitor) }
+            group.addTask { await context.operations.saveRefusals(under: context.monitor) }
             group.addTask { await pruneLedger() }
-            group.addTask { await parts.compat.watchPings(under: parts.monitor) }
+            group.addTask { await context.compat.watchPings(under: context.monitor) }
             group.addTask { await enforceDrainDeadlines() }
             group.addTask {
-                await server.renewCertificates(by: parts.client, parts.gossip, under: parts.monitor)
+                await server.renewCertificates(by: context.client, context.gossip, under: context.monitor)
             }
             group.addTask {
                 await ServiceManager.report {
-                    "serves at \(server.address), \(await parts.gossip.statusLine)"
+                    "serves at \(server.address), \(await context.gossip.statusLine)"
                 }
             }
-            for await position in positions { parts.gossip.listMoved(to: position) }
+            for await position in positions { context.gossip.listMoved(to: position) }
         }
     }
 
     /// Creates the first user at a cluster's first start, and returns their sign-in link.
-    func welcome() async -> String? {
-        let source = AuditSource(name: "rota-master", master: parts.settings.name.text)
+    func createFirstUser() async -> String? {
+        let source = AuditSource(name: "rota-master", master: context.settings.name.text)
         do {
-            return try await parts.operations.accounts.welcome(by: source).map {
-                parts.sessions.site.link($0)
+            return try await context.operations.accounts.welcome(by: source).map {
+                context.sessions.site.link($0)
             }
         } catch {
-            parts.log.warning("welcome.failed", ["error": "\(error)"])
+            context.log.warning("welcome.failed", ["error": "\(error)"])
             return nil
         }
     }
 
     private func enforceDrainDeadlines() async {
-        await parts.monitor.loop("drains", every: Self.patience) {
-            try await parts.operations.enforceDrainDeadlines()
+        await context.monitor.loop("drains", every: Self.pollTimeout) {
+            try await context.operations.enforceDrainDeadlines()
         }
     }
 
     private func pruneLedger() async {
-        await parts.monitor.loop("prune", every: .seconds(300), isSlow: true) {
+        await context.monitor.loop("prune", every: .seconds(300), isSlow: true) {
             // The time that most members agree on: one wrong clock must not empty the log.
-            let now = parts.clock.now
+            let now = context.clock.now
             let steps: [() async throws -> Void] = [
-                { try await parts.store.pruneLedger(at: now) },
+                { try await context.store.pruneLedger(at: now) },
                 {
-                    try await parts.store.pruneAudit(
-                        before: now.advanced(by: .zero - parts.api.auditAge)
+                    try await context.store.pruneAudit(
+                        before: now.advanced(by: .zero - context.api.auditAge)
                     )
                 },
-                { try await parts.operations.tenancy.finishRemovals() },
-                { try await parts.operations.pruneRefusals() },
+                { try await context.operations.tenancy.finishRemovals() },
+                { try await context.operations.pruneRefusals() },
             ]
             try await steps.attemptEach { try await $0() }
         }
     }
 
     /// Applies time zone data that is installed while this master runs.
-    private func keepZones() async {
-        var manager = ZoneManager(parts.zones)
-        await parts.monitor.loop(
+    private func watchTimeZones() async {
+        var manager = ZoneManager(context.zones)
+        await context.monitor.loop(
             "time-zones",
-            every: Self.patience,
+            every: Self.pollTimeout,
             isSlow: true,
             startsAtOnce: true
         ) {
-            let former = parts.zones.release
-            if manager.look(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
-                await parts.upcoming.renewZones()
-                parts.log.info("tzdata.renewed", ["from": former, "to": parts.zones.release])
+            let former = context.zones.release
+            if manager.update(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
+                await context.upcoming.renewZones()
+                context.log.info("tzdata.renewed", ["from": former, "to": context.zones.release])
             }
         }
     }
 
     /// Fetches changes that other masters have committed and gossip has not delivered.
-    private func follow() async {
+    private func followStore() async {
         var last: StorePulse?
-        await parts.monitor.loop("store-watch", every: .zero) {
+        await context.monitor.loop("store-watch", every: .zero) {
             let pulse =
                 if let last {
-                    try await parts.store.pulse(after: last, within: Self.patience)
-                } else { try await parts.store.pulse() }
+                    try await context.store.pulse(after: last, within: Self.pollTimeout)
+                } else { try await context.store.pulse() }
             last = pulse
-            if await parts.replica.position() != pulse.head,
-                case .replicaFailed(let error) = await parts.tailer.catchUp()
+            if await context.replica.position() != pulse.head,
+                case .replicaFailed(let error) = await context.tailer.catchUp()
             {
                 throw error
             }

@@ -51,8 +51,8 @@ package enum MasterCommand {
     )
 
     /// Runs the program and returns its exit code.
-    package static func main(_ words: [String]) async -> Int32 {
-        await MemberProgram.master.main(words, table: table) { invocation in
+    package static func main(_ arguments: [String]) async -> Int32 {
+        await MemberProgram.master.main(arguments, table: table) { invocation in
             switch invocation.path {
             case ["init"]: return try await InitCommand.run(invocation, makeAdmin: makeAdmin)
             case ["join"]: return try await JoinCommand.run(invocation, as: .master)
@@ -91,7 +91,7 @@ package enum MasterCommand {
                 "version": rotaVersion,
             ]
         )
-        if let link = await master.welcome() {
+        if let link = await master.createFirstUser() {
             log.warning("user.first", ["name": "admin", "link": link])
         }
         await master.run(until: stopping.requests)

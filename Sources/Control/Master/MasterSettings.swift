@@ -31,8 +31,8 @@ package struct APISettings: Sendable {
 
     package init() {}
 
-    init(_ given: Invocation) throws {
-        if let url = given.text("public-url") {
+    init(_ invocation: Invocation) throws {
+        if let url = invocation.text("public-url") {
             guard let match = url.wholeMatch(of: /(https?:\/\/[^\s?#]*[^\s?#\/])\/*/) else {
                 throw MemberError(
                     "--public-url is \(url.quoted). Write as in https://example.org/rota"
@@ -40,7 +40,7 @@ package struct APISettings: Sendable {
             }
             publicURL = String(match.1)
         }
-        for text in given.texts("trusted-proxy") {
+        for text in invocation.texts("trusted-proxy") {
             guard let address = SocketAddress(SocketAddress.join(text, 0)) else {
                 throw MemberError(
                     "--trusted-proxy is \(text.quoted). Write one address, in numbers"
@@ -48,21 +48,21 @@ package struct APISettings: Sendable {
             }
             trustedProxies.insert(address.host)
         }
-        clusterName = given.text("cluster-name")
+        clusterName = invocation.text("cluster-name")
         if let clusterName, !(1...Self.nameBytes).contains(clusterName.utf8.count) {
             throw MemberError(
                 "--cluster-name is \(clusterName.quoted). Write 1 to \(Self.nameBytes) bytes"
             )
         }
-        addresses = given.text("alert-addresses")
+        addresses = invocation.text("alert-addresses")
         _ = try MemberError.blaming("alert-addresses") { try AddressRule(addresses ?? "") }
-        tokenRate = given.number("token-rate") ?? tokenRate
-        tenantRate = given.number("tenant-rate") ?? tenantRate
-        auditAge = given.duration("audit-age") ?? auditAge
+        tokenRate = invocation.number("token-rate") ?? tokenRate
+        tenantRate = invocation.number("tenant-rate") ?? tenantRate
+        auditAge = invocation.duration("audit-age") ?? auditAge
         guard auditAge >= .seconds(86_400) else {
             throw MemberError("--audit-age is too short. Write 1d or more")
         }
-        provider = try OpenIDProvider(given)
+        provider = try OpenIDProvider(invocation)
     }
 
     var limits: [StatedLimit] {

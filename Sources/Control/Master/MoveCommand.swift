@@ -71,10 +71,10 @@ enum MoveCommand {
             )
         }
         if invocation.text("output") == "json" {
-            let answer = Value.object([
+            let result = Value.object([
                 "moved": counts, "store_file": file.map(Value.string) ?? .null,
             ])
-            print(String(decoding: JSON.bytes(answer), as: UTF8.self))
+            print(String(decoding: JSON.bytes(result), as: UTF8.self))
         } else if let file {
             print("The cluster is in the new store, and \(file) names it.")
             print("Start the members: systemctl start rota-master rota-node")
@@ -106,10 +106,10 @@ enum MoveCommand {
                 let now = SystemClock.monotonic
                 guard count == total || shownAt.duration(to: now) >= .seconds(2) else { return }
                 shownAt = now
-                note("  \(kind.rawValue): \(count) of \(total)")
-            case .verified: note("✓ the copy is complete")
-            case .retired: note("✓ the old store is retired")
-            case .activated: note("✓ the new store is active")
+                printProgress("  \(kind.rawValue): \(count) of \(total)")
+            case .verified: printProgress("✓ the copy is complete")
+            case .retired: printProgress("✓ the old store is retired")
+            case .activated: printProgress("✓ the new store is active")
             }
         }
         do {
@@ -144,10 +144,10 @@ enum MoveCommand {
                     + "Write the new URL into it, and start the members"
             )
         }
-        if mode & 0o004 != 0 { note("! Every user can read \(file), and any password in it") }
+        if mode & 0o004 != 0 { printProgress("! Every user can read \(file), and any password in it") }
     }
 
-    private static func note(_ line: String) {
+    private static func printProgress(_ line: String) {
         Terminal.write(Array("\(line)\n".utf8), to: .errors)
     }
 }

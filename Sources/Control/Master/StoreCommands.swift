@@ -66,7 +66,7 @@ enum StoreCommands {
             throw MemberError("there is no store at \(path). Check the path")
         }
         switch invocation.path.last {
-        case "accept": return try await accept(url, isMeant: invocation.flag("yes"))
+        case "accept": return try await accept(url, isConfirmed: invocation.flag("yes"))
         case "backup": return try await backUp(url, to: invocation.text("to"))
         case "move": return try await MoveCommand.run(invocation, from: url)
         case _: return try await show(url)
@@ -87,10 +87,10 @@ enum StoreCommands {
         return 0
     }
 
-    private static func accept(_ url: String, isMeant: Bool) async throws -> Int32 {
+    private static func accept(_ url: String, isConfirmed: Bool) async throws -> Int32 {
         let store = try openStore(url, isThere: true)
         let identity = try await store.identify()
-        guard isMeant else {
+        guard isConfirmed else {
             let open = try await store.sessions().map(\.openRuns).reduce(0, +)
             print(
                 """

@@ -15,7 +15,7 @@ internal import Vocabulary
 /// Commands that write tokens into the store itself, so that they need no running master.
 enum TokenCommands {
     /// The shortest prefix of an id that is accepted for a token.
-    private static let fewestDigits = 6
+    private static let minimumIDLength = 6
 
     static let all: [Command] = [
         Command(
@@ -114,8 +114,8 @@ enum TokenCommands {
         var scope = TokenScope(name: name, tenant: tenant, role: role)
         scope.app = app
         let edit = scope.edit(for: token.digest)
-        if let fault = StoredBodyCheck.errors(of: edit).first {
-            throw MemberError("--name cannot be that: \(fault.detail)")
+        if let fieldError = StoredBodyCheck.errors(of: edit).first {
+            throw MemberError("--name cannot be that: \(fieldError.detail)")
         }
         try await commit(edit, to: try store(), by: "token create")
         return token
@@ -163,9 +163,9 @@ enum TokenCommands {
         _ id: String,
         among tokens: [ObjectRecord]
     ) throws(MemberError) -> ObjectRecord {
-        guard id.count >= fewestDigits else {
+        guard id.count >= minimumIDLength else {
             throw MemberError(
-                "\"\(id.plain)\" is too short for an id. Write \(fewestDigits) digits of it"
+                "\"\(id.plain)\" is too short for an id. Write \(minimumIDLength) digits of it"
             )
         }
         let found = tokens.filter { $0.key.name.hasPrefix(id.lowercased()) }

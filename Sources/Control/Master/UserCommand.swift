@@ -24,9 +24,9 @@ enum UserCommand {
         examples: [Example("rota-master user link admin", "As root, on a master's host")]
     )
 
-    static func run(_ given: Invocation) async throws -> Int32 {
-        let scheme = given.flag("tls-authority") || given.flag("tls-certificate") ? "https" : "http"
-        let listen = given.text("listen") ?? "127.0.0.1:8470"
+    static func run(_ invocation: Invocation) async throws -> Int32 {
+        let scheme = invocation.flag("tls-authority") || invocation.flag("tls-certificate") ? "https" : "http"
+        let listen = invocation.text("listen") ?? "127.0.0.1:8470"
         let host =
             SocketAddress(listen).flatMap {
                 $0.isWildcard ? SocketAddress.join(Machine.hostName, Int($0.port)) : nil
@@ -34,17 +34,17 @@ enum UserCommand {
         let site = Sessions.Site(
             master: "",
             ownURL: "\(scheme)://\(host)",
-            publicURL: try APISettings(given).publicURL
+            publicURL: try APISettings(invocation).publicURL
         )
         let accounts = Accounts(
-            store: try openStore(try MemberOptions.storeURL(given), isThere: true)
+            store: try openStore(try MemberOptions.storeURL(invocation), isThere: true)
         ) { SystemClock.wall }
         do throws(Problem) {
             _ = try await accounts.welcome(by: .command("user link"))
             print(
                 site.link(
                     try await accounts.link(
-                        for: .user(given.argument("NAME") ?? ""),
+                        for: .user(invocation.argument("NAME") ?? ""),
                         by: .command("user link")
                     )
                 )

@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// `POST /v1/apply`, which applies all manifests atomically as one revision.
 struct ApplyRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.apply, .to(.applyManifests), replying: apply)] }
 

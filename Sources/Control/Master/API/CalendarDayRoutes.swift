@@ -12,11 +12,11 @@ internal import Vocabulary
 /// `POST /v1/calendars:preview` and `/v1/calendars:read`; neither changes anything.
 struct CalendarDayRoutes: Sendable {
     /// The address rule that keeps a tenant's editor from reaching the master's own network.
-    private static let innerNetworks = """
+    private static let privateNetworksRule = """
         deny 127.0.0.0/8 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 ::1 fc00::/7
         """
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -58,14 +58,14 @@ struct CalendarDayRoutes: Sendable {
         do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {
             throw .field(field, .relaying(error.description))
         }
-        let sorting = EventClassifier(
+        let classifier = EventClassifier(
             file.events,
             isWorkCalendar: request.query.areDaysOff,
             today: today
         )
-        guard !sorting.isEmpty else { throw .field(field, Refusals.routes.noWholeDayEvent()) }
+        guard !classifier.isEmpty else { throw .field(field, Refusals.routes.noWholeDayEvent()) }
         return ICalendarView { view in
-            view.spec = SpecTree(.object(sorting.days(besides: 0).members))
+            view.spec = SpecTree(.object(classifier.days(besides: 0).members))
             view.notes = file.notes.map { "\($0)" }
         }
     }
@@ -78,18 +78,18 @@ struct CalendarDayRoutes: Sendable {
             proxy: .none
         )
         (call.redirectLimit, call.maximumResponse) = (5, ICalendar.Limits.bytes)
-        let answer: HTTPClientResponse
+        let response: HTTPClientResponse
         do {
             call.addresses = try AddressRule(
-                principal.clusterRole == .admin ? "" : Self.innerNetworks
+                principal.clusterRole == .admin ? "" : Self.privateNetworksRule
             )
-            answer = try await HTTPClient().send(call)
+            response = try await HTTPClient().send(call)
         } catch {
             throw .field("url", Refusals.routes.downloadFailed("\(error)"))
         }
-        guard answer.status == 200 else {
-            throw .field("url", Refusals.routes.urlAnswers(answer.status))
+        guard response.status == 200 else {
+            throw .field("url", Refusals.routes.urlReturnedStatus(response.status))
         }
-        return answer.body
+        return response.body
     }
 }

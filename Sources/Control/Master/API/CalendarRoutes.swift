@@ -14,7 +14,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/calendars`.
 struct CalendarRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -60,7 +60,7 @@ struct CalendarRoutes: Sendable {
         let record = try await master.editor.record(key(request))
         let conditions = try Conditions(request.call.request)
         guard !conditions.isKnown(record) else { return .unchanged(record) }
-        return .json(try await view(record), headers: record.tags)
+        return .json(try await view(record), headers: record.versionHeaders)
     }
 
     private func view(_ record: ObjectRecord) async throws(Problem) -> CalendarView {
@@ -76,14 +76,14 @@ struct CalendarRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, ObjectRequest<CalendarSpec>>
     ) async throws(Problem) -> Reply<CalendarView> {
         let call = request.call
-        let basis = try call.basis(orVersion: request.body.version)
+        let expectation = try call.expectation(orVersion: request.body.version)
         try call.checkTenant(request.body.tenant)
         let calendar: WrittenObject
         do throws(Problem) {
             calendar = try await master.operations.putCalendar(
                 request.path,
                 request.body.spec.value,
-                expecting: basis,
+                expecting: expectation,
                 as: master.caller(call),
                 try call.intent(request.query)
             )
@@ -100,7 +100,7 @@ struct CalendarRoutes: Sendable {
         let calendar = try await master.operations.patchCalendar(
             request.path,
             with: request.body.spec.value,
-            expecting: try Conditions(call.request).demanded().expectation,
+            expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),
             try call.intent(request.query)
         )
@@ -113,7 +113,7 @@ struct CalendarRoutes: Sendable {
     ) async throws(Problem) -> Reply<CalendarView> {
         var view = try await view(calendar.record)
         view.isDryRun = query.isDryRun
-        return .changed(view, query, status: calendar.status, headers: calendar.record.tags)
+        return .changed(view, query, status: calendar.status, headers: calendar.record.versionHeaders)
     }
 
     private func remove(
@@ -122,7 +122,7 @@ struct CalendarRoutes: Sendable {
         let call = request.call
         let record = try await master.operations.removeCalendar(
             request.path,
-            expecting: try Conditions(call.request).demanded().expectation,
+            expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),
             try call.intent(request.query)
         )

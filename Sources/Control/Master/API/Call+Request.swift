@@ -13,10 +13,10 @@ extension Call {
     private static let keyLimit = 255
 
     /// The precondition of a PUT: `If-Match`, or else the `version` that a GET returned.
-    func basis(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
+    func expectation(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)
         if conditions.isUnsaid, let version { return .versions([Version(version)]) }
-        return try conditions.demanded().expectation
+        return try conditions.required().expectation
     }
 
     /// Refuses a body whose tenant differs from the request's.
@@ -24,7 +24,7 @@ extension Call {
         guard let named, named != tenant else { return }
         throw Refusals.routes.tenantDiffers(named, tenant).at(
             "#/tenant",
-            Refusals.routes.requestSaysTenant(tenant)
+            Refusals.routes.requestTenant(tenant)
         )
     }
 

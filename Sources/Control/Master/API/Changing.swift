@@ -7,7 +7,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-extension MasterParts {
+extension MasterContext {
     func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
         try await operations.tenancy.runs(filter)
     }
@@ -44,17 +44,17 @@ extension Access {
 extension Reply {
     /// The response to a change; a dry run writes nothing, so it ignores `status` and `headers`.
     static func changed(
-        _ answer: Answer,
+        _ response: Answer,
         _ query: TrialQuery,
         status: Int = 200,
         headers: [(name: String, value: String)]
     ) -> Self {
-        query.isDryRun ? .json(answer) : .json(answer, status: status, headers: headers)
+        query.isDryRun ? .json(response) : .json(response, status: status, headers: headers)
     }
 
     /// A 304 response, for a client that already has this version.
     static func unchanged(_ record: ObjectRecord) -> Self {
-        .other(HTTPResponse(status: 304, headers: record.tags))
+        .other(HTTPResponse(status: 304, headers: record.versionHeaders))
     }
 }
 
@@ -81,7 +81,7 @@ extension Revision {
 
 extension ObjectRecord {
     /// The `ETag` and revision headers, by which a client can refer to this version later.
-    var tags: [(name: String, value: String)] {
+    var versionHeaders: [(name: String, value: String)] {
         [(name: "ETag", value: "\"\(version)\""), revision.header]
     }
 }

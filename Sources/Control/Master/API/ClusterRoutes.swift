@@ -15,7 +15,7 @@ internal import Operations
 
 /// `GET /v1/cluster`, `/v1/events`, health, metrics and the index.
 struct ClusterRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -42,7 +42,7 @@ struct ClusterRoutes: Sendable {
     }
 
     private func checks() async throws(Problem) -> [String] {
-        _ = try await master.ask { store async throws(StoreError) in try await store.pulse() }
+        _ = try await master.withStore { store async throws(StoreError) in try await store.pulse() }
         return ["store", "list"]
     }
 
@@ -53,10 +53,10 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = tenant
         let running = try await master.openRuns(open)
-        let timers = try await master.ask { store async throws(StoreError) in
+        let timers = try await master.withStore { store async throws(StoreError) in
             try await store.openTimerRuns(in: tenant)
         }
-        let troubles = try await TroubleList(master, of: tenant, asking: .store)
+        let incidents = try await CurrentIncidents(master, of: tenant, using: .store)
         var view = ClusterView()
         view.tenant = tenant ?? "*"
         view.revision = head.revision
@@ -71,8 +71,8 @@ struct ClusterRoutes: Sendable {
         view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
         view.isLoadingJobs = await master.upcoming.isIndexing
-        view.attention = troubles.items.map(\.namingItsMember)
-        if call.principal.clusterRole != nil { view.otherTenants = troubles.elsewhere }
+        view.attention = incidents.items.map(\.namingItsMember)
+        if call.principal.clusterRole != nil { view.otherTenants = incidents.elsewhere }
         return view
     }
 }
@@ -82,7 +82,7 @@ extension AttentionView {
     fileprivate var namingItsMember: Self {
         guard let member, let reason else { return self }
         var view = self
-        view.reason = Reasons.troubles.memberHasTrouble(member, reason)
+        view.reason = Reasons.health.memberIncident(member, reason)
         view.summary = view.reason?.text ?? summary
         return view
     }

@@ -35,7 +35,7 @@ extension Conditions {
     func check(_ present: ObjectRecord) throws(Problem) { try expectation.check(present) }
 
     /// Throws if no condition is set, since a change to an existing object must name a version.
-    func demanded() throws(Problem) -> Self {
+    func required() throws(Problem) -> Self {
         guard isUnsaid else { return self }
         throw Refusals.routes.versionNeeded()
     }

@@ -24,9 +24,9 @@ struct IdempotencyKeys {
     /// How long a retry waits for the first response before assuming that its master has died.
     private static let longestWait = Duration.seconds(10)
 
-    let master: MasterParts
+    let master: MasterContext
 
-    func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         // Nothing derived from a password may be stored, except its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isDryRun,
             call.request.header("idempotency-key") != nil,
@@ -57,8 +57,8 @@ struct IdempotencyKeys {
             return true
         }
         do throws(Problem) {
-            guard route.savesAnswers else { return try await route.answer(call) }
-            return try await answerOnce(call, by: route, under: keys, isFirst: isFirst)
+            guard route.savesResponses else { return try await route.answer(call) }
+            return try await respondOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
             if isFirst, error.kind.status < 500 {
@@ -66,14 +66,14 @@ struct IdempotencyKeys {
             }
             // The store recognizes the edit, but has lost its result in a move or a compaction.
             throw !isFirst && error.kind == .revisionExpired
-                ? Refusals.routes.answerNotKept() : error
+                ? Refusals.routes.responseNotSaved() : error
         }
     }
 
     /// Returns the saved response, or handles the request and saves its response.
     ///
     /// `keys` are the request's ledger keys for the current period and the previous one.
-    private func answerOnce(
+    private func respondOnce(
         _ call: Call,
         by route: Route,
         under keys: [String],
@@ -84,18 +84,18 @@ struct IdempotencyKeys {
         let query = call.request.query.map { "\($0.name)=\($0.value)" }.sorted()
         let variant = Hashing.digest(Array(([credential] + query).joined(separator: "\u{0}").utf8))
         let keys = keys.map { "\($0)/\(variant)" }
-        let place = "answer \(try call.requestID().text) \(variant)"
+        let context = "answer \(try call.requestID().text) \(variant)"
         let vault = master.keys.keys.ring.vault
         if let saved = try await awaitTurn(under: keys, isFirst: isFirst) {
-            guard let answer = SavedAnswer.open(saved, for: place, in: vault) else {
-                throw Refusals.routes.answerNotKept()
+            guard let response = SavedResponse.decrypt(saved, for: context, in: vault) else {
+                throw Refusals.routes.responseNotSaved()
             }
-            return answer
+            return response
         }
         do throws(Problem) {
-            let answer = try await route.answer(call)
-            await save(SavedAnswer.seal(answer, for: place, in: vault), under: keys[0])
-            return answer
+            let response = try await route.answer(call)
+            await save(SavedResponse.encrypt(response, for: context, in: vault), under: keys[0])
+            return response
         } catch {
             await save(nil, under: keys[0])
             throw error
@@ -110,7 +110,7 @@ struct IdempotencyKeys {
         let deadline = SystemClock.monotonic.advanced(by: Self.longestWait)
         return try await Ledger.retrying { () async throws(Problem) in
             var seen = try await ledger.values(keys)
-            while seen.values.contains(where: isUnderWay), SystemClock.monotonic < deadline {
+            while seen.values.contains(where: isInProgress), SystemClock.monotonic < deadline {
                 guard await Task.pause(for: .milliseconds(100)) else {
                     throw Problem(StoreError.unavailable("the request was cancelled"))
                 }
@@ -128,19 +128,19 @@ struct IdempotencyKeys {
         }
     }
 
-    private func isUnderWay(_ saved: Value) -> Bool {
+    private func isInProgress(_ saved: Value) -> Bool {
         guard let start = saved.integer else { return false }
         return Instant(unixMilliseconds: start).duration(to: master.clock.now) < Self.longestWait
     }
 
     /// Saves the response; `nil` clears the key, so that a retry can execute the request.
-    private func save(_ answer: Value?, under key: String) async {
+    private func save(_ response: Value?, under key: String) async {
         let ledger = Ledger(master.store)
         do throws(Problem) {
             // A slow attempt may find that another attempt has already saved its response.
             let present = try await ledger.values([key])[key]
             guard present?.string == nil else { return }
-            try await ledger.post(LedgerWrite.replace(key, present, by: answer))
+            try await ledger.post(LedgerWrite.replace(key, present, by: response))
         } catch {
             master.log.warning("answer.unsaved", ["error": "\(error)"])
         }
@@ -150,12 +150,12 @@ struct IdempotencyKeys {
 extension Route {
     /// Whether responses are saved; not for readers, who change nothing and must not fill the
     /// store.
-    fileprivate var savesAnswers: Bool {
+    fileprivate var savesResponses: Bool {
         let reading: [Access] = [.signedIn, .role(.reader), .clusterRole(.reader)]
         return !recognizesRepetitions && !reading.contains(access)
     }
 
-    var recognizingRepetitions: Route {
+    var markedIdempotent: Route {
         var route = self
         route.recognizesRepetitions = true
         return route

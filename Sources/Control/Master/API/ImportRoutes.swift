@@ -13,7 +13,7 @@ internal import Vocabulary
 
 /// `POST /v1/import:crontab` and `/v1/manifests:convert`.
 struct ImportRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [

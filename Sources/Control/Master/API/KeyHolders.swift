@@ -8,41 +8,41 @@ internal import Vocabulary
 
 /// The keys that the live members report.
 struct KeyHolders: Sendable {
-    private static let patience = Duration.seconds(3)
+    private static let timeout = Duration.seconds(3)
 
     /// Each member's response; `nil` if gossip lists the member but it did not respond.
-    let answers: [NodeName: HeldKeys?]
+    let responses: [NodeName: HeldKeys?]
 
     /// Queries every member that is alive or suspect.
-    static func ask(_ master: MasterParts) async -> KeyHolders {
+    static func fetch(_ master: MasterContext) async -> KeyHolders {
         let me = master.settings.name
-        var answers: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
+        var responses: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
         let others = master.gossip.members.filter { $0.isPresent && $0.name != me }
-        for (name, answer) in await master.client.ask(others, MemberRoute.path, within: patience) {
-            let held = ifSuccessful { try answer.get() }.flatMap {
+        for (name, response) in await master.client.ask(others, MemberRoute.path, within: timeout) {
+            let held = ifSuccessful { try response.get() }.flatMap {
                 $0.status == 200 ? HeldKeys($0.body) : nil
             }
-            answers[name] = .some(held?.name == name ? held : nil)
+            responses[name] = .some(held?.name == name ? held : nil)
         }
-        return KeyHolders(answers: answers)
+        return KeyHolders(responses: responses)
     }
 
     func holding(_ id: KeyID) -> [NodeName] {
-        answers.filter { $0.value?.ids.contains(id) == true }.keys.sorted()
+        responses.filter { $0.value?.ids.contains(id) == true }.keys.sorted()
     }
 
     /// The members that lack the key or did not respond.
     func lacking(_ id: KeyID) -> [NodeName] {
-        answers.filter { $0.value?.ids.contains(id) != true }.keys.sorted()
+        responses.filter { $0.value?.ids.contains(id) != true }.keys.sorted()
     }
 
     /// The members that encrypt with the key or did not respond.
-    func maySeal(with id: KeyID) -> [NodeName] {
-        answers.filter { $0.value.map { $0.used == id } ?? true }.keys.sorted()
+    func mayEncrypt(with id: KeyID) -> [NodeName] {
+        responses.filter { $0.value.map { $0.used == id } ?? true }.keys.sorted()
     }
 
     /// Formats member names, marking those that did not respond.
-    func words(_ names: [NodeName]) -> [Reason] {
-        names.map { Refusals.hosts.keyHolder($0, answers[$0].flatMap(\.self) == nil) }
+    func describe(_ names: [NodeName]) -> [Reason] {
+        names.map { Refusals.hosts.keyHolder($0, responses[$0].flatMap(\.self) == nil) }
     }
 }

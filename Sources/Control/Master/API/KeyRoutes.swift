@@ -12,7 +12,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/cluster/keys`; none of them returns key material.
 struct KeyRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -25,7 +25,7 @@ struct KeyRoutes: Sendable {
 
     private func list() async -> KeyListing {
         let ring = master.keys.keys.ring
-        let holders = await KeyHolders.ask(master)
+        let holders = await KeyHolders.fetch(master)
         let keys = SealedRing(ring, to: [:]).labels.map { label in
             var key = KeyView()
             key.head = KeyHead(label.id, fingerprint: label.fingerprint, in: ring)
@@ -33,7 +33,7 @@ struct KeyRoutes: Sendable {
             key.author = label.author
             key.holders = holders.holding(label.id)
             key.lacking = holders.lacking(label.id)
-            key.encrypting = holders.answers.filter { $0.value?.used == label.id }.keys.sorted()
+            key.encrypting = holders.responses.filter { $0.value?.used == label.id }.keys.sorted()
             return key
         }
         var whole = KeyRingView()
@@ -90,11 +90,11 @@ struct KeyRoutes: Sendable {
             }
             return ring
         }
-        guard ring.used != id else { return try answer(id, ring) }
-        let holders = await KeyHolders.ask(master)
+        guard ring.used != id else { return try response(id, ring) }
+        let holders = await KeyHolders.fetch(master)
         let lacking = holders.lacking(id)
         guard lacking.isEmpty else {
-            throw Refusals.hosts.keyNotEverywhere("\(id)", holders.words(lacking)).with(extra: [
+            throw Refusals.hosts.keyNotEverywhere("\(id)", holders.describe(lacking)).with(extra: [
                 "lacking": .of(lacking.map(\.text))
             ])
         }
@@ -102,7 +102,7 @@ struct KeyRoutes: Sendable {
             ring throws(KeyRingError) in try ring.using(id)
         }
         if let entry = changed[id] { log("key.used", entry, call) }
-        return try answer(id, changed)
+        return try response(id, changed)
     }
 
     private func remove(
@@ -115,11 +115,11 @@ struct KeyRoutes: Sendable {
             _ = try ring.removing(id)
             return ring
         }
-        let holders = await KeyHolders.ask(master)
-        let sealing = holders.maySeal(with: id)
-        guard sealing.isEmpty else {
-            throw Refusals.hosts.keyStillSeals("\(id)", holders.words(sealing)).with(extra: [
-                "sealing": .of(sealing.map(\.text))
+        let holders = await KeyHolders.fetch(master)
+        let encrypting = holders.mayEncrypt(with: id)
+        guard encrypting.isEmpty else {
+            throw Refusals.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(extra: [
+                "sealing": .of(encrypting.map(\.text))
             ])
         }
         let changed = try await change(audit: master.audit("key.delete", "\(id)", call)) {
@@ -134,7 +134,7 @@ struct KeyRoutes: Sendable {
         return view
     }
 
-    private func answer(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {
+    private func response(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {
         guard let entry = ring[id] else { throw Refusals.hosts.noSuchKey("\(id)", nil) }
         return Self.view(entry, ring, isNew: false)
     }
@@ -202,7 +202,7 @@ extension Problem {
         case .contended:
             self = Refusals.hosts.keysChanging()
         case .lacking:
-            self = Refusals.hosts.keysNotGiven()
+            self = Refusals.hosts.keysNotReceived()
         case .ring(let error): self.init(error)
         }
     }

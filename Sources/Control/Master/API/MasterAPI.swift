@@ -12,11 +12,11 @@ internal import Verdicts
 
 /// Puts the routes of all resources together.
 enum MasterAPI {
-    static func routes(_ master: MasterParts) -> [Route] {
+    static func routes(_ master: MasterContext) -> [Route] {
         let tables: [[Route]] = [
             JobRoutes(master: master).routes,
-            JobChangeRoutes(master: master).routes.map(\.recognizingRepetitions),
-            StartRoutes(master: master).routes.map(\.recognizingRepetitions),
+            JobChangeRoutes(master: master).routes.map(\.markedIdempotent),
+            StartRoutes(master: master).routes.map(\.markedIdempotent),
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
             TimerRoutes(master.operations, at: master.settings.name) {
@@ -24,17 +24,17 @@ enum MasterAPI {
             } wait: { job, later in
                 var finder = BlockerFinder(master)
                 return await finder.wait(ofTimersOf: job, at: later)
-            }.routes.map(\.recognizingRepetitions),
+            }.routes.map(\.markedIdempotent),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,
             WhyRoutes(master: master).routes,
-            BackfillRoutes(master: master).routes.map(\.recognizingRepetitions),
+            BackfillRoutes(master: master).routes.map(\.markedIdempotent),
             NextRoutes(master: master).routes,
             NodeRoutes(master: master).routes,
-            ApplyRoutes(master: master).routes.map(\.recognizingRepetitions),
+            ApplyRoutes(master: master).routes.map(\.markedIdempotent),
             ScheduleRoutes(master: master).routes,
             ClusterRoutes(master: master).routes,
-            CalendarRoutes(master: master).routes.map(\.recognizingRepetitions),
+            CalendarRoutes(master: master).routes.map(\.markedIdempotent),
             KeyRoutes(master: master).routes,
             MemberRoutes(master: master).routes,
             InvitationRoutes(master: master).routes,
@@ -45,12 +45,12 @@ enum MasterAPI {
             UserRoutes(master: master).routes, TokenRoutes(master: master).routes,
             AuditRoutes(master: master).routes, StatsRoutes(master: master).routes,
             RenameRoutes(master: master).routes,
-            VersionRoutes(master: master).routes.map(\.recognizingRepetitions),
+            VersionRoutes(master: master).routes.map(\.markedIdempotent),
             AttentionRoutes(master: master).routes,
-            ImportRoutes(master: master).routes.map(\.recognizingRepetitions),
+            ImportRoutes(master: master).routes.map(\.markedIdempotent),
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
-            FlowRoutes(master: master).routes, objectRoutes(master).map(\.recognizingRepetitions),
-            MessageRoutes(master: master).routes.map(\.recognizingRepetitions),
+            FlowRoutes(master: master).routes, objectRoutes(master).map(\.markedIdempotent),
+            MessageRoutes(master: master).routes.map(\.markedIdempotent),
             MessageRuleRoutes(master: master).routes,
             IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
             RunSearchRoutes(master: master).routes, RunDiffRoutes(master: master).routes,
@@ -63,7 +63,7 @@ enum MasterAPI {
     }
 
     static func router(
-        _ master: MasterParts,
+        _ master: MasterContext,
         shares: ConnectionShares = ConnectionShares()
     ) -> Router {
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
@@ -71,7 +71,7 @@ enum MasterAPI {
             var guarded = route
             guarded.answer = { call async throws(Problem) in
                 try master.limiter.admit(call, route.access)
-                return try await IdempotencyKeys(master: master).answer(call, by: route)
+                return try await IdempotencyKeys(master: master).respond(call, by: route)
             }
             return guarded
         }

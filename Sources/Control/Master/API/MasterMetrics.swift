@@ -10,11 +10,11 @@ internal import Vocabulary
 /// The master's metrics in the text format 0.0.4.
 enum MasterMetrics {
     /// Renders the metrics, limited to the tenant of `call` unless the caller has a cluster role.
-    static func text(of master: MasterParts, for call: Call) async -> String {
+    static func text(of master: MasterContext, for call: Call) async -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
         async let isStoreUp = master.storeProbe.isUp(master.store)
-        let troubles = await master.troubleProbe.answer(about: tenant) {
-            try await TroubleCounts(master, of: tenant)
+        let incidents = await master.incidentProbe.answer(about: tenant) {
+            try await IncidentCounts(master, of: tenant)
         }
         var page = MetricsPage()
         page.add(.buildInfo, 1, "master", rotaVersion)
@@ -26,7 +26,7 @@ enum MasterMetrics {
         }
         page.add(.storeUp, while: await isStoreUp)
         page.addFailures(of: master.monitor)
-        troubles?.add(to: &page)
+        incidents?.add(to: &page)
         for (method, status, count) in master.requests.all() {
             page.add(.requests, count: count, "\(status)", method)
         }

@@ -16,7 +16,7 @@ struct MemberRoutes: Sendable {
     /// The JSON bytes of one entry under `sees`, excluding the member's name.
     private static let stateBytes = "\"\":\"suspect\",".utf8.count
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -33,12 +33,12 @@ struct MemberRoutes: Sendable {
         let bytesOfEach = members.reduce(1) { $0 + $1.name.text.utf8.count + Self.stateBytes }
         var page = request.query
         page.limit = min(page.limit ?? PageLimits.items, max(1, PageLimits.bytes / bytesOfEach))
-        let asked = page.slice(of: members, by: \.name.text)
-        let replies = await master.client.ask(asked.items, MemberRoute.path, within: .seconds(2))
-        return asked.listing(
-            of: asked.items.map { member in
-                let answer = ifSuccessful { try JSON.parse(replies[member.name]?.get().body ?? []) }
-                var view = ViewpointView(lenient: answer ?? .null)
+        let queried = page.slice(of: members, by: \.name.text)
+        let replies = await master.client.ask(queried.items, MemberRoute.path, within: .seconds(2))
+        return queried.listing(
+            of: queried.items.map { member in
+                let response = ifSuccessful { try JSON.parse(replies[member.name]?.get().body ?? []) }
+                var view = ViewpointView(lenient: response ?? .null)
                 view.name = member.name
                 return view
             }
@@ -50,14 +50,14 @@ struct MemberRoutes: Sendable {
     ) async throws(Problem) -> MemberListing {
         let snapshot = await MemberSnapshot(master)
         // The state from gossip is needed most while the store is unavailable.
-        let heard = await master.listedMembers()
+        let gossiped = await master.listedMembers()
         let stored = await ifAvailable {
             try await (
                 members: master.allMembers(), sessions: master.store.sessionsCountingTimers()
             )
         }
         let members = snapshot.views(
-            of: stored?.members ?? heard,
+            of: stored?.members ?? gossiped,
             sessions: stored?.sessions ?? [],
             showing: TagFilter(for: request.call.principal)
         )

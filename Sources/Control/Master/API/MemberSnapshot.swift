@@ -31,7 +31,7 @@ struct MemberSnapshot: Sendable {
     /// Whether the job list has a secret, which makes it unreadable for members before 0.3.0.
     private let hasSecrets: Bool
 
-    init(_ master: MasterParts) async {
+    init(_ master: MasterContext) async {
         ring = master.keys.keys.ring
         head = await master.replica.position()
         me = master.settings.name
@@ -88,9 +88,9 @@ struct MemberSnapshot: Sendable {
         view.key = key(of: member).map { Int($0.rawValue) }
         view.clockOffsetMilliseconds = offset?.milliseconds
         view.clock = OpenEnum(Self.clock(offset))
-        view.roundTripMilliseconds = member.roundTrip.map(Self.fine)
+        view.roundTripMilliseconds = member.roundTrip.map(Self.roundedMilliseconds)
         view.healthScore = Int(member.healthScore)
-        view.codedIncidents = troubles(of: member)
+        view.codedIncidents = incidents(of: member)
         view.incidents = view.codedIncidents.map(\.text)
         if member.name == me {
             view.gossiped.zoneData = ZoneInfoFiles.version
@@ -127,49 +127,49 @@ struct MemberSnapshot: Sendable {
     }
 
     /// Converts to milliseconds, rounded to three decimal places.
-    private static func fine(_ duration: Duration) -> Double {
+    private static func roundedMilliseconds(_ duration: Duration) -> Double {
         (duration.inSeconds * 1_000_000).rounded() / 1_000
     }
 
     // A member's problems.
 
-    func troubles(of member: Member) -> [Reason] {
-        member.troubles.map(\.reason) + oddities(of: member)
+    func incidents(of member: Member) -> [Reason] {
+        member.troubles.map(\.reason) + mismatches(of: member)
     }
 
     /// The problems that a master finds by comparing the member's state with its own.
-    func oddities(of member: Member) -> [Reason] {
+    func mismatches(of member: Member) -> [Reason] {
         guard member.isPresent else { return [] }
-        var troubles: [Reason] = []
-        if member.state == .suspect { troubles.append(Reasons.troubles.memberSuspect()) }
+        var incidents: [Reason] = []
+        if member.state == .suspect { incidents.append(Reasons.health.memberSuspect()) }
         if hasSecrets, ![member].lacking(.storedSecrets).isEmpty {
-            troubles.append(Reasons.troubles.cannotReadList(member.release))
+            incidents.append(Reasons.health.cannotReadList(member.release))
         }
-        troubles += clockTroubles(member)
+        incidents += clockIncidents(member)
         if !member.isKnownIndirectly, let count = lag(of: member), count > Int64(Self.lagLimit) {
-            troubles.append(Reasons.troubles.listLags(Int(count)))
+            incidents.append(Reasons.health.listLags(Int(count)))
         }
         if let key = key(of: member), key != ring.used {
-            troubles.append(Reasons.troubles.otherKey("\(key)", "\(ring.used)"))
+            incidents.append(Reasons.health.otherKey("\(key)", "\(ring.used)"))
         }
-        troubles += member.missingZones.map {
-            Reasons.troubles.memberLacks(ZonePackage.reason(lacking: $0))
+        incidents += member.missingZones.map {
+            Reasons.health.memberLacks(ZonePackage.reason(lacking: $0))
         }
         let (theirs, ours) = (member.zoneData, ZoneInfoFiles.version)
         if member.role == .node, !theirs.isEmpty, theirs != ours {
-            troubles.append(Reasons.troubles.otherZoneData(theirs, ours))
+            incidents.append(Reasons.health.otherZoneData(theirs, ours))
         }
-        return troubles
+        return incidents
     }
 
-    private func clockTroubles(_ member: Member) -> [Reason] {
+    private func clockIncidents(_ member: Member) -> [Reason] {
         guard let offset = clocks.offset(of: member) else { return [] }
         let skew = clocks.reason(offset)
         if member.role == .master, offset.magnitude > ClockWatch.bound {
-            return [Reasons.troubles.clockStopsNewJobs(skew)]
+            return [Reasons.health.clockStopsNewJobs(skew)]
         }
         switch Self.clock(offset) {
-        case .out: return [Reasons.troubles.clockTooFarOff(skew)]
+        case .out: return [Reasons.health.clockTooFarOff(skew)]
         case .skewed: return [skew]
         case .ok, .unknown: return []
         }
@@ -182,7 +182,7 @@ struct ClockSnapshot: Sendable {
     /// How far this master's clock is ahead of the majority; zero while it is roughly right.
     private let ahead: Duration
 
-    init(_ master: MasterParts) {
+    init(_ master: MasterContext) {
         me = master.settings.name
         let correction = master.clock.correction
         ahead = correction.magnitude > MemberSnapshot.clockWarning ? .zero - correction : .zero
@@ -195,7 +195,7 @@ struct ClockSnapshot: Sendable {
 
     /// Describes an offset, as in `its clock is 340 ms behind this master's`.
     func reason(_ offset: Duration) -> Reason {
-        Reasons.troubles.clockSkewed(
+        Reasons.health.clockSkewed(
             Int(offset.magnitude.milliseconds),
             offset < .zero,
             ahead != .zero

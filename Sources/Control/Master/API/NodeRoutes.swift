@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/nodes`.
 struct NodeRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -29,7 +29,7 @@ struct NodeRoutes: Sendable {
     private func list(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> Listing<MemberView, Nothing> {
-        let sessions = try await master.ask { store async throws(StoreError) in
+        let sessions = try await master.withStore { store async throws(StoreError) in
             try await store.sessionsCountingTimers()
         }
         let snapshot = await MemberSnapshot(master)

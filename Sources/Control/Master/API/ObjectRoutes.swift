@@ -12,7 +12,7 @@ internal import Vocabulary
 
 /// The routes of one kind of object.
 struct ObjectRoutes<View: Payload>: Sendable {
-    let master: MasterParts
+    let master: MasterContext
     let endpoints: ObjectEndpoints<View>
     /// Builds one view for each record; the records belong to one tenant.
     let views: @Sendable ([ObjectRecord]) async throws(Problem) -> [View]
@@ -64,7 +64,7 @@ struct ObjectRoutes<View: Payload>: Sendable {
 
 extension MasterAPI {
     /// Generic routes for every kind that has none of its own, so a new kind needs no code here.
-    static func objectRoutes(_ master: MasterParts) -> [Route] {
+    static func objectRoutes(_ master: MasterContext) -> [Route] {
         func routes<Spec: NamedSpec>(of kind: ManifestKind, _: Spec.Type) -> [Route] {
             ObjectRoutes(master: master, endpoints: ObjectEndpoints(kind)) { records in
                 let vault = master.keys.keys.ring.vault

@@ -15,7 +15,7 @@ struct RateBuckets {
     private var fullAt: [String: MonotonicInstant] = [:]
 
     /// Takes a token from a bucket, or returns how long to wait for one; a rate of 0 is unlimited.
-    mutating func take(from name: String, rate: Int, at now: MonotonicInstant) -> Duration? {
+    mutating func consume(from name: String, rate: Int, at now: MonotonicInstant) -> Duration? {
         guard rate > 0 else { return nil }
         if fullAt.count > 100_000 { fullAt = fullAt.filter { $1 > now } }
         let next = max(fullAt[name] ?? now, now).advanced(by: .seconds(1) / rate)
@@ -37,24 +37,24 @@ final class RateLimiter: Sendable {
     func admit(_ call: Call, _ access: Access) throws(Problem) {
         let principal = call.principal
         guard !principal.isMember else { return }
-        try take(
+        try consume(
             from: principal.token ?? "user \(principal.name)",
             Refusals.callers.partyCaller(principal.name),
             rate: settings.tokenRate
         )
         // Only tenant routes have verified that the caller belongs to the tenant.
         guard access.isOfTenant else { return }
-        try take(
+        try consume(
             from: "tenant \(call.tenant)",
             Refusals.callers.partyTenant(call.tenant),
             rate: settings.tenantRate
         )
     }
 
-    private func take(from bucket: String, _ who: Reason, rate: Int) throws(Problem) {
+    private func consume(from bucket: String, _ who: Reason, rate: Int) throws(Problem) {
         guard
             let wait = buckets.withLock({
-                $0.take(from: bucket, rate: rate, at: SystemClock.monotonic)
+                $0.consume(from: bucket, rate: rate, at: SystemClock.monotonic)
             })
         else { return }
         throw .tooOften(Refusals.routes.rateExceeded(who, rate), wait: wait)

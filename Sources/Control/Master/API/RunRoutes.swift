@@ -15,11 +15,11 @@ internal import Vocabulary
 /// The routes under `/v1/runs`, except those for logs.
 struct RunRoutes: Sendable {
     /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
-    private static let surplus = 100
+    private static let retentionMargin = 100
     /// The most runs that are read to tell whether a filtered list lacks older ones.
     private static let countLimit = 200
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -34,7 +34,7 @@ struct RunRoutes: Sendable {
             },
             Route(Endpoints.run, .role(.reader), show),
             Route(Endpoints.killRun, .to(.killRun), kill),
-            Route(Endpoints.retryRun, .to(.retryRun), retry).recognizingRepetitions,
+            Route(Endpoints.retryRun, .to(.retryRun), retry).markedIdempotent,
             Route(Endpoints.planRetry, .to(.retryRun), plan),
             Route(Endpoints.markRun, .to(.markRun), mark),
         ]
@@ -51,13 +51,13 @@ struct RunRoutes: Sendable {
         )
         // On the last page, say whether older runs have been pruned.
         if page.next == nil, let job = finder.job {
-            page.more.setting = try await trimming(job, isFiltered: finder.isFiltered)
+            page.more.setting = try await pruningSetting(job, isFiltered: finder.isFiltered)
         }
         return page
     }
 
     /// The setting that pruned the job's older runs, such as `keep.runs=100`; `nil` if none were.
-    private func trimming(_ record: ObjectRecord, isFiltered: Bool) async throws(Problem) -> String?
+    private func pruningSetting(_ record: ObjectRecord, isFiltered: Bool) async throws(Problem) -> String?
     {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
@@ -73,7 +73,7 @@ struct RunRoutes: Sendable {
             return runs.count == Self.countLimit && claims > keep.runs
                 ? "keep.runs=\(keep.runs)" : nil
         }
-        filter.limit = keep.runs + Self.surplus
+        filter.limit = keep.runs + Self.retentionMargin
         let runs = try await master.runs(filter)
         guard runs.count >= keep.runs, let newest = runs.first, let oldest = runs.last else {
             return nil
@@ -88,9 +88,9 @@ struct RunRoutes: Sendable {
         _ request: APIRequest<RunID, Nothing, Nothing>
     ) async throws(Problem) -> RunView {
         let run = try await master.logs.run(of: request.call)
-        async let said = master.logs.facts(of: run)
+        async let pendingFacts = master.logs.facts(of: run)
         var view = try await view(of: run)
-        let facts = await said
+        let facts = await pendingFacts
         view.progress = facts?.progress.map { RunView.Progress(percent: $0.percent, text: $0.text) }
         view.results = facts?.results ?? [:]
         try await RunViewer(master: master).addValues(of: run, to: &view)
@@ -101,8 +101,8 @@ struct RunRoutes: Sendable {
     /// request.
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
-        let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
-        view.unconfirmedEnd = .some(doubt.map { RunView.Doubt($0, on: run.node) })
+        let unconfirmedEnd = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
+        view.unconfirmedEnd = .some(unconfirmedEnd.map { RunView.Doubt($0, on: run.node) })
         return view
     }
 
@@ -187,7 +187,7 @@ extension RunFilter {
         states = Set(query.states.compactMap(\.known))
         node = query.node
         guard query.scheduledTime == nil || query.from == nil && query.to == nil else {
-            throw Refusals.routes.instantOrStretch()
+            throw Refusals.routes.timeOrRange()
         }
         from = query.scheduledTime ?? query.from
         through = query.scheduledTime ?? query.to

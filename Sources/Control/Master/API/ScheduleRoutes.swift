@@ -13,7 +13,7 @@ internal import Vocabulary
 
 /// `POST /v1/schedules:preview`, which uses the same code as the scheduler.
 struct ScheduleRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.previewSchedule, .role(.reader), preview)] }
 
@@ -23,7 +23,7 @@ struct ScheduleRoutes: Sendable {
         let body = request.body
         let text = try Self.cron(of: body)
         let rules = try await rules(of: body, for: text, tenant: request.call.tenant)
-        let after = try body.after.map(Self.instant) ?? master.clock.now
+        let after = try body.after.map(Self.parseTime) ?? master.clock.now
         let calendar = try await calendar(body.rules.calendar, tenant: request.call.tenant)
         let schedule: Schedule
         do throws(ScheduleError) {
@@ -73,8 +73,8 @@ struct ScheduleRoutes: Sendable {
         return spec.rules
     }
 
-    private static func instant(_ text: String) throws(Problem) -> Instant {
-        if let instant = Instant(rfc3339: text) { return instant }
+    private static func parseTime(_ text: String) throws(Problem) -> Instant {
+        if let time = Instant(rfc3339: text) { return time }
         throw Refusals.queries.notATimestamp(nil, text).at("#/after", Refusals.routes.notRfc3339())
     }
 

@@ -10,12 +10,12 @@ internal import Vocabulary
 
 /// `GET /v1/stats`, which reads only stored totals, and `GET /v1/jobs/{name}/stats`.
 struct StatsRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
             Route(Endpoints.stats, .role(.reader), list),
-            Route(Endpoints.jobStats, .role(.reader), ofJob),
+            Route(Endpoints.jobStats, .role(.reader), jobStats),
         ]
     }
 
@@ -28,7 +28,7 @@ struct StatsRoutes: Sendable {
         else {
             throw Refusals.routes.statsQueryInvalid()
         }
-        try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
+        try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
         if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
         var names = query.job.map { NameHistory($0) }
         if let job = query.job,
@@ -42,12 +42,12 @@ struct StatsRoutes: Sendable {
         return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
     }
 
-    private func ofJob(
+    private func jobStats(
         _ request: APIRequest<String, JobStatsQuery, Nothing>
     ) async throws(Problem) -> JobStatsView {
         let tenant = request.call.tenant
         let record = try await master.jobOrTombstone(request.path, in: tenant)
-        try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
+        try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
         var view = JobStatsView()
         let names = try await master.operations.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
@@ -68,9 +68,9 @@ struct StatsRoutes: Sendable {
         filter.states = [.succeeded]
         filter.limit = 100
         // Totals are keyed by name, which an earlier job may have used.
-        let born = RunTotals.day(of: record.createdAt).daysSinceEpoch
+        let creationDay = RunTotals.day(of: record.createdAt).daysSinceEpoch
         let byRun = DurationHistory(runs: try await master.runs(filter))
-        let byDay = DurationHistory(days: days.filter { $0.day.daysSinceEpoch >= born })
+        let byDay = DurationHistory(days: days.filter { $0.day.daysSinceEpoch >= creationDay })
         view.usualMilliseconds = byRun.usual ?? byDay.usual
         view.trend =
             byRun.trend(over: view.edits, from: start, at: master.clock.now)
@@ -92,7 +92,7 @@ struct StatsRoutes: Sendable {
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }
                 ?? [RunTotals.key(on: day, tenant: tenant)]
         }
-        let sums = try await master.ask { store async throws(StoreError) in
+        let sums = try await master.withStore { store async throws(StoreError) in
             try await store.ledger(keys: Array(keys.joined()))
         }
         return zip(days, keys).map { day, keys in
@@ -109,7 +109,7 @@ struct StatsRoutes: Sendable {
         let limit = page.limit ?? 100
         var range = LedgerRange(under: prefix)
         range.after += page.cursor ?? ""
-        let sums = try await master.ask { store async throws(StoreError) in
+        let sums = try await master.withStore { store async throws(StoreError) in
             try await store.ledger(in: range, limit: limit)
         }
         let items = sums.map {

@@ -10,12 +10,12 @@ internal import Vocabulary
 
 /// `GET /v1/triggers`, and `DELETE` of one trigger or of all triggers of a job.
 struct TriggerRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
             Route(Endpoints.triggers, .role(.reader), list),
-            Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelOfJob),
+            Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelAllForJob),
             Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
                 return view(of: try await master.operations.cancelStart(request.path, as: caller))
@@ -34,11 +34,11 @@ struct TriggerRoutes: Sendable {
             found = try await waiting(of: try await master.editor.record(key).uid)
         } else {
             let tenant = request.call.listedTenant
-            found = try await master.ask { store async throws(StoreError) in
+            found = try await master.withStore { store async throws(StoreError) in
                 try await store.waitingTriggers(in: tenant, limit: limit + 1)
             }
         }
-        let due = try await master.ask { store async throws(StoreError) in
+        let due = try await master.withStore { store async throws(StoreError) in
             Set(try await store.dueTriggers(perJob: .max).map(\.id))
         }
         let now = master.clock.now
@@ -57,7 +57,7 @@ struct TriggerRoutes: Sendable {
         return Listing(page, more: RestView { $0.hasMore = page.items.count < found.count })
     }
 
-    private func cancelOfJob(
+    private func cancelAllForJob(
         _ request: APIRequest<String, BatchQuery, Nothing>
     ) async throws(Problem) -> CancelledView {
         let caller = master.caller(request.call)
@@ -88,14 +88,14 @@ struct TriggerRoutes: Sendable {
     }
 
     private func waiting(of job: UID) async throws(Problem) -> [Trigger] {
-        try await master.ask { store async throws(StoreError) in
+        try await master.withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: job)
         }
     }
 }
 
 extension BlockerFinder {
-    init(_ master: MasterParts) {
+    init(_ master: MasterContext) {
         self.init(
             store: master.store,
             replica: master.replica,

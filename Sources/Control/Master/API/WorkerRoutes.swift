@@ -15,7 +15,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/workers` and `/v1/apps`.
 struct WorkerRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -97,7 +97,7 @@ struct WorkerRoutes: Sendable {
             "/v1/member/workers?tenant=\(PercentCoding.encode(tenant))",
             within: .seconds(2)
         )
-        let told = replies.flatMap { node, reply in
+        let reported = replies.flatMap { node, reply in
             let page = WorkerListing(
                 lenient: ifAvailable { try JSON.parse(reply.get().body) } ?? .null
             )
@@ -107,7 +107,7 @@ struct WorkerRoutes: Sendable {
                 return worker
             }
         }
-        let workers = Dictionary(grouping: told) { [$0.app, $0.name] }.values.compactMap { views in
+        let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values.compactMap { views in
             var newest = views.max { $0.lastSeen ?? .epoch < $1.lastSeen ?? .epoch }
             newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
             return newest

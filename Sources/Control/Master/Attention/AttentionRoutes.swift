@@ -11,7 +11,7 @@ struct AttentionRoutes: Sendable {
     /// The number of failures for which the last log line is fetched.
     private static let detailLimit = 20
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.attention, .role(.reader), list)] }
 
@@ -19,35 +19,35 @@ struct AttentionRoutes: Sendable {
         _ request: APIRequest<Nothing, AttentionQuery, Nothing>
     ) async throws(Problem) -> AttentionListView {
         let call = request.call
-        var story = TroubleStory(master, of: call.listedTenant)
-        let troubles = try await TroubleList(master, of: call.listedTenant)
-        let items = request.query.incident.map(troubles.items(of:)) ?? troubles.items
+        var details = IncidentDetails(master, of: call.listedTenant)
+        let incidents = try await CurrentIncidents(master, of: call.listedTenant)
+        let items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
         var list = AttentionListView()
-        list.items = try await detailing(
+        list.items = try await addingDetails(
             Array(items.prefix(request.query.limit ?? 50)),
-            from: troubles
+            from: incidents
         )
-        try await story.add(to: &list.items, from: troubles)
+        try await details.add(to: &list.items, from: incidents)
         list.total = items.count
-        if call.principal.clusterRole != nil { list.otherTenants = troubles.elsewhere }
+        if call.principal.clusterRole != nil { list.otherTenants = incidents.elsewhere }
         return list
     }
 
     /// Adds the run, its last log line and the failure count to each failure in `items`.
-    private func detailing(
+    private func addingDetails(
         _ items: [AttentionView],
-        from troubles: TroubleList
+        from incidents: CurrentIncidents
     ) async throws(Problem) -> [AttentionView] {
         var failures: [Int: RunRecord] = [:]
         for (index, item) in items.enumerated() where item.kind == OpenEnum(.failing) {
             guard let id = item.run else { continue }
-            failures[index] = try await master.ask { store async throws(StoreError) in
+            failures[index] = try await master.withStore { store async throws(StoreError) in
                 try await store.run(id)
             }
         }
         let first = failures.sorted { $0.key < $1.key }.prefix(Self.detailLimit).map(\.value)
         let lines = await master.logs.lastLines(of: first)
-        let counts = Dictionary(troubles.entries.map { ($0.incident.id, $0.incident.count) }) { $1 }
+        let counts = Dictionary(incidents.entries.map { ($0.incident.id, $0.incident.count) }) { $1 }
         var items = items
         for (index, run) in failures {
             items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }

@@ -14,20 +14,20 @@ struct BlockingRuns: Sendable {
     /// The number of skips examined; nearly all skips during a run are caused by that run.
     private static let skipLimit = 10
 
-    let master: MasterParts
+    let master: MasterContext
 
     /// The entries for the blocking runs among `running`, longest running first.
-    func entries(among running: [RunRecord]) async throws(Problem) -> [TroubleList.Entry] {
+    func entries(among running: [RunRecord]) async throws(Problem) -> [CurrentIncidents.Entry] {
         let now = master.clock.now
-        var entries: [TroubleList.Entry] = []
+        var entries: [CurrentIncidents.Entry] = []
         var jobs: Set<UID> = []
         for run in running.filter(\.isUnwatched) + running.reversed()
         where jobs.insert(run.key.job).inserted {
-            if !run.isUnwatched, try await !isHoldingUp(run, at: now) { continue }
+            if !run.isUnwatched, try await !isBlocking(run, at: now) { continue }
             let what =
                 run.isUnwatched
                 ? Reasons.endings.podUnwatched()
-                : Reasons.troubles.jobHeldUp(run.claimedAt, run.node)
+                : Reasons.health.jobBlocked(run.claimedAt, run.node)
             let hint = run.isUnwatched ? "rota doctor" : "rota run kill \(run.id)"
             var view = AttentionView(.blocking, job: run.name.name, what, hint: hint)
             view.run = run.id
@@ -38,7 +38,7 @@ struct BlockingRuns: Sendable {
         return entries
     }
 
-    private func isHoldingUp(_ run: RunRecord, at now: Instant) async throws(Problem) -> Bool {
+    private func isBlocking(_ run: RunRecord, at now: Instant) async throws(Problem) -> Bool {
         guard let record = try await master.replica.object(run.name), !record.isDeleted,
             record.uid == run.key.job, let job = ifValid({ try Editor.decode(record) }),
             job.spec.overlap == .forbid, job.pause(at: now) == nil
@@ -47,7 +47,7 @@ struct BlockingRuns: Sendable {
         let start = run.claimedAt.advanced(by: job.spec.flow.cooldown ?? .zero)
         let next = try await master.schedules.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
-        let skips = try await master.ask { store async throws(StoreError) in
+        let skips = try await master.withStore { store async throws(StoreError) in
             try await store.skips(
                 of: record.uid,
                 from: run.claimedAt,

@@ -18,25 +18,25 @@ enum LastFailures {
     func runs(
         of tenant: String?,
         besides known: Set<String>,
-        _ master: MasterParts
+        _ master: MasterContext
     ) async throws(Problem) -> [RunRecord] {
         let now = master.clock.now
         guard self == .store, let tenant else {
             let jobs = try await master.upcoming.summaries(of: tenant, withNext: false, at: now)
-            return try await remembered(among: jobs, besides: known, master)
+            return try await cachedFailures(among: jobs, besides: known, master)
         }
         // The store judges a job by its newest run, which may be a shard that succeeded.
-        let divided = await master.upcoming.shardedJobs(of: tenant, at: now).jobs
-        let parts = try await remembered(among: [divided], besides: known, master)
-        return try await master.ask { store async throws(StoreError) in
-            try await store.lastFailures(in: tenant) + parts
+        let shardedJobs = await master.upcoming.shardedJobs(of: tenant, at: now).jobs
+        let shards = try await cachedFailures(among: [shardedJobs], besides: known, master)
+        return try await master.withStore { store async throws(StoreError) in
+            try await store.lastFailures(in: tenant) + shards
         }
     }
 
-    private func remembered(
+    private func cachedFailures(
         among jobs: [[String: JobSummary]],
         besides known: Set<String>,
-        _ master: MasterParts
+        _ master: MasterContext
     ) async throws(Problem) -> [RunRecord] {
         let last = try await master.lastRuns(of: jobs)
         var newest: [UID] = []
@@ -47,7 +47,7 @@ enum LastFailures {
             else { continue }
             if run.id == run.newest { newest.append(job.uid) } else { hidden.append(run.id) }
         }
-        return try await master.ask { store async throws(StoreError) in
+        return try await master.withStore { store async throws(StoreError) in
             var found = try await master.facts.lastEnds(of: newest)
             for id in hidden {
                 if let run = try await store.run(id) { found.append(run) }
@@ -57,6 +57,6 @@ enum LastFailures {
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     var facts: FactFinder { FactFinder(store: store, replica: replica, schedules: schedules) }
 }

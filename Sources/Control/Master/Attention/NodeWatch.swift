@@ -25,27 +25,27 @@ final class NodeWatch: Sendable {
     }
 
     /// The number of misses before alerting: thirty seconds, so that a lone node can restart.
-    private static let patience = 15
+    private static let missLimit = 15
 
     private let state = Mutex(State())
 
     /// Since when some node has been alive, if one is.
     var aliveSince: Instant? { state.withLock(\.aliveSince) }
 
-    /// Since when no node has worked, while there is a ``trouble``.
-    var troubledSince: Instant { state.withLock(\.firstMiss) }
+    /// Since when no node has worked, while there is a ``outageReason``.
+    var outageStart: Instant { state.withLock(\.firstMiss) }
 
     /// The reason why no job starts, once the outage has lasted long enough.
-    var trouble: Reason? {
+    var outageReason: Reason? {
         state.withLock { state in
-            guard state.misses >= Self.patience else { return nil }
+            guard state.misses >= Self.missLimit else { return nil }
             return state.aliveSince == nil
                 ? Reasons.incidents.noNodeAlive() : Reasons.incidents.noRunnerAnswers()
         }
     }
 
     /// Records one check of the members.
-    func see(_ members: [Member], at now: Instant) {
+    func record(_ members: [Member], at now: Instant) {
         let nodes = members.filter { $0.role == .node && $0.isPresent }
         state.withLock { state in
             state.aliveSince = nodes.isEmpty ? nil : state.aliveSince ?? now
@@ -55,21 +55,21 @@ final class NodeWatch: Sendable {
     }
 
     /// Checks the nodes once per notifier beat, until cancelled.
-    func run(_ master: MasterParts) async {
+    func run(_ master: MasterContext) async {
         var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
         let watch = RuleWatch(master.replica)
-        let answers = Answers()
+        let results = DeliveryResults()
         await withDiscardingTaskGroup { group in
             await master.monitor.loop("node-watch", every: NotifierMachine.beat, startsAtOnce: true)
             {
                 let members = master.members
-                see(members, at: master.clock.now)
-                guard trouble != nil || alarm.isActive else { return }
+                record(members, at: master.clock.now)
+                guard outageReason != nil || alarm.isActive else { return }
                 let rules = try await watch.current()
-                for (channel, attempt) in answers.take() { alarm.hear(attempt, from: channel) }
+                for (channel, attempt) in results.take() { alarm.hear(attempt, from: channel) }
                 let deliveries = alarm.look(
-                    trouble,
-                    for: master.tenants(toTellBy: rules),
+                    outageReason,
+                    for: master.tenants(toAlertUnder: rules),
                     rules,
                     from: AlertOrigin(members) ?? AlertOrigin(),
                     at: SystemClock.wall,
@@ -77,7 +77,7 @@ final class NodeWatch: Sendable {
                 )
                 for delivery in deliveries {
                     group.addTask {
-                        answers.add(
+                        results.add(
                             await master.send(delivery, rules),
                             of: delivery.message.channelKey
                         )
@@ -87,7 +87,7 @@ final class NodeWatch: Sendable {
         }
     }
 
-    private final class Answers: Sendable {
+    private final class DeliveryResults: Sendable {
         private let byChannel = Mutex<[ObjectKey: Attempt]>([:])
 
         func add(_ attempt: Attempt, of channel: ObjectKey) {
@@ -97,7 +97,7 @@ final class NodeWatch: Sendable {
     }
 }
 
-extension MasterParts: SendingHost {
+extension MasterContext: SendingHost {
     var name: NodeName { settings.name }
     var vault: Vault { keys.keys.ring.vault }
     var members: [Member] { gossip.members }
@@ -109,7 +109,7 @@ extension MasterParts: SendingHost {
     func output(of run: RunRecord, limit: Int) -> String { "" }
 
     /// The tenants to alert; non-default ones only if an admin has set this master's address rules.
-    fileprivate func tenants(toTellBy rules: MessageRules) -> [String] {
+    fileprivate func tenants(toAlertUnder rules: MessageRules) -> [String] {
         let first = members.filter { $0.role == .master && $0.isPresent }.map(\.name).min()
         guard first ?? name == name else { return [] }
         return rules.policies.keys.filter { api.addresses != nil || $0 == Tenancy.standard }

@@ -13,19 +13,19 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// The problems of a tenant that a ``TroubleList`` finds without the notifier.
+/// The problems of a tenant that a ``CurrentIncidents`` finds without the notifier.
 struct TenantSnapshot {
     /// How long the index may search for unreadable jobs; it resumes with the next request.
-    private static let patience = Duration.milliseconds(100)
+    private static let timeout = Duration.milliseconds(100)
 
-    private(set) var entries: [TroubleList.Entry] = []
+    private(set) var entries: [CurrentIncidents.Entry] = []
     private(set) var running: [(run: RunRecord, job: JobSpec?)] = []
     private(set) var hasMoreUnschedulable = false
-    private let master: MasterParts
+    private let master: MasterContext
     private let tenant: String
 
     /// Finds the tenant's problems, given its `open` runs, newest first.
-    init(_ master: MasterParts, tenant: String, open: [RunRecord]) async throws(Problem) {
+    init(_ master: MasterContext, tenant: String, open: [RunRecord]) async throws(Problem) {
         self.master = master
         self.tenant = tenant
         var specs: [UID: JobSpec] = [:]
@@ -37,11 +37,11 @@ struct TenantSnapshot {
         await findMissingZones()
         try await findMissingValues()
         if await !master.upcoming.shardedJobs(of: tenant, at: master.clock.now).isComplete {
-            addOwn(Reasons.troubles.stillReading())
+            addMasterIncident(Reasons.health.stillReading())
         }
-        let homeless = try await UnstartableJobs(master: master, tenant: tenant).find()
-        hasMoreUnschedulable = homeless.hasMore
-        entries += homeless.entries
+        let unschedulable = try await UnstartableJobs(master: master, tenant: tenant).find()
+        hasMoreUnschedulable = unschedulable.hasMore
+        entries += unschedulable.entries
         entries += try await BlockingRuns(master: master).entries(among: open)
     }
 
@@ -52,14 +52,14 @@ struct TenantSnapshot {
     }
 
     private mutating func findUnreadable() async {
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         _ = await master.upcoming.order(of: tenant, after: master.clock.now, until: deadline)
         for name in await master.upcoming.unreadable(of: tenant) {
-            let words = Reasons.incidents.jobUnreadable()
+            let reason = Reasons.incidents.jobUnreadable()
             add(
                 .unreadable,
                 name,
-                .init(.unreadable, job: name, words, hint: "rota job show \(name)")
+                .init(.unreadable, job: name, reason, hint: "rota job show \(name)")
             )
         }
     }
@@ -68,12 +68,12 @@ struct TenantSnapshot {
     private mutating func findMissingZones() async {
         for zone in await master.upcoming.zones(of: tenant).sorted()
         where master.zones.rules(named: zone) == nil {
-            addOwn(Reasons.troubles.memberLacks(ZonePackage.reason(lacking: zone)))
+            addMasterIncident(Reasons.health.memberLacks(ZonePackage.reason(lacking: zone)))
         }
     }
 
-    private mutating func addOwn(_ trouble: Reason) {
-        var view = AttentionView(.member, trouble, hint: "rota cluster status")
+    private mutating func addMasterIncident(_ reason: Reason) {
+        var view = AttentionView(.member, reason, hint: "rota cluster status")
         view.member = master.settings.name
         add(.memberTrouble, master.settings.name.text, view)
     }
@@ -88,9 +88,9 @@ struct TenantSnapshot {
                 names.append(record.key.name)
             }
             for name in names {
-                let words = Reasons.troubles.valueMissing(kind.rawValue, name)
+                let reason = Reasons.health.valueMissing(kind.rawValue, name)
                 let hint = "rota \(kind.rawValue) show \(name)"
-                add(.valueMissing, "\(kind.rawValue)/\(name)", .init(.sealed, words, hint: hint))
+                add(.valueMissing, "\(kind.rawValue)/\(name)", .init(.sealed, reason, hint: hint))
             }
         }
     }

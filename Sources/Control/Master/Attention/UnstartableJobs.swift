@@ -24,27 +24,27 @@ struct UnstartableJobs: Sendable {
     }
 
     /// The maximum number of jobs without a node that are examined.
-    private static let lookLimit = 1_000
+    private static let scanLimit = 1_000
 
-    let master: MasterParts
+    let master: MasterContext
     let tenant: String
 
-    func find() async throws(Problem) -> (entries: [TroubleList.Entry], hasMore: Bool) {
+    func find() async throws(Problem) -> (entries: [CurrentIncidents.Entry], hasMore: Bool) {
         let members = master.gossip.members
         let nodes = members.aliveNodes.map { Candidate($0) }
         let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
         guard !names.isEmpty else { return ([], false) }
         let listed = await master.listedMembers()
-        let entries = try await waiting(names.prefix(Self.lookLimit), listed).map { job in
-            let what = Reasons.troubles.jobHomeless(job.since, job.reason)
+        let entries = try await waiting(names.prefix(Self.scanLimit), listed).map { job in
+            let what = Reasons.health.jobUnschedulable(job.since, job.reason)
             var view = AttentionView(.homeless, job: job.name, what, hint: "rota why \(job.name)")
             view.ineligibility = job.reason?.text ?? ""
             let topic = Incident.Topic(.noNode, job.name, in: tenant)
-            var entry = TroubleList.Entry(topic, view, since: job.since)
-            entry.obstacle = job.reason
+            var entry = CurrentIncidents.Entry(topic, view, since: job.since)
+            entry.ineligibility = job.reason
             return entry
         }
-        return (entries, names.count > Self.lookLimit)
+        return (entries, names.count > Self.scanLimit)
     }
 
     private func waiting(
@@ -61,7 +61,7 @@ struct UnstartableJobs: Sendable {
             records.append(record)
         }
         let uids = records.map(\.uid)
-        let (cursors, triggers) = try await master.ask { store async throws(StoreError) in
+        let (cursors, triggers) = try await master.withStore { store async throws(StoreError) in
             (try await store.cursors(of: uids), try await store.dueTriggers(perJob: 1))
         }
         var jobs: [Waiting] = []

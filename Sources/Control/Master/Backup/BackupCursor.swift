@@ -22,10 +22,10 @@ enum BackupCursor: Equatable {
             case .ledger(let key): ["in": "ledger", "after": .string(key)]
             case .timers(let last):
                 ["in": "timers", "job": .of(last?.job.text), "after": .of(last?.key.text)]
-            case .skips(let place):
+            case .skips(let position):
                 [
-                    "in": "skips", "key": Self.value(of: place.job),
-                    "from": place.from.map { .integer($0.unixMilliseconds) } ?? .null,
+                    "in": "skips", "key": Self.value(of: position.job),
+                    "from": position.from.map { .integer($0.unixMilliseconds) } ?? .null,
                 ]
             case .runs(let run): ["in": "runs", "run": run.map { .string($0.text) } ?? .null]
             case .log(let run, let rest):

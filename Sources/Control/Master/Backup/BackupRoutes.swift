@@ -16,7 +16,7 @@ struct BackupRoutes: Sendable {
     /// The size limit of a page, which a restore must send in a request of at most 4 MiB.
     private static let textLimit = 4_000_000
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -41,17 +41,17 @@ struct BackupRoutes: Sendable {
             page.contents = contents
             return (page, next)
         }
-        let mark = try await backup.begin()
+        let marker = try await backup.begin()
         // A store that is full or refused can still be backed up.
         do throws(StoreError) {
-            try await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
+            try await master.store.post([.audit(master.audit("backup.create", marker.id, call))])
         } catch {
-            master.log.warning("backup.not-audited", ["backup": mark.id, "error": "\(error)"])
+            master.log.warning("backup.not-audited", ["backup": marker.id, "error": "\(error)"])
         }
-        page.head.identity = mark.value
+        page.head.identity = marker.value
         page.head.pageFormat = Self.format
         page.head.release = rotaVersion
-        return (page, .objects(after: nil, since: mark.revision))
+        return (page, .objects(after: nil, since: marker.revision))
     }
 
     private func contents(
@@ -79,8 +79,8 @@ struct BackupRoutes: Sendable {
             page.timers = BackupCodec.text(of: timers)
             page.counts = ["timers": timers.count]
             return (page, .timers(after: last.id))
-        case .skips(let place):
-            let (skips, next) = try await backup.skips(at: place)
+        case .skips(let position):
+            let (skips, next) = try await backup.skips(at: position)
             var page = BackupContents()
             page.history = BackupCodec.text(of: skips)
             page.counts = ["skips": skips.count]
@@ -92,7 +92,7 @@ struct BackupRoutes: Sendable {
             )
             return (page.contents, next)
         case .log(let id, let rest):
-            let run = try await master.ask { store async throws(StoreError) in
+            let run = try await master.withStore { store async throws(StoreError) in
                 try await store.run(id)
             }
             var page = RunPage(origin: master.logs)

@@ -14,7 +14,7 @@ internal import Vocabulary
 struct RestoreRoutes: Sendable {
     private static let unreadable = Refusals.routes.backupPageUnreadable(rotaVersion)
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         let access = Access.to(.restoreCluster)
@@ -46,20 +46,20 @@ struct RestoreRoutes: Sendable {
         let call = request.call
         let restore = try master.operations.restore(as: master.caller(call))
         guard request.body.pageFormat == BackupRoutes.format,
-            let mark = request.body.identity.flatMap(BackupIdentity.init)
+            let marker = request.body.identity.flatMap(BackupIdentity.init)
         else { throw Self.unreadable }
         // A cluster without nodes is refused before anything is changed.
         _ = try LogRestore(master.logs)
-        try await restore.begin(mark)
-        master.log.info("restore.begun", ["backup": mark.id, "by": call.principal.name])
-        return BackupMarkView(lenient: mark.value)
+        try await restore.begin(marker)
+        master.log.info("restore.begun", ["backup": marker.id, "by": call.principal.name])
+        return BackupMarkView(lenient: marker.value)
     }
 
     private func add(
         _ request: APIRequest<String, Nothing, BackupContents>
     ) async throws(Problem) -> RestoredPageView {
         let restore = try master.operations.restore(as: master.caller(request.call))
-        let mark = try await restore.backup(request.path)
+        let marker = try await restore.backup(request.path)
         let page = request.body
         let past = try Self.read(page.history, by: BackupCodec.history)
         let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
@@ -70,7 +70,7 @@ struct RestoreRoutes: Sendable {
         if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
         if !past.isEmpty { try await restore.add(past) }
-        let taken = try await restore.add(objects, from: mark)
+        let taken = try await restore.add(objects, from: marker)
         return RestoredPageView { $0.taken = taken.map(\.description) }
     }
 

@@ -11,7 +11,7 @@ internal import Vocabulary
 /// Collects runs and their logs until the page reaches its size limit or time limit.
 struct RunPage {
     /// A log with its first page, or why there is none.
-    private typealias Opening = Result<(log: LogBackup, first: SavedLog), Problem>
+    private typealias OpenedLog = Result<(log: LogBackup, first: SavedLog), Problem>
 
     /// The number of logs requested at once, so that a silent node costs only one timeout.
     static let runLimit = 32
@@ -42,11 +42,11 @@ struct RunPage {
 
     /// Adds as many `candidates` as fit, and returns the next cursor; `nil` if there were none.
     mutating func fill(with candidates: [RunRecord]) async -> BackupCursor? {
-        let openings = await withTaskGroup(of: (Int, Opening).self) { [origin] group in
-            for (place, run) in candidates.enumerated() {
-                group.addTask { (place, await Self.open(run, rest: nil, origin)) }
+        let openings = await withTaskGroup(of: (Int, OpenedLog).self) { [origin] group in
+            for (index, run) in candidates.enumerated() {
+                group.addTask { (index, await Self.open(run, rest: nil, origin)) }
             }
-            var found: [(Int, Opening)] = []
+            var found: [(Int, OpenedLog)] = []
             for await opening in group { found.append(opening) }
             return found.sorted { $0.0 < $1.0 }.map { $0.1 }
         }
@@ -69,7 +69,7 @@ struct RunPage {
         _ run: RunRecord?
     ) async -> BackupCursor {
         guard let run else {
-            miss(id, because: "Run \(id) was pruned while its log was read.")
+            recordMissingLog(id, because: "Run \(id) was pruned while its log was read.")
             return .runs(before: id)
         }
         let left = await read(await Self.open(run, rest: rest, origin), of: id)
@@ -80,7 +80,7 @@ struct RunPage {
         _ run: RunRecord,
         rest: Range<Int64>?,
         _ origin: LogProxy
-    ) async -> Opening {
+    ) async -> OpenedLog {
         do throws(Problem) {
             var log = try await LogBackup(of: run, rest: rest, origin)
             let first = try await log.next()
@@ -91,7 +91,7 @@ struct RunPage {
     }
 
     /// Adds pages of one log, and returns the range that is left for the next request.
-    private mutating func read(_ opening: Opening, of run: RunID) async -> Range<Int64>? {
+    private mutating func read(_ opening: OpenedLog, of run: RunID) async -> Range<Int64>? {
         do throws(Problem) {
             let opened = try opening.get()
             var log = opened.log
@@ -102,12 +102,12 @@ struct RunPage {
                 add(try await log.next())
             }
             if let why = log.shortfall {
-                miss(run, because: why)
+                recordMissingLog(run, because: why)
             } else {
                 counts["logs", default: 0] += 1
             }
         } catch {
-            miss(run, because: error.detail)
+            recordMissingLog(run, because: error.detail)
         }
         return nil
     }
@@ -118,7 +118,7 @@ struct RunPage {
         byteCount += JSON.bytes(value).count
     }
 
-    private mutating func miss(_ run: RunID, because why: String) {
+    private mutating func recordMissingLog(_ run: RunID, because why: String) {
         missing.append(BackupContents.MissingLog(of: run, why: why))
         counts["logs_missing", default: 0] += 1
     }

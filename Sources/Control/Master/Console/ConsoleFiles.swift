@@ -35,7 +35,7 @@ struct ConsoleFiles: Sendable {
     }
 
     /// The styles, ``entry`` and its static imports; views load the rest on demand.
-    var firstNeeded: [String] {
+    var preloadPaths: [String] {
         var needed = Set(contents.keys.filter { !$0.hasSuffix(".js") })
         var rest = [Self.entry]
         while let path = rest.popLast() {

@@ -28,11 +28,11 @@ struct ConsoleRoutes: Sendable {
 
     private func page(_ call: Call) async -> HTTPResponse {
         // Sign-in is impossible while the store is unavailable; the console says so, and waits.
-        let isStranger: Bool
-        do { isStranger = try await sessions.principal(of: call.request).session == nil } catch {
-            isStranger = error.kind == .notSignedIn
+        let needsSignIn: Bool
+        do { needsSignIn = try await sessions.principal(of: call.request).session == nil } catch {
+            needsSignIn = error.kind == .notSignedIn
         }
-        guard !isStranger else { return .redirect(to: call.request.prefix + "/sign-in") }
+        guard !needsSignIn else { return .redirect(to: call.request.prefix + "/sign-in") }
         return HTTPResponse(
             status: 200,
             headers: [
@@ -48,7 +48,7 @@ struct ConsoleRoutes: Sendable {
     /// `prefix` is percent-encoded, and so is safe in an attribute.
     private static func html(_ files: ConsoleFiles, under prefix: String) -> String {
         let base = "\(prefix)/console/\(files.version)"
-        let links = files.firstNeeded.map { path in
+        let links = files.preloadPaths.map { path in
             let use =
                 path.hasSuffix(".js")
                 ? "modulepreload" : path.hasSuffix(".css") ? "stylesheet" : "icon"

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// The graph, grid and tree of a chain, the use of a pool, `:approve` and `:refuse`.
 struct FlowRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -26,29 +26,29 @@ struct FlowRoutes: Sendable {
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
             Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
-                guard let instant = request.query.at else { throw Refusals.starts.instantNeeded() }
+                guard let scheduledTime = request.query.at else { throw Refusals.starts.instantNeeded() }
                 let caller = master.caller(request.call)
                 return SteeredView(
                     jobs: try await master.operations.retryChain(
                         from: request.path,
-                        at: instant,
+                        at: scheduledTime,
                         as: caller
                     )
                 )
             },
             Route(Endpoints.killChain, .to(.killRun), kill),
-            answering(Endpoints.approveRun, approving: true),
-            answering(Endpoints.refuseRun, approving: false),
+            approvalRoute(Endpoints.approveRun, approving: true),
+            approvalRoute(Endpoints.refuseRun, approving: false),
         ]
     }
 
     private func graph(
         _ name: String,
-        at instant: Instant?,
+        at scheduledTime: Instant?,
         _ call: Call
     ) async throws(Problem) -> GraphView {
         let graph = try await master.operations.graph(around: name, as: master.caller(call))
-        return try await GraphViewer(master: master, graph: graph).view(around: name, at: instant)
+        return try await GraphViewer(master: master, graph: graph).view(around: name, at: scheduledTime)
     }
 
     private func grid(
@@ -80,7 +80,7 @@ struct FlowRoutes: Sendable {
         )
     }
 
-    private func answering(
+    private func approvalRoute(
         _ endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
         approving: Bool
     ) -> Route {

@@ -11,23 +11,24 @@ internal import Vocabulary
 /// Combines a graph with the stored steps of its jobs.
 struct GraphViewer {
     /// The time limit after which a grid leaves its older columns blank.
-    private static let patience = Duration.seconds(3)
+    private static let timeout = Duration.seconds(3)
 
-    let master: MasterParts
+    let master: MasterContext
     let graph: JobGraph
 
-    /// The graph around `name` at its chain's scheduled time `asked`, or at the newest if `nil`.
-    func view(around name: String, at asked: Instant?) async throws(Problem) -> GraphView {
-        let (chain, jobs, instants) = try await chain(of: name)
+    /// The graph around `name` at its chain's scheduled time `requested`, or at the newest if
+    /// `nil`.
+    func view(around name: String, at requested: Instant?) async throws(Problem) -> GraphView {
+        let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var view = GraphView()
-        view.scheduledTime = asked ?? instants.last
-        view.scheduledTimes = instants.suffix(100)
-        var items = places()
-        if let instant = view.scheduledTime {
-            let (steps, goesOn) = try await steps(of: jobs, at: instant)
+        view.scheduledTime = requested ?? scheduledTimes.last
+        view.scheduledTimes = scheduledTimes.suffix(100)
+        var items = layout()
+        if let scheduledTime = view.scheduledTime {
+            let (steps, isInProgress) = try await steps(of: jobs, at: scheduledTime)
             for (name, step) in zip(chain, steps) {
                 guard let item = items[name] else { continue }
-                items[name] = try await adding(step, at: instant, isToCome: goesOn, to: item)
+                items[name] = try await adding(step, at: scheduledTime, isChainActive: isInProgress, to: item)
             }
         }
         view.items = graph.order.compactMap { items[$0] }.map(Encoded.init)
@@ -37,19 +38,19 @@ struct GraphViewer {
 
     /// The states that ``view(around:at:)`` shows at each of the last `count` scheduled times.
     func grid(around name: String, count: Int) async throws(Problem) -> GridView {
-        let (chain, jobs, instants) = try await chain(of: name)
+        let (chain, jobs, scheduledTimes) = try await chain(of: name)
         var grid = GridView()
-        grid.scheduledTimes = instants.suffix(count)
+        grid.scheduledTimes = scheduledTimes.suffix(count)
         grid.items = chain.map { name in
             GridView.Row { row in
                 row.name = name
                 row.states = grid.scheduledTimes.map { _ in nil }
             }
         }
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
-        for (column, instant) in grid.scheduledTimes.enumerated().reversed()
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        for (column, scheduledTime) in grid.scheduledTimes.enumerated().reversed()
         where SystemClock.monotonic < deadline {
-            let (steps, goesOn) = try await steps(of: jobs, at: instant)
+            let (steps, isInProgress) = try await steps(of: jobs, at: scheduledTime)
             for (row, step) in steps.enumerated() {
                 // Most steps are finished, and need no further read.
                 grid.items[row].states[column] =
@@ -58,8 +59,8 @@ struct GraphViewer {
                     } else {
                         try await adding(
                             step,
-                            at: instant,
-                            isToCome: goesOn,
+                            at: scheduledTime,
+                            isChainActive: isInProgress,
                             to: GraphView.Step { $0.name = chain[row] }
                         ).state
                     }
@@ -71,8 +72,8 @@ struct GraphViewer {
     /// The number of downstream jobs that were skipped because `run` failed.
     func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
         let name = run.name.name
-        let meant = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
-        let jobs = graph.followers(of: name).filter(meant.contains).compactMap {
+        let expected = graph.followers(onSuccessOf: graph.chainRoots[name] ?? name)
+        let jobs = graph.followers(of: name).filter(expected.contains).compactMap {
             graph.members[$0]?.uid
         }
         return try await steps(of: jobs, at: run.key.instant).steps.count {
@@ -86,21 +87,21 @@ struct GraphViewer {
     ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
         let chain = graph.order.filter { graph.chainRoots[$0] == graph.chainRoots[name] }
         let jobs = chain.compactMap { graph.members[$0]?.uid }
-        let instants = try await master.ask { store async throws(StoreError) in
+        let scheduledTimes = try await master.withStore { store async throws(StoreError) in
             try await store.stepInstants(of: jobs[0])
         }
-        return (chain, jobs, instants)
+        return (chain, jobs, scheduledTimes)
     }
 
     private func steps(
         of jobs: [UID],
-        at instant: Instant
+        at scheduledTime: Instant
     ) async throws(Problem) -> (steps: [FlowStep?], goesOn: Bool) {
-        let steps = try await master.ask { store async throws(StoreError) in
-            try await store.steps(of: jobs.map { RunKey(job: $0, instant: instant) })
+        let steps = try await master.withStore { store async throws(StoreError) in
+            try await store.steps(of: jobs.map { RunKey(job: $0, instant: scheduledTime) })
         }
-        let goesOn = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
-        return (steps, goesOn)
+        let isInProgress = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
+        return (steps, isInProgress)
     }
 
     /// Whether code no longer declares this job or any after it, so the chain now ends before it.
@@ -110,17 +111,17 @@ struct GraphViewer {
     }
 
     /// The layout of each job by name, without its state.
-    private func places() -> [String: GraphView.Step] {
+    private func layout() -> [String: GraphView.Step] {
         var items: [String: GraphView.Step] = [:]
-        for (name, place) in graph.layout() {
+        for (name, position) in graph.layout() {
             guard let spec = graph.members[name]?.job.spec else { continue }
             items[name] = GraphView.Step { item in
                 item.name = name
                 item.after = spec.flow.after.mapValues(OpenEnum.init)
                 item.first = graph.chainRoots[name]
                 item.schedule = spec.schedule
-                item.column = place.column
-                item.row = place.row
+                item.column = position.column
+                item.row = position.row
             }
         }
         return items
@@ -128,25 +129,25 @@ struct GraphViewer {
 
     /// Adds the state of `step` to `item`.
     ///
-    /// `isToCome` says whether the chain is still going, and so may yet reach a job that has no
-    /// `step`.
+    /// `isChainActive` says whether the chain is still going, and so may yet reach a job that has
+    /// no `step`.
     private func adding(
         _ step: FlowStep?,
-        at instant: Instant,
-        isToCome: Bool,
+        at scheduledTime: Instant,
+        isChainActive: Bool,
         to item: GraphView.Step
     ) async throws(Problem) -> GraphView.Step {
         guard let (uid, job) = graph.members[item.name] else { return item }
         var step = step
         if step == nil, job.spec.flow.shards != nil {
-            step = try await master.ask { store async throws(StoreError) in
-                try await store.dividedStep(of: RunKey(job: uid, instant: instant))
+            step = try await master.withStore { store async throws(StoreError) in
+                try await store.dividedStep(of: RunKey(job: uid, instant: scheduledTime))
             }
         }
         var filter = RunFilter()
         filter.job = uid
-        filter.from = instant
-        filter.through = instant
+        filter.from = scheduledTime
+        filter.through = scheduledTime
         filter.limit = 1
         // For a sharded step, pick a run that explains why the whole step failed.
         if let step, step.phase == .ended, step.shards.count > 0 { filter.states = [step.state] }
@@ -160,7 +161,7 @@ struct GraphViewer {
             }
         )
         guard let step else {
-            item.state = OpenEnum(run.map { .run($0.state) } ?? (isToCome ? .waiting : .notRun))
+            item.state = OpenEnum(run.map { .run($0.state) } ?? (isChainActive ? .waiting : .notRun))
             return item
         }
         item.state = OpenEnum(StepState(step, run: run))

@@ -9,14 +9,14 @@ internal import Vocabulary
 
 /// Adds shards, approvals, values and manual marks to the views of runs.
 struct RunViewer {
-    let master: MasterParts
+    let master: MasterContext
 
     /// The views of `runs` for a listing.
     ///
     /// - Complexity: With shards, one store read, plus one for each scheduled time that failed.
     func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
         let live = runs.contains(where: \.state.isOpen) ? try await master.liveSessions() : []
-        let parts = try await parts(of: runs)
+        let shards = try await shards(of: runs)
         var specs: [UID: JobSpec?] = [:]
         var views: [RunView] = []
         for run in runs {
@@ -27,7 +27,7 @@ struct RunViewer {
                 view.ending = reason
                 view.reason = reason.text
             }
-            if run.cause.isPart { view.shards = parts[run.key.whole] }
+            if run.cause.isPart { view.shards = shards[run.key.unsharded] }
             if view.state == .open {
                 if specs[run.key.job] == nil {
                     specs[run.key.job] = .some(
@@ -44,19 +44,19 @@ struct RunViewer {
     }
 
     /// The overall state of each scheduled time that `runs` are shards of, where it is known.
-    func parts(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
-        let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.whole)))
+    func shards(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
+        let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.unsharded)))
         guard !keys.isEmpty else { return [:] }
-        return try await master.ask { store async throws(StoreError) in
+        return try await master.withStore { store async throws(StoreError) in
             var found: [RunKey: RunView.Parts] = [:]
             for (key, kept) in zip(keys, try await store.steps(of: keys)) {
                 let step = kept == nil ? try await store.dividedStep(of: key) : kept
                 guard let step, step.shards.count > 0 else { continue }
-                var parts = RunView.Parts()
-                parts.counts = GraphView.Parts(step.shards)
-                parts.state = OpenEnum(step.isFinished ? step.state : .open)
-                parts.failedRun = try await store.failedPart(of: step, key)?.id
-                found[key] = parts
+                var shards = RunView.Parts()
+                shards.counts = GraphView.Parts(step.shards)
+                shards.state = OpenEnum(step.isFinished ? step.state : .open)
+                shards.failedRun = try await store.failedPart(of: step, key)?.id
+                found[key] = shards
             }
             return found
         }
@@ -66,7 +66,7 @@ struct RunViewer {
     func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
         var values = run.values
         if values.inputs.isEmpty, run.cause.isPart,
-            let step = try await master.ask({ store async throws(StoreError) in
+            let step = try await master.withStore({ store async throws(StoreError) in
                 try await store.steps(of: [run.key])[0]
             })
         {
@@ -92,15 +92,15 @@ struct RunViewer {
 }
 
 extension GraphView.Parts {
-    init(_ parts: StepShards) {
+    init(_ shards: StepShards) {
         self.init()
-        count = parts.count
-        ended = parts.ended
-        failed = parts.failed.count
+        count = shards.count
+        ended = shards.ended
+        failed = shards.failed.count
     }
 }
 
 extension RunKey {
     /// The key of the first attempt at the same scheduled time, without a shard.
-    var whole: Self { Self(job: job, instant: instant) }
+    var unsharded: Self { Self(job: job, instant: instant) }
 }

@@ -16,25 +16,25 @@ internal import Vocabulary
 struct DoctorRoutes: Sendable {
     private static let storeAdvice = "rota-master store show"
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
             master.doctor.route(),
             Route(Endpoints.checks, .clusterRole(.operator)) { _ in
                 var list = Listing<FindingView, Nothing>()
-                list.items = await findings()
+                list.items = await runChecks()
                 return list
             },
         ]
     }
 
     /// The findings that need no request to other members, which run their own checks.
-    func findingsOfOthers() async -> [Finding] {
+    func checkOtherMembers() async -> [Finding] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)
         let compared = members.filter(\.isPresent).flatMap { member in
-            FleetFindings.of(
+            FleetChecks.of(
                 member,
                 clockOffset: snapshot.clockOffset(of: member),
                 lag: snapshot.lag(of: member)
@@ -42,9 +42,9 @@ struct DoctorRoutes: Sendable {
             .map { $0.about(member.name) }
         }
         return await compared
-            + askingStore {
-                try await FleetFindings.unheard(nodesWithLiveSessions(), among: members)
-                    + storeDisk()
+            + reportingStoreFailure {
+                try await FleetChecks.missingFromGossip(nodesWithLiveSessions(), among: members)
+                    + checkStoreDisk()
             }
     }
 
@@ -53,47 +53,47 @@ struct DoctorRoutes: Sendable {
     }
 
     /// Runs `find`, and reports a failed read as a finding rather than as an empty result.
-    private func askingStore(_ find: () async throws -> [Finding]) async -> [Finding] {
+    private func reportingStoreFailure(_ find: () async throws -> [Finding]) async -> [Finding] {
         do { return try await find() } catch {
             return [.fail(.store, Reasons.checks.storeFailed("\(error)"), fix: Self.storeAdvice)]
         }
     }
 
-    private func findings() async -> [Encoded<FindingView>] {
+    private func runChecks() async -> [Encoded<FindingView>] {
         let members = await master.listedMembers()
-        async let asked = master.client.ask(
+        async let pendingReplies = master.client.ask(
             members.filter(\.isPresent),
             MemberDoctor.path,
             within: MemberDoctor.patience
         )
         let snapshot = await MemberSnapshot(master)
-        var racing: [NodeName] = []
-        let stored = await askingStore {
-            racing = try await nodesWithLiveSessions()
-            return try await store() + master.notifierTroubles(of: nil).map(Finding.of) + alerting()
+        var liveNodes: [NodeName] = []
+        let stored = await reportingStoreFailure {
+            liveNodes = try await nodesWithLiveSessions()
+            return try await checkStore() + master.notifierIncidents(of: nil).map(Finding.of) + checkAlerting()
         }
-        var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")
-        items += await askingStore {
+        var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
+        items += await reportingStoreFailure {
             try await master.operations.restoreTrouble().map {
                 [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
         }.views(of: "")
-        let replies = await asked
+        let replies = await pendingReplies
         for member in members {
-            var seen = FleetFindings.of(
+            var seen = FleetChecks.of(
                 member,
                 clockOffset: snapshot.clockOffset(of: member),
                 lag: snapshot.lag(of: member)
             )
             switch replies[member.name] {
             case .failure(let error): seen.append(.unreached(member.name, error))
-            case .success(let answer):
-                guard let own = MemberDoctor.findings(in: answer) else {
+            case .success(let response):
+                guard let own = MemberDoctor.findings(in: response) else {
                     seen.append(
                         .warn(
                             .versions,
-                            Reasons.checks.noSelfCheck(answer.status),
-                            fix: FleetFindings.update
+                            Reasons.checks.noSelfCheck(response.status),
+                            fix: FleetChecks.upgradeHint
                         )
                     )
                     break
@@ -107,7 +107,7 @@ struct DoctorRoutes: Sendable {
     }
 
     /// The findings about problems that keep alerts from being delivered.
-    private func alerting() async throws -> [Finding] {
+    private func checkAlerting() async throws -> [Finding] {
         let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             Finding.of(
@@ -129,26 +129,26 @@ struct DoctorRoutes: Sendable {
             }
     }
 
-    private func store() async throws -> [Finding] {
-        let findings =
+    private func checkStore() async throws -> [Finding] {
+        let results =
             try await master.store.examine().map {
                 Finding.warn(.store, $0, fix: Self.storeAdvice)
-            } + storeDisk()
+            } + checkStoreDisk()
         let members = await master.listedMembers().filter(\.isPresent)
         let connections = try await master.store.connectionBudget().map {
             [
-                FleetFindings.connections(
+                FleetChecks.connections(
                     $0,
                     members: members.count,
                     nodes: members.count { $0.role == .node }
                 )
             ]
         }
-        return (findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings)
+        return (results.isEmpty ? [.ok(.store, "the store reports no trouble")] : results)
             + (connections ?? [])
     }
 
-    private func storeDisk() throws -> [Finding] {
+    private func checkStoreDisk() throws -> [Finding] {
         guard case .sqlite(let path) = try StoreURL(master.settings.storeURL),
             let (free, total) = DiskSpace.bytes(at: path)
         else { return [] }
@@ -156,6 +156,6 @@ struct DoctorRoutes: Sendable {
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     var doctor: MemberDoctor { MemberDoctor(settings, services, client: client) }
 }

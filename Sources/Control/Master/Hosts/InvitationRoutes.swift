@@ -15,12 +15,12 @@ internal import Vocabulary
 
 /// The routes of a cluster with a certificate authority; a plain HTTP cluster gives out no secret.
 struct InvitationRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
             Route(Endpoints.authority, .open) { _ async throws(Problem) in
-                .other(.text(try trusted()))
+                .other(.text(try trustedCertificate()))
             },
             Route(Endpoints.invite, .clusterRole(.admin), invite),
             Route(Endpoints.join, .open) { request async throws(Problem) in
@@ -33,7 +33,7 @@ struct InvitationRoutes: Sendable {
         ]
     }
 
-    private func trusted() throws(Problem) -> String {
+    private func trustedCertificate() throws(Problem) -> String {
         guard let pem = master.client.certificates?.trusted.pem else {
             throw Refusals.hosts.noAuthority()
         }
@@ -41,7 +41,7 @@ struct InvitationRoutes: Sendable {
     }
 
     private func authority() throws(Problem) -> CertificateAuthority {
-        _ = try trusted()
+        _ = try trustedCertificate()
         do throws(MemberError) {
             if let authority = try master.client.certificates?.authority() { return authority }
         } catch {
@@ -67,20 +67,20 @@ struct InvitationRoutes: Sendable {
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.usedKey) }
         let invitation = Invitation(
             address: master.address,
-            authority: try trusted(),
+            authority: try trustedCertificate(),
             ticket: ticket
         )
         let text = invitation.text.shellQuoted
-        let word = invited.word
-        try await Ledger(master.store).post([.audit(master.audit("invitation.create", word, call))])
-        master.log.info("invitation.made", ["role": word, "by": call.principal.name])
+        let roleName = invited.word
+        try await Ledger(master.store).post([.audit(master.audit("invitation.create", roleName, call))])
+        master.log.info("invitation.made", ["role": roleName, "by": call.principal.name])
         var view = InvitationView()
         view.text = invitation.text
         view.role = OpenEnum(invited)
         view.command =
             role == nil
             ? "rota context add fleet --invitation \(text) --token-file -"
-            : "rota-\(word) join \(text)"
+            : "rota-\(roleName) join \(text)"
         view.expires = ticket?.expiry
         view.isForOneHost = master.settings.storeURL.hasPrefix("sqlite:")
         return view
@@ -105,7 +105,7 @@ struct InvitationRoutes: Sendable {
         }) {
             throw Refusals.hosts.memberNameTaken(taken.name, "\(taken.address)")
         }
-        let store = try await master.ask { store async throws(StoreError) in
+        let store = try await master.withStore { store async throws(StoreError) in
             try await store.identify()
         }
         let entry = master.audit("invitation.use", names.joined(separator: ","), call)
@@ -113,7 +113,7 @@ struct InvitationRoutes: Sendable {
         var admission = AdmissionView()
         admission.secrets.keys = ring.text
         admission.secrets.storeURL = master.settings.store.current()
-        admission.secrets.authority = try trusted()
+        admission.secrets.authority = try trustedCertificate()
         admission.secrets.authorityKey = ticket.role == .master ? try authority().key.pem : nil
         admission.storeID = store.id
         admission.seenAt = call.request.peer

@@ -15,10 +15,10 @@ internal import Vocabulary
 /// Every step is idempotent, so an interrupted removal is finished by repeating the request.
 struct MemberRemover: Sendable {
     /// How long to wait for the other members at each step of the key rotation.
-    private static let patience = Duration.seconds(20)
+    private static let timeout = Duration.seconds(20)
     private static let interval = Duration.milliseconds(200)
 
-    let master: MasterParts
+    let master: MasterContext
     let name: NodeName
 
     /// Removes the member, and returns what was done.
@@ -37,7 +37,7 @@ struct MemberRemover: Sendable {
         view.name = name
         view.lostRuns = lost
         view.key = Int(key.rawValue)
-        view.sameHostMembers = await othersOfItsHost()
+        view.sameHostMembers = await stoppedMembersOnHost()
         view.hadAuthorityKey = role == .master && master.settings.tls?.authorityKeyFile != nil
         return view
     }
@@ -45,8 +45,8 @@ struct MemberRemover: Sendable {
     /// Throws unless the member is known and gone; returns its role if that is still known.
     private func requireGone() async throws(Problem) -> MemberRole? {
         let member = master.gossip.members.first { $0.name == name }
-        guard member?.isPresent != true else { throw Refusals.hosts.memberStillThere(name, true) }
-        let record = try await master.ask { store async throws(StoreError) in
+        guard member?.isPresent != true else { throw Refusals.hosts.memberStillActive(name, true) }
+        let record = try await master.withStore { store async throws(StoreError) in
             try await store.object(MemberDocument.key(of: name))
         }
         guard member != nil || record?.isDeleted == false else {
@@ -57,7 +57,7 @@ struct MemberRemover: Sendable {
     }
 
     /// The member that `init` or `join` set up on the same host, if it is gone as well.
-    private func othersOfItsHost() async -> [NodeName] {
+    private func stoppedMembersOnHost() async -> [NodeName] {
         await master.listedMembers().filter { !$0.isPresent }.map(\.name).filter {
             $0.text == "\(name)-master" || "\($0)-master" == name.text
         }
@@ -70,23 +70,23 @@ struct MemberRemover: Sendable {
         for session in try await sessions() where session.isLive {
             // The node's runs may continue unseen for as long as it may trust its session.
             if !session.isGone { try await pause(session.term * 1.2) }
-            _ = try await master.ask { store async throws(StoreError) in
+            _ = try await master.withStore { store async throws(StoreError) in
                 try await store.expire(session.id, observed: session.beat)
             }
         }
         let left = try await sessions()
         guard !left.contains(where: \.isLive) else {
-            throw Refusals.hosts.memberStillThere(name, false)
+            throw Refusals.hosts.memberStillActive(name, false)
         }
         let busy = left.filter { $0.openRuns > 0 }.map(\.id)
         guard !busy.isEmpty else { return 0 }
-        return try await master.ask { store async throws(StoreError) in
+        return try await master.withStore { store async throws(StoreError) in
             try await takeOver(busy, in: store)
         }
     }
 
     private func sessions() async throws(Problem) -> [LockLease.SessionView] {
-        try await master.ask { store async throws(StoreError) in try await store.sessions() }.filter
+        try await master.withStore { store async throws(StoreError) in try await store.sessions() }.filter
         { $0.node.name == name }
     }
 
@@ -98,13 +98,13 @@ struct MemberRemover: Sendable {
         _ dead: [SessionID],
         in store: any LeaseStore
     ) async throws(StoreError) -> Int {
-        let heir = NodeIdentity(
+        let identity = NodeIdentity(
             name: name,
             bootID: BootIdentity.current,
             processID: Machine.processID,
             address: master.address
         )
-        let own = try await store.openSession(heir, term: .seconds(10))
+        let own = try await store.openSession(identity, term: .seconds(10))
         var count = 0
         for session in dead {
             // Runs with an outage grace may still be alive. Any node takes them over when it ends.
@@ -132,7 +132,7 @@ struct MemberRemover: Sendable {
             try await keys.change { ring throws(KeyRingError) in try ring.using(new) }
         }
         for id in old {
-            try await waitForAll { $0.maySeal(with: id) }
+            try await waitForAll { $0.mayEncrypt(with: id) }
             _ = try await changeKeys { keys async throws(KeyChangeError) in
                 try await keys.change { ring throws(KeyRingError) in
                     ring[id] == nil ? ring : try ring.removing(id)
@@ -142,10 +142,10 @@ struct MemberRemover: Sendable {
     }
 
     private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws(Problem) {
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
-        while case let holders = await KeyHolders.ask(master), !late(holders).isEmpty {
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        while case let holders = await KeyHolders.fetch(master), !late(holders).isEmpty {
             guard SystemClock.monotonic < deadline else {
-                throw Refusals.hosts.removedKeyHolds(name, holders.words(late(holders)))
+                throw Refusals.hosts.removedKeyStillValid(name, holders.describe(late(holders)))
             }
             try await pause(Self.interval)
         }
@@ -163,7 +163,7 @@ struct MemberRemover: Sendable {
 
     private func pause(_ time: Duration) async throws(Problem) {
         guard await Task.pause(for: time) else {
-            throw Refusals.hosts.removalCutShort(name)
+            throw Refusals.hosts.removalInterrupted(name)
         }
     }
 }

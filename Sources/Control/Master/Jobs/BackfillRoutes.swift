@@ -10,7 +10,7 @@ internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:backfill`, and the routes under `/v1/backfills`.
 struct BackfillRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -112,10 +112,10 @@ extension BackfillStatusView {
         for state in ItemState.allCases {
             counts[state.word] = progress.items.count { $0.state == state }
         }
-        let goesOn = count(of: .waiting) + count(of: .running) > 0
+        let isInProgress = count(of: .waiting) + count(of: .running) > 0
         let hasGaps = count(of: .failed) + count(of: .cut) + count(of: .notRun) > 0
         state = OpenEnum(
-            goesOn ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
+            isInProgress ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
         )
         items = progress.items.map { found in
             Item { item in

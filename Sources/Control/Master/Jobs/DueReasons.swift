@@ -15,7 +15,7 @@ package final class DueReasons: Catalogue {
     )
     package let byTimers = PlainSentence("by-timers", "by timers")
     package let byWebhook = PlainSentence("by-webhook", "by its webhook")
-    package let onlyByHand = PlainSentence("only-by-hand", "only by hand")
+    package let manualOnly = PlainSentence("only-by-hand", "only by hand")
     package let dueUnknown = Sentence<Reason>(
         "due-unknown",
         "nobody can tell here: this master {lack}"

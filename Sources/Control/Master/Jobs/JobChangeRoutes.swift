@@ -10,7 +10,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/jobs` that change something.
 struct JobChangeRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -42,14 +42,14 @@ struct JobChangeRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, ObjectRequest<JobSpec>>
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
-        let basis = try call.basis(orVersion: request.body.version)
+        let expectation = try call.expectation(orVersion: request.body.version)
         try call.checkTenant(request.body.tenant)
         let job: WrittenObject
         do throws(Problem) {
             job = try await master.operations.replaceJob(
                 request.path,
                 with: request.body.spec.value,
-                expecting: basis,
+                expecting: expectation,
                 as: master.caller(call),
                 try call.intent(request.query)
             )
@@ -67,7 +67,7 @@ struct JobChangeRoutes: Sendable {
         let record = try await master.operations.patchJob(
             request.path,
             with: request.body.spec.value,
-            expecting: try Conditions(call.request).demanded().expectation,
+            expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),
             try call.intent(request.query)
         )
@@ -80,7 +80,7 @@ struct JobChangeRoutes: Sendable {
         let call = request.call
         let record = try await master.operations.removeJob(
             request.path,
-            expecting: try Conditions(call.request).demanded().expectation,
+            expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),
             try call.intent(request.query)
         )

@@ -24,20 +24,20 @@ struct JobPage {
     }
 
     /// The most jobs scanned for one page of `q`; if few match, the page is short and has a `next`.
-    private static let lookLimit = 5_000
+    private static let scanLimit = 5_000
     private static let fields = JobView.table.names.filter { $0 != TrialQuery.name }
 
-    let master: MasterParts
+    let master: MasterContext
     let call: Call
     let query: JobsQuery
 
-    func answer() async throws(Problem) -> HTTPResponse {
+    func response() async throws(Problem) -> HTTPResponse {
         let limit = query.page.limit ?? 50
         let filter = try JobFilter(query.text)
         let revision = await master.replica.position().revision
         let found =
             query.search.needsAllJobs ? try await search(limit) : try await browse(filter, limit)
-        let page = try await texts(of: found.page)
+        let page = try await encoded(of: found.page)
         var listing = JobListing()
         listing.next = page.next
         listing.more.list = ListRevisionView(revision)
@@ -62,8 +62,8 @@ struct JobPage {
     private func browse(_ filter: JobFilter, _ limit: Int) async throws(Problem) -> Found {
         var page = ListPage<ObjectRecord>(limit: limit)
         var after = ListCursor.key(query.page, call, .job)
-        var looked = 0
-        reading: while looked < Self.lookLimit {
+        var scanned = 0
+        reading: while scanned < Self.scanLimit {
             let records = try await master.replica.page(
                 of: .job,
                 in: call.listedTenant,
@@ -80,7 +80,7 @@ struct JobPage {
                 }
                 after = record.key
             }
-            looked += records.count
+            scanned += records.count
         }
         page.next = after.map { ListCursor.text($0, call) }
         return Found(page: page)
@@ -110,7 +110,7 @@ struct JobPage {
     }
 
     /// The JSON of as many `jobs` as fit on the page once their status and runs are added.
-    private func texts(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
+    private func encoded(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
         let paths = (query.search.fields ?? []).map {
             $0.split(separator: ".").map(String.init)[...]
         }
@@ -118,8 +118,8 @@ struct JobPage {
             throw Refusals.routes.noSuchJobField((wrong.first ?? "").showingTheInvisible)
         }
         let viewer = JobViewer(master: master, viewer: call.principal, detail: query.search.detail)
-        var texts = ListPage<[UInt8]>(next: jobs.next)
-        guard !jobs.items.isEmpty else { return texts }
+        var encoded = ListPage<[UInt8]>(next: jobs.next)
+        guard !jobs.items.isEmpty else { return encoded }
         let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
@@ -131,31 +131,31 @@ struct JobPage {
                 language: viewer.detail.wording.language
             )
             if paths.isEmpty,
-                let known = master.jobTexts.text(of: record.uid, from: source, at: now)
+                let known = master.jobJSONCache.text(of: record.uid, from: source, at: now)
             {
-                guard texts.add(known, bytes: known.count, cursor: cursor) else { break }
+                guard encoded.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
             let view = try await viewer.view(record, recent, at: now)
             let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
             if paths.isEmpty {
-                master.jobTexts.store(bytes, view, of: record.uid, from: source, at: now)
+                master.jobJSONCache.store(bytes, view, of: record.uid, from: source, at: now)
             }
-            guard texts.add(bytes, bytes: bytes.count, cursor: cursor) else { break }
+            guard encoded.add(bytes, bytes: bytes.count, cursor: cursor) else { break }
         }
-        return texts
+        return encoded
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     func recentRuns(of jobs: [ObjectRecord], count: Int) async throws(Problem) -> RecentRuns {
-        try await ask { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             try await store.recentRuns(of: jobs.map(\.uid), count: max(1, count))
         }
     }
 
     func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
-        try await ask { _ async throws(StoreError) in
+        try await withStore { _ async throws(StoreError) in
             try await lastRuns.all(of: jobs, hasAllEvents: gossip.members.lacking(.runEvents).isEmpty)
         }
     }

@@ -10,13 +10,13 @@ internal import Vocabulary
 
 /// The routes under `/v1/jobs` that change nothing.
 struct JobRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
             Route(Endpoints.jobs, .role(.reader), replying: list),
             Route(Endpoints.job, .role(.reader), replying: show),
-            Route(Endpoints.scheduledTimesOfJob, .role(.reader), instants),
+            Route(Endpoints.scheduledTimesOfJob, .role(.reader), scheduledTimes),
         ]
     }
 
@@ -26,12 +26,12 @@ struct JobRoutes: Sendable {
         let call = request.call
         if request.query.watch.isWatching {
             if let name = request.query.search.query.first?.name {
-                throw Refusals.routes.watchTakesNo(name)
+                throw Refusals.routes.invalidWithWatch(name)
             }
             return .other(try await FeedAnswer.make(for: call, feed: master.feed, kinds: [.job]))
         }
         try await ReadYourWrites.wait(for: call, feed: master.feed)
-        return .other(try await JobPage(master: master, call: call, query: request.query).answer())
+        return .other(try await JobPage(master: master, call: call, query: request.query).response())
     }
 
     private func show(
@@ -45,10 +45,10 @@ struct JobRoutes: Sendable {
         var view = try await viewer.view(record)
         view.status.codedWarnings += try await master.operations.clientWarnings(of: key)
         view.status.warnings = view.status.codedWarnings.map(\.text)
-        return .json(view, headers: record.tags)
+        return .json(view, headers: record.versionHeaders)
     }
 
-    private func instants(
+    private func scheduledTimes(
         _ request: APIRequest<String, InstantsQuery, Nothing>
     ) async throws(Problem) -> InstantsView {
         let query = request.query
@@ -64,7 +64,7 @@ struct JobRoutes: Sendable {
         }
         return InstantsView { view in
             view.items = due.prefix(query.count ?? 10).filter { $0 <= query.to ?? $0 }
-            view.scheduleDescription = job.spec.words(for: schedule)
+            view.scheduleDescription = job.spec.scheduleText(for: schedule)
             view.timeZone = schedule?.zoneName
             view.pause = job.pause(at: now).map(PauseView.init)
         }
@@ -72,14 +72,14 @@ struct JobRoutes: Sendable {
 }
 
 extension Schedule {
-    /// The next `count` scheduled times after `instant`, or fewer if the schedule ends.
-    func upcoming(_ count: Int, after instant: Instant) -> [Instant] {
-        var instants: [Instant] = []
-        var last = instant
-        while instants.count < count, let next = next(after: last) {
-            instants.append(next)
+    /// The next `count` scheduled times after `time`, or fewer if the schedule ends.
+    func upcoming(_ count: Int, after time: Instant) -> [Instant] {
+        var scheduledTimes: [Instant] = []
+        var last = time
+        while scheduledTimes.count < count, let next = next(after: last) {
+            scheduledTimes.append(next)
             last = next
         }
-        return instants
+        return scheduledTimes
     }
 }

@@ -10,25 +10,25 @@ extension JobSpec {
     /// Describes in words when the job is due.
     ///
     /// If the job has a schedule but `schedule` is `nil`, a calendar or its time zone is missing.
-    func words(for schedule: Schedule?, in language: Language = .english) -> String {
-        if let reason = reasonInPlace(of: schedule) { return reason.text }
-        let words = schedule?.summary(in: language, cooldown: flow.cooldown) ?? ""
-        guard let use = rules.calendar else { return words }
+    func scheduleText(for schedule: Schedule?, in language: Language = .english) -> String {
+        if let reason = reasonInstead(of: schedule) { return reason.text }
+        let text = schedule?.summary(in: language, cooldown: flow.cooldown) ?? ""
+        guard let use = rules.calendar else { return text }
         return switch language {
-        case .english: "\(words), \(use.words)"
-        case .chinese: "\(words)，按日历 \(use.names.joined(separator: "、"))"
+        case .english: "\(text), \(use.words)"
+        case .chinese: "\(text)，按日历 \(use.names.joined(separator: "、"))"
         }
     }
 
     /// The message to show if `schedule` does not say when the job is due; otherwise `nil`.
-    func reasonInPlace(of schedule: Schedule?) -> Reason? {
+    func reasonInstead(of schedule: Schedule?) -> Reason? {
         if isFollower { return Reasons.due.dueAfter(flow.jobsBefore) }
         if case .ping(let task) = task {
             return Reasons.due.expectsPings(task.schedule, task.schedule == nil ? task.period : nil)
         }
         guard self.schedule != nil else {
             if hook != nil { return Reasons.due.byWebhook() }
-            return timers == nil ? Reasons.due.onlyByHand() : Reasons.due.byTimers()
+            return timers == nil ? Reasons.due.manualOnly() : Reasons.due.byTimers()
         }
         guard schedule == nil else { return nil }
         return rules.calendar.map { Reasons.due.notDueWithoutCalendar($0.names) }

@@ -15,7 +15,7 @@ internal import Vocabulary
 
 /// Adds to a job's record what the master knows of its runs and its schedule.
 struct JobViewer {
-    let master: MasterParts
+    let master: MasterContext
     let viewer: Principal
     var detail = JobDetailQuery()
     private let defaults = TenantDefaults()
@@ -52,8 +52,8 @@ struct JobViewer {
             view.status.pingStart = try await master.store.pingState(of: record.uid).started
         }
         view.status.next = try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
-        view.status.scheduleText = job.spec.words(for: schedule, in: detail.wording.language)
-        view.status.codedScheduleText = job.spec.reasonInPlace(of: schedule)
+        view.status.scheduleText = job.spec.scheduleText(for: schedule, in: detail.wording.language)
+        view.status.codedScheduleText = job.spec.reasonInstead(of: schedule)
         return view
     }
 
@@ -116,12 +116,12 @@ struct JobViewer {
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
         if let last = runs.first, last.cause.isPart {
-            let speaker = try await master.ask { store async throws(StoreError) in
+            let representative = try await master.withStore { store async throws(StoreError) in
                 try await store.speaking(for: last)
             }
-            if speaker != last { status.last = RunView(speaker) }
-            status.last?.shards = try await RunViewer(master: master).parts(of: [last])[
-                last.key.whole
+            if representative != last { status.last = RunView(representative) }
+            status.last?.shards = try await RunViewer(master: master).shards(of: [last])[
+                last.key.unsharded
             ]
         }
         if runCount > 0 { status.runs = views.map(JobView.BriefRun.init) }
@@ -141,7 +141,7 @@ private actor TenantDefaults {
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     /// The response for a job whose spec was saved, with a preview of its schedule.
     func reply(
         withSaved record: ObjectRecord,
@@ -189,6 +189,6 @@ extension MasterParts {
         }
         job.isDryRun = request.query.isDryRun
         job.status.warnings = job.status.codedWarnings.map(\.text)
-        return .changed(job, request.query, status: status, headers: record.tags)
+        return .changed(job, request.query, status: status, headers: record.versionHeaders)
     }
 }

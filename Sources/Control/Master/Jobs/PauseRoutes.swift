@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:pause` and `:resume`.
 struct PauseRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:rename`.
 struct RenameRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.renameJob, .to(.editJob), replying: rename)] }
 

@@ -12,7 +12,7 @@ internal import Vocabulary
 
 /// `POST /v1/jobs/NAME/runs` and `POST /v1/runs`.
 struct StartRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -51,17 +51,17 @@ struct StartRoutes: Sendable {
         }
         spec["retries"] = 0
         _ = try await operations.addJob(name, .object(spec), as: caller)
-        let answer: Result<StartView, Problem>
+        let result: Result<StartView, Problem>
         do throws(Problem) {
             let trigger = try await operations.start(name, expecting: .anything, as: caller, id)
-            answer = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
-        } catch { answer = .failure(error) }
+            result = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
+        } catch { result = .failure(error) }
         _ = try await operations.removeJob(name, expecting: .anything, as: caller)
-        return try answer.get()
+        return try result.get()
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     /// A start that has just been made, with its run if a node claims it within `wait`.
     func view(ofNew trigger: Trigger, waiting wait: Duration) async -> StartView {
         var start = StartView()

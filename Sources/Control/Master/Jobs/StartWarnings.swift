@@ -10,7 +10,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-extension MasterParts {
+extension MasterContext {
     /// The number of a job's latest runs that are searched for one that may still be alive.
     private static let searchedRuns = 5
 
@@ -58,8 +58,8 @@ extension MasterParts {
     /// Warns of starts that still wait although the job's schedule has ended.
     func waitingWarnings(of job: ObjectRecord) async -> [Reason] {
         await warnings {
-            let stretches = try JobDocument.decodeBody(job.body).stretches
-            guard stretches.contains(where: { $0.schedule != nil }) else { return [] }
+            let periods = try JobDocument.decodeBody(job.body).stretches
+            guard periods.contains(where: { $0.schedule != nil }) else { return [] }
             let count = try await store.waitingTriggers(of: job.uid).count
             return count == 0 ? [] : [Reasons.warnings.startsStillWait(count, job.key.name)]
         }

@@ -10,7 +10,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/jobs/{name}/versions`.
 struct VersionRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [

@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/audience` and `GET /v1/channels/{name}/use`.
 struct AudienceRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [

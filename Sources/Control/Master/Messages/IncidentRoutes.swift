@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/incidents` and `/v1/silences`.
 struct IncidentRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -26,9 +26,9 @@ struct IncidentRoutes: Sendable {
     private func incidents(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> IncidentListing {
-        let troubles = try await TroubleList(master, of: request.call.listedTenant)
-        let open = request.query.slice(of: troubles.entries, by: \.incident.place)
-        return open.listing(of: troubles.views(of: Array(open.items)))
+        let current = try await CurrentIncidents(master, of: request.call.listedTenant)
+        let open = request.query.slice(of: current.entries, by: \.incident.sortKey)
+        return open.listing(of: current.views(of: Array(open.items)))
     }
 
     private func silences(
@@ -42,7 +42,7 @@ struct IncidentRoutes: Sendable {
     private func acknowledge(
         _ request: APIRequest<String, Nothing, QuietRequest>
     ) async throws(Problem) -> SilenceView {
-        let open = try await TroubleList(master, of: request.call.tenant).entries
+        let open = try await CurrentIncidents(master, of: request.call.tenant).entries
         return SilenceView(
             try await master.operations.acknowledge(
                 request.path,
@@ -71,5 +71,5 @@ struct IncidentRoutes: Sendable {
 
 extension Incident {
     /// The sort key for paging; it omits the start of an unstored incident, which keeps changing.
-    fileprivate var place: String { (isStored ? since.description : "seen") + id }
+    fileprivate var sortKey: String { (isStored ? since.description : "seen") + id }
 }

@@ -14,7 +14,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/messages`, and the test of a channel.
 struct MessageRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
     private var log: MessageLog { master.operations.messages }
 
     var routes: [Route] {
@@ -23,7 +23,7 @@ struct MessageRoutes: Sendable {
             Route(Endpoints.sendMessage, .to(.sendMessage), replying: send),
             Route(Endpoints.message, .role(.reader), show),
             Route(Endpoints.resendMessage, .to(.sendMessage), replying: resend),
-            Route(Endpoints.receipt, .open, receive),
+            Route(Endpoints.receipt, .open, recordReceipt),
             Route(Endpoints.testChannel, .to(.sendMessage), replying: test),
         ]
     }
@@ -68,7 +68,7 @@ struct MessageRoutes: Sendable {
             key: call.request.header("idempotency-key"),
             as: master.caller(call)
         )
-        return try await answer(ids, within: request.query.wait, call)
+        return try await response(ids, within: request.query.wait, call)
     }
 
     private func resend(
@@ -80,7 +80,7 @@ struct MessageRoutes: Sendable {
             key: call.request.header("idempotency-key"),
             as: master.caller(call)
         )
-        return try await answer([id], within: request.query.wait, call)
+        return try await response([id], within: request.query.wait, call)
     }
 
     private func test(
@@ -100,10 +100,10 @@ struct MessageRoutes: Sendable {
             isTest: true,
             as: master.caller(call)
         )
-        return try await answer(ids, within: .seconds(3), call)
+        return try await response(ids, within: .seconds(3), call)
     }
 
-    private func answer(
+    private func response(
         _ ids: [String],
         within wait: Duration,
         _ call: Call
@@ -118,7 +118,7 @@ struct MessageRoutes: Sendable {
     }
 
     /// Records a delivery receipt, sent as a form by Twilio or as `{"status": "delivered"}`.
-    private func receive(
+    private func recordReceipt(
         _ request: APIRequest<ReceiptPath, Nothing, Nothing>
     ) async throws(Problem) -> EmptyView {
         let id = request.path.message

@@ -16,7 +16,7 @@ internal import Vocabulary
 struct MessageRuleRoutes: Sendable {
     private static let week = Duration.seconds(7 * 86_400)
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -67,12 +67,12 @@ struct MessageRuleRoutes: Sendable {
             )
         }
         let language: MessageLanguage? = body.language.map(MessageLanguage.init) ?? .english
-        let words = AlertWords(
+        let wording = AlertWords(
             language: language,
             origin: AlertOrigin(master.gossip.members) ?? AlertOrigin()
         )
         return FilledView(
-            words.document(of: incident, by: MessageTemplate(spec, language: language))
+            wording.document(of: incident, by: MessageTemplate(spec, language: language))
         )
     }
 
@@ -85,8 +85,8 @@ struct MessageRuleRoutes: Sendable {
         let rules = try await master.operations.messageRules(caller)
         for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
             guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
-            let place = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
-            throw .fault(Problem.noSuch("channel", name.plain).reason, at: place)
+            let pointer = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
+            throw .fault(Problem.noSuch("channel", name.plain).reason, at: pointer)
         }
         return try await simulation(
             of: rules.with(draft, in: caller.tenant) { _ in false },
@@ -96,23 +96,23 @@ struct MessageRuleRoutes: Sendable {
         )
     }
 
-    /// Simulates the `tried` rules, and lists the jobs that no rule in `all` covers.
+    /// Simulates the `simulated` rules, and lists the jobs that no rule in `all` covers.
     private func simulation(
-        of tried: MessageRules,
+        of simulated: MessageRules,
         within all: MessageRules,
         over age: Duration,
         _ caller: Caller
     ) async throws(Problem) -> SimulationView {
         let start = master.clock.now.advanced(by: .zero - age)
         var view = SimulationView(
-            try await master.operations.simulatePolicies(of: tried, since: start, as: caller)
+            try await master.operations.simulatePolicies(of: simulated, since: start, as: caller)
         )
         var coverage = AlertCoverage(all)
-        let unheard = try await master.jobs(in: caller.tenant).filter {
+        let uncovered = try await master.jobs(in: caller.tenant).filter {
             !coverage.covers($0.key, owner: $0.writtenOwner, labels: $0.writtenLabels)
         }
-        view.uncoveredJobs = unheard.firstNames
-        view.uncoveredCount = unheard.count
+        view.uncoveredJobs = uncovered.firstNames
+        view.uncoveredCount = uncovered.count
         return view
     }
 }

@@ -14,13 +14,13 @@ internal import Vocabulary
 struct AgendaRoutes: Sendable {
     private static let dayLimit = 31
     /// The time limit for each of the three steps, after which the response is marked incomplete.
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.agenda, .role(.reader), agenda)] }
 
-    private static var deadline: MonotonicInstant { SystemClock.monotonic.advanced(by: patience) }
+    private static var deadline: MonotonicInstant { SystemClock.monotonic.advanced(by: timeout) }
 
     private func agenda(
         _ request: APIRequest<Nothing, AgendaQuery, Nothing>
@@ -93,9 +93,9 @@ struct AgendaRoutes: Sendable {
                 return
             }
             if index.isMultiple(of: step) {
-                let part = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
-                recent = try await master.ask { store async throws(StoreError) in
-                    try await store.recentRuns(of: part, count: DurationHistory.usualCount).runs
+                let batch = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
+                recent = try await master.withStore { store async throws(StoreError) in
+                    try await store.recentRuns(of: batch, count: DurationHistory.usualCount).runs
                 }
             }
             view.items[index].usualMilliseconds = DurationHistory(runs: recent[job.uid] ?? []).usual

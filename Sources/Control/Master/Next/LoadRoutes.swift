@@ -12,9 +12,9 @@ internal import Vocabulary
 /// `GET /v1/load`.
 struct LoadRoutes: Sendable {
     /// The time limit after which the response is marked incomplete.
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [Route(Endpoints.load, .role(.reader), load)]
@@ -30,29 +30,29 @@ struct LoadRoutes: Sendable {
             step: .seconds(60) * request.query.minutes,
             count: request.query.count
         )
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         var (order, _, isComplete) = await master.upcoming.order(
             of: call.tenant,
             after: now,
             until: deadline
         )
-        while isComplete, let turn = order.next(), turn.due < table.end {
-            let key = ObjectKey(tenant: call.tenant, kind: .job, name: turn.name)
+        while isComplete, let dueJob = order.next(), dueJob.due < table.end {
+            let key = ObjectKey(tenant: call.tenant, kind: .job, name: dueJob.name)
             if let record = try await master.replica.object(key),
                 let job = ifValid({ try Editor.decode(record) }),
                 let schedule = try await master.schedules.schedule(of: record, job)
             {
-                table.add(turn.name, schedule, from: turn.due, besides: job.plannedPauses)
+                table.add(dueJob.name, schedule, from: dueJob.due, besides: job.plannedPauses)
             }
             isComplete = SystemClock.monotonic < deadline
         }
         var load = StartLoadView()
         load.isComplete = isComplete
-        load.items = table.intervals.map { part in
+        load.items = table.intervals.map { interval in
             StartLoadView.Part { view in
-                view.from = part.span.lowerBound
-                view.starts = part.starts
-                view.jobs = part.jobs
+                view.from = interval.span.lowerBound
+                view.starts = interval.starts
+                view.jobs = interval.jobs
             }
         }
         return load

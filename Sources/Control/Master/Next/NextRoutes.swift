@@ -17,11 +17,11 @@ internal import Vocabulary
 /// `GET /v1/next`: the next scheduled runs, each with the node that is expected to try first.
 struct NextRoutes: Sendable {
     /// How long one request may spend updating the index.
-    private static let patience = Duration.seconds(3)
+    private static let timeout = Duration.seconds(3)
     /// The most jobs that one request checks against its filters.
-    private static let lookLimit = 5_000
+    private static let scanLimit = 5_000
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [Route(Endpoints.upcoming, .role(.reader), next)]
@@ -46,7 +46,7 @@ struct NextRoutes: Sendable {
             perJob = query.perJob ?? (query.listsEveryStart ? PageLimits.items : 1)
         }
 
-        func wants(_ record: ObjectRecord, _ job: Job) -> Bool {
+        func matches(_ record: ObjectRecord, _ job: Job) -> Bool {
             label.map { label in job.spec.labels.contains { $0.lowercased() == label } } ?? true
         }
     }
@@ -68,7 +68,7 @@ struct NextRoutes: Sendable {
         try await ReadYourWrites.wait(for: call, feed: master.feed)
         let filter = try Filter(request.query)
         let now = master.clock.now
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
         let (items, isAll) = try await items(found.order, filter, tenant: call.tenant)
         return UpcomingView { view in
@@ -85,7 +85,7 @@ struct NextRoutes: Sendable {
         tenant: String
     ) async throws(Problem) -> (items: [UpcomingView.Start], isAll: Bool) {
         var order = order
-        var looked = 0
+        var scanned = 0
         var items: [UpcomingView.Start] = []
         let members = master.gossip.members
         /// Later scheduled times of jobs that are already listed, with the soonest last.
@@ -96,12 +96,12 @@ struct NextRoutes: Sendable {
             if let first = later.last, ahead.map({ first.due <= $0.due }) ?? true {
                 later.removeLast()
                 row = first
-            } else if let turn = ahead {
-                guard filter.until.map({ turn.due <= $0 }) ?? true else { return (items, true) }
-                guard looked < Self.lookLimit else { return (items, false) }
-                looked += 1
+            } else if let dueJob = ahead {
+                guard filter.until.map({ dueJob.due <= $0 }) ?? true else { return (items, true) }
+                guard scanned < Self.scanLimit else { return (items, false) }
+                scanned += 1
                 ahead = order.next()
-                guard let found = try await self.row(turn, filter, tenant: tenant) else { continue }
+                guard let found = try await self.row(dueJob, filter, tenant: tenant) else { continue }
                 row = found
             } else {
                 return (items, true)
@@ -121,18 +121,18 @@ struct NextRoutes: Sendable {
     }
 
     private func row(
-        _ turn: UpcomingTable.DueJob,
+        _ dueJob: UpcomingTable.DueJob,
         _ filter: Filter,
         tenant: String
     ) async throws(Problem) -> Row? {
         // Filter by name first, which needs no read.
-        guard filter.text.isIn(turn.name.utf8) else { return nil }
-        let key = ObjectKey(tenant: tenant, kind: .job, name: turn.name)
+        guard filter.text.isIn(dueJob.name.utf8) else { return nil }
+        let key = ObjectKey(tenant: tenant, kind: .job, name: dueJob.name)
         guard let record = try await master.replica.object(key),
-            let job = ifValid({ try Editor.decode(record) }), filter.wants(record, job),
+            let job = ifValid({ try Editor.decode(record) }), filter.matches(record, job),
             let schedule = try await master.schedules.schedule(of: record, job)
         else { return nil }
-        return Row(due: turn.due, record: record, job: job, schedule: schedule)
+        return Row(due: dueJob.due, record: record, job: job, schedule: schedule)
     }
 
     /// Inserts the job's next scheduled time after `row` into `later`, keeping it sorted.
@@ -150,15 +150,15 @@ struct NextRoutes: Sendable {
     }
 
     private static func view(_ row: Row, _ placement: Placement) -> UpcomingView.Start {
-        let able = placement.able
+        let eligible = placement.able
         return UpcomingView.Start { start in
             start.job = row.record.key.name
             start.scheduledTime = row.due
-            start.scheduleDescription = row.job.spec.words(for: row.schedule)
+            start.scheduleDescription = row.job.spec.scheduleText(for: row.schedule)
             start.timeZone = row.schedule.zoneName
-            start.node = able.first
-            start.nodes = Array(able.prefix(5))
-            start.ineligibility = able.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
+            start.node = eligible.first
+            start.nodes = Array(eligible.prefix(5))
+            start.ineligibility = eligible.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
         }
     }
 }

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/windows`.
 struct WindowRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [

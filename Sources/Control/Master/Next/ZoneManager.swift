@@ -6,7 +6,7 @@ internal import Vocabulary
 /// Detects that another release of the time zone database was installed, and switches to it.
 struct ZoneManager {
     /// How long a release must be installed before use, since a package replaces files one by one.
-    private static let patience = Duration.seconds(3)
+    private static let settlingTime = Duration.seconds(3)
 
     let zones: ZoneCatalog
     private var installed: (release: String, since: MonotonicInstant)?
@@ -16,7 +16,7 @@ struct ZoneManager {
     }
 
     /// Checks the installed release, and returns whether schedules have just switched to it.
-    mutating func look(found: String, at now: MonotonicInstant) -> Bool {
+    mutating func update(found: String, at now: MonotonicInstant) -> Bool {
         guard found != zones.release, found != "unknown" else {
             installed = nil
             return false
@@ -25,7 +25,7 @@ struct ZoneManager {
             installed = (found, now)
             return false
         }
-        guard installed.since.duration(to: now) >= Self.patience else { return false }
+        guard installed.since.duration(to: now) >= Self.settlingTime else { return false }
         self.installed = nil
         zones.reset(to: found)
         return true

@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// `GET /v1/audit`; no route changes or removes an entry.
 struct AuditRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.audit, .to(.readAudit), replying: list)] }
 
@@ -19,11 +19,11 @@ struct AuditRoutes: Sendable {
         _ request: APIRequest<Nothing, AuditQuery, Nothing>
     ) async throws(Problem) -> Reply<AuditListing> {
         let call = request.call
-        var question = try AuditQuestion(request.query)
+        var search = try AuditQuestion(request.query)
         // An admin of the cluster sees everything, unless they name a tenant.
-        question.isForAllTenants =
+        search.isForAllTenants =
             call.principal.clusterRole == .admin && call.request.parameter("tenant") ?? "*" == "*"
-        let found = try await master.operations.audit(question, as: master.caller(call))
+        let found = try await master.operations.audit(search, as: master.caller(call))
         let entries = ListSlice(found.items, next: found.next.map { "\($0)" }) { "\($0.number)" }
         let page = entries.listing(
             of: found.items.map(AuditEntryView.init),

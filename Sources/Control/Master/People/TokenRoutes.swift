@@ -12,7 +12,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/tokens`.
 struct TokenRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [
@@ -50,7 +50,7 @@ struct TokenRoutes: Sendable {
         )
         var view = TokenView(record)
         view.text = token.text
-        return .json(view, headers: record.tags)
+        return .json(view, headers: record.versionHeaders)
     }
 
     private func remove(
@@ -61,6 +61,6 @@ struct TokenRoutes: Sendable {
             of: request.call.namedTenant,
             as: master.caller(request.call)
         )
-        return .json(DeletedView(name: request.path), headers: record.tags)
+        return .json(DeletedView(name: request.path), headers: record.versionHeaders)
     }
 }

@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// The routes under `/v1/users`.
 struct UserRoutes: Sendable {
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         let access = Access.to(.manageUsers)

@@ -15,9 +15,9 @@ struct DurationHistory {
     /// The number of recent runs whose median is the usual duration.
     static let usualCount = 10
     /// A trend needs this many samples on each side, and both of the minimum differences below.
-    private static let leastSamples = 5
-    private static let leastPercent = 20
-    private static let leastMilliseconds: Int64 = 500
+    private static let minimumSamples = 5
+    private static let minimumPercent = 20
+    private static let minimumMilliseconds: Int64 = 500
 
     /// Oldest first.
     private let samples: [Sample]
@@ -67,26 +67,26 @@ struct DurationHistory {
     ) -> JobStatsView.Trend? {
         let samples = samples.drop { $0.time < start }
         // Among equally good splits the first wins, which is the version that the runs really had.
-        let places: [(version: Int64?, time: Instant)] =
+        let splitPoints: [(version: Int64?, time: Instant)] =
             edits.reversed().map { ($0.version, $0.at) } + [
                 (nil, now.advanced(by: .seconds(-7 * 86_400)))
             ]
-        let splits = places.map { place in
-            let before = samples.prefix { $0.time < place.time }
+        let splits = splitPoints.map { point in
+            let before = samples.prefix { $0.time < point.time }
             let after = samples.dropFirst(before.count)
             return (
-                version: place.version, before: before, after: after,
+                version: point.version, before: before, after: after,
                 spread: Self.spread(before) + Self.spread(after)
             )
         }
         guard let best = splits.min(by: { $0.spread < $1.spread }),
-            min(best.before.count, best.after.count) >= Self.leastSamples
+            min(best.before.count, best.after.count) >= Self.minimumSamples
         else { return nil }
         let old = Self.median(best.before)
         let new = Self.median(best.after)
         let latest = Self.median(samples.suffix(3))
         let percent = Int((Double(new - old) * 100 / Double(max(1, old))).rounded())
-        guard abs(percent) >= Self.leastPercent, abs(new - old) >= Self.leastMilliseconds,
+        guard abs(percent) >= Self.minimumPercent, abs(new - old) >= Self.minimumMilliseconds,
             abs(latest - new) < abs(latest - old)
         else { return nil }
         return JobStatsView.Trend { trend in

@@ -15,7 +15,7 @@ struct RunDiffRoutes: Sendable {
     /// Four times as many are read for the other run, which got further.
     private static let logBytes = 256 << 10
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.runDiff, .role(.reader), diff)] }
 
@@ -30,7 +30,7 @@ struct RunDiffRoutes: Sendable {
                     RunID(id.text.uppercased()),
                     of: master.caller(request.call)
                 )
-            } else { try await lastGood(before: run) }
+            } else { try await lastSuccess(before: run) }
         var view = RunDiffView()
         guard let other else { return view }
         guard other.name == run.name else {
@@ -49,22 +49,22 @@ struct RunDiffRoutes: Sendable {
         view.changes += RunDifference.changes(from: old, to: new)
         view.hasAllLines = false
         guard let ours = await ours, let theirs = await theirs else { return view }
-        let places = RunDifference.newLines(
+        let indexes = RunDifference.newLines(
             ours.lines.map(\.line.text),
             beside: theirs.lines.map(\.line.text)
         )
-        view.lines = places.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
+        view.lines = indexes.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
             Encoded(reading: $0.line.value(at: $0.offset))
         }
         view.hasAllLines =
-            !run.state.isOpen && ours.isWhole && theirs.isWhole && places.count <= Self.lineLimit
+            !run.state.isOpen && ours.isWhole && theirs.isWhole && indexes.count <= Self.lineLimit
         return view
     }
 
     /// The last earlier run that really ran and succeeded, from the same shard if possible.
     ///
     /// Returns `nil` for a timer's run.
-    private func lastGood(before run: RunRecord) async throws(Problem) -> RunRecord? {
+    private func lastSuccess(before run: RunRecord) async throws(Problem) -> RunRecord? {
         guard run.cause.timer == nil else { return nil }
         var filter = RunFilter()
         filter.job = run.key.job
@@ -75,7 +75,7 @@ struct RunDiffRoutes: Sendable {
             filter.limit = limit
             let runs = try await master.runs(filter)
             let real = runs.filter { !$0.values.isMark }
-            if let same = real.first(where: run.isSamePart) { return same }
+            if let same = real.first(where: run.isSameShard) { return same }
             other = other ?? real.first { $0.key.instant != run.key.instant }
             guard runs.count == limit else { break }
             filter.before = runs.last?.id
@@ -104,7 +104,7 @@ struct RunDiffRoutes: Sendable {
 
 extension RunRecord {
     /// Whether two runs are the same shard: by node in a broadcast, and otherwise by index alone.
-    fileprivate func isSamePart(as other: Self) -> Bool {
+    fileprivate func isSameShard(as other: Self) -> Bool {
         if case .part(on: .some) = cause { return cause == other.cause }
         return key.shard.index == other.key.shard.index
     }

@@ -27,43 +27,43 @@ enum RunDifference {
 
     /// The indexes of the `lines` that resemble none of `others`.
     static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]]) -> [Int] {
-        let known = Set(others.map(outline))
+        let known = Set(others.map(normalized))
         return lines.indices.filter { index in
-            let outline = outline(of: lines[index])
-            return !outline.isEmpty && !known.contains(outline)
+            let normalized = normalized(of: lines[index])
+            return !normalized.isEmpty && !known.contains(normalized)
         }
     }
 
     /// Normalizes a line by removing whitespace and replacing each number, time or id with `0`.
-    private static func outline(of line: [UInt8]) -> [UInt8] {
+    private static func normalized(of line: [UInt8]) -> [UInt8] {
         let zero = UInt8(ascii: "0")
-        var outline: [UInt8] = []
+        var normalized: [UInt8] = []
         func addNumber() {
             // Merge separated digits, so that 9, 10.5 and 06:30:00 compare equal.
-            if outline.dropLast().last == zero, outline.last.map(".,:-/".utf8.contains) == true {
-                outline.removeLast()
+            if normalized.dropLast().last == zero, normalized.last.map(".,:-/".utf8.contains) == true {
+                normalized.removeLast()
             }
-            if outline.last != zero { outline.append(zero) }
+            if normalized.last != zero { normalized.append(zero) }
         }
         var rest = line[...]
         while let first = rest.first {
             let word = rest.prefix { $0.isDigit || $0.isLetter }
             rest = rest.dropFirst(max(1, word.count))
             if word.isEmpty {
-                if first > 0x20 { outline.append(first) }
-            } else if isFleeting(word) {
+                if first > 0x20 { normalized.append(first) }
+            } else if isVolatile(word) {
                 addNumber()
             } else {
                 for byte in word {
-                    if byte.isDigit { addNumber() } else { outline.append(byte) }
+                    if byte.isDigit { addNumber() } else { normalized.append(byte) }
                 }
             }
         }
-        return outline
+        return normalized
     }
 
     /// Whether `word` is part of a date, is a hexadecimal number, or has the length of a run id.
-    private static func isFleeting(_ word: ArraySlice<UInt8>) -> Bool {
+    private static func isVolatile(_ word: ArraySlice<UInt8>) -> Bool {
         guard word.contains(where: \.isDigit) else {
             return word.count <= 3 && dateWords.contains(Array(word))
         }

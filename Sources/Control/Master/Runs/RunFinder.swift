@@ -9,21 +9,21 @@ internal import Vocabulary
 /// Reads the runs of a ``RunsQuery`` from its cursor on, newest first.
 struct RunFinder {
     /// The most jobs that are queried one by one, which finds runs of any age.
-    private static let fewJobs = 20
+    private static let perJobQueryLimit = 20
     /// The most runs scanned for one page when more jobs match.
-    private static let lookLimit = 5_000
+    private static let scanLimit = 5_000
     /// The number of failures for which the last log line is fetched.
     private static let lastLineLimit = 50
 
     /// The job that the query names.
     private(set) var job: ObjectRecord?
-    private let master: MasterParts
+    private let master: MasterContext
     private let wantsLastLines: Bool
     private var filter: RunFilter
     /// The jobs that match the query's terms; `nil` if it has none.
     private var matching: Set<UID>?
 
-    init(_ query: RunsQuery, _ call: Call, _ master: MasterParts) async throws(Problem) {
+    init(_ query: RunsQuery, _ call: Call, _ master: MasterContext) async throws(Problem) {
         self.master = master
         wantsLastLines = query.wantsLastLines
         filter = try RunFilter(query.filter, in: call.listedTenant)
@@ -47,9 +47,9 @@ struct RunFinder {
         var filter = filter
         var found: [RunRecord] = []
         var reached: RunID?
-        if let matching, matching.count > Self.fewJobs {
+        if let matching, matching.count > Self.perJobQueryLimit {
             filter.limit = 500
-            for _ in 0..<Self.lookLimit / filter.limit {
+            for _ in 0..<Self.scanLimit / filter.limit {
                 let page = try await master.runs(filter)
                 found += page.filter { matching.contains($0.key.job) }
                 reached = page.count == filter.limit ? page.last?.id : nil

@@ -10,10 +10,10 @@ internal import Vocabulary
 struct RunSearchRoutes: Sendable {
     /// The limits on runs and time per request, after which the client must follow the cursor.
     private static let runLimit = 200
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
     private static let logsAtOnce = 8
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] { [Route(Endpoints.searchRuns, .role(.reader), search)] }
 
@@ -21,19 +21,19 @@ struct RunSearchRoutes: Sendable {
         _ request: APIRequest<Nothing, RunSearchQuery, Nothing>
     ) async throws(Problem) -> RunSearchView {
         let query = request.query
-        var words = LogSearchQuery()
-        words.text = query.text
-        words.caseMode = query.caseMode
-        words.limit = 3
-        let question = try LogQuestion(words)
+        var logQuery = LogSearchQuery()
+        logQuery.text = query.text
+        logQuery.caseMode = query.caseMode
+        logQuery.limit = 3
+        let logSearch = try LogQuestion(logQuery)
         let finder = try await RunFinder(query.runs, request.call, master)
         let (runs, next) = try await finder.runs(limit: Self.runLimit)
         var tally = SearchTally(limit: query.runs.filter.page.limit ?? 50)
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         repeat {
-            let part = runs.dropFirst(tally.searched).prefix(Self.logsAtOnce)
-            let hits = await hits(of: question, in: part)
-            for run in part { tally.add(run, hits[run.id]) }
+            let batch = runs.dropFirst(tally.searched).prefix(Self.logsAtOnce)
+            let hits = await hits(of: logSearch, in: batch)
+            for run in batch { tally.add(run, hits[run.id]) }
         } while tally.searched < runs.count && !tally.isFull && SystemClock.monotonic < deadline
 
         var view = RunSearchView()
@@ -54,12 +54,12 @@ struct RunSearchRoutes: Sendable {
     }
 
     private func hits(
-        of question: LogQuestion,
+        of logSearch: LogQuestion,
         in runs: ArraySlice<RunRecord>
     ) async -> [RunID: LogHitsView] {
         await withTaskGroup(of: (RunID, LogHitsView?).self) { group in
             for run in runs {
-                group.addTask { (run.id, await master.logs.hits(of: question, in: run)) }
+                group.addTask { (run.id, await master.logs.hits(of: logSearch, in: run)) }
             }
             var found: [RunID: LogHitsView] = [:]
             for await (id, hits) in group { found[id] = hits }

@@ -34,12 +34,12 @@ extension VerdictView {
         before = facts.before
         after = facts.after
         next = facts.next
-        nodeRanks = facts.placement.places.enumerated().map { rank, place in
+        nodeRanks = facts.placement.places.enumerated().map { rank, candidate in
             Place { view in
-                view.node = place.node
+                view.node = candidate.node
                 view.rank = rank
-                view.ineligibility = place.obstacle?.text
-                view.codedIneligibility = place.obstacle
+                view.ineligibility = candidate.obstacle?.text
+                view.codedIneligibility = candidate.obstacle
             }
         }
     }

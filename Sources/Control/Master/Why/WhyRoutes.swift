@@ -20,7 +20,7 @@ internal import Vocabulary
 struct WhyRoutes: Sendable {
     private static let countLimit = 1_000
 
-    let master: MasterParts
+    let master: MasterContext
 
     var routes: [Route] {
         [Route(Endpoints.why, .role(.reader), why)]
@@ -32,8 +32,8 @@ struct WhyRoutes: Sendable {
         let call = request.call
         let (record, job) = try await find(request.path, in: call.tenant)
         let now = master.clock.now
-        let first = try await first(of: record, job)
-        let steps = try await stepInstants(of: first.record, first.job)
+        let first = try await firstJob(of: record, job)
+        let steps = try await stepTimes(of: first.record, first.job)
 
         let timeline = JobTimeline(
             record: first.record,
@@ -50,7 +50,7 @@ struct WhyRoutes: Sendable {
             waiting: waiting,
             now: now
         )
-        let clock = timeline.clock(
+        let clock = timeline.scheduleInForce(
             at: question.withdrawnAt ?? question.at,
             of: job,
             in: request.query.wording.language
@@ -104,26 +104,26 @@ struct WhyRoutes: Sendable {
         waiting: [Trigger],
         now: Instant
     ) async throws(Problem) -> WhyQuestion {
-        let byHand = steps.last.flatMap {
+        let manualStart = steps.last.flatMap {
             $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
         }
-        var asked = given ?? byHand
+        var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
-        if asked == nil, newest.isAboutNothing || newest.withdrawnAt != nil,
-            let started = try await newestInstant(of: job, orOf: waiting),
+        if requested == nil, newest.isAboutNothing || newest.withdrawnAt != nil,
+            let started = try await newestScheduledTime(of: job, orOf: waiting),
             started > newest.withdrawnAt ?? .startOfTime
         {
-            asked = started
+            requested = started
         }
         var others = waiting.map(\.key.instant) + steps
-        if let asked {
-            others += try await runs(job, in: WhyQuestion.reach(of: asked)).map(\.key.instant)
+        if let requested {
+            others += try await runs(job, in: WhyQuestion.reach(of: requested)).map(\.key.instant)
         }
-        return WhyQuestion(asked, at: now, along: timeline, besides: others)
+        return WhyQuestion(requested, at: now, along: timeline, besides: others)
     }
 
     /// The first job of the chain, whose scheduled times this job shares.
-    private func first(
+    private func firstJob(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
@@ -131,10 +131,10 @@ struct WhyRoutes: Sendable {
             return (record, job)
         }
         let before = try await master.editor.job(name, tenant: record.key.tenant)
-        return try await first(of: before.record, before.job)
+        return try await firstJob(of: before.record, before.job)
     }
 
-    private func newestInstant(
+    private func newestScheduledTime(
         of job: UID,
         orOf waiting: [Trigger]
     ) async throws(Problem) -> Instant? {
@@ -144,26 +144,26 @@ struct WhyRoutes: Sendable {
         return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.instant).max()
     }
 
-    private func stepInstants(
+    private func stepTimes(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> [Instant] {
         guard JobFlow(job) != nil else { return [] }
-        return try await master.ask { store async throws(StoreError) in
+        return try await master.withStore { store async throws(StoreError) in
             try await store.stepInstants(of: record.uid)
         }
     }
 
     private func podWait(_ run: RunRecord) async -> Reason? {
         guard !run.isUnwatched else { return Reasons.endings.podUnwatched() }
-        let words = await master.logs.facts(of: run)?.results[PodTask.waitResult]
-        return words.map { Reasons.waits.awaitsKubernetes($0) }
+        let detail = await master.logs.facts(of: run)?.results[PodTask.waitResult]
+        return detail.map { Reasons.waits.awaitsKubernetes($0) }
     }
 
     private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, instant: facts.at)
-        facts.step = try await master.ask { store async throws(StoreError) in
+        facts.step = try await master.withStore { store async throws(StoreError) in
             try await store.steps(of: [key])[0]
         }
         guard let name = facts.job.spec.flow.pool else { return }
@@ -181,7 +181,7 @@ struct WhyRoutes: Sendable {
         var finder = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
-        facts.timerRetry = try await master.ask { store async throws(StoreError) in
+        facts.timerRetry = try await master.withStore { store async throws(StoreError) in
             try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
         facts.timerWait = isDue ? await finder.wait(ofTimersOf: record.key, at: nil) : nil
@@ -223,7 +223,7 @@ struct WhyRoutes: Sendable {
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
         facts.skip = try await skip(record.uid, at)
         if facts.skip?.reason == .overlap {
-            facts.rival = try await rival(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
+            facts.rival = try await overlappingRun(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
         }
         facts.cursor = try await cursor(record.uid)
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
@@ -243,78 +243,78 @@ struct WhyRoutes: Sendable {
 
     private func runs(
         _ job: UID,
-        in instants: ClosedRange<Instant>
+        in range: ClosedRange<Instant>
     ) async throws(Problem) -> [RunRecord] {
         var filter = RunFilter()
         filter.job = job
-        filter.from = instants.lowerBound
-        filter.through = instants.upperBound
+        filter.from = range.lowerBound
+        filter.through = range.upperBound
         filter.isForDisplay = true
         let wanted = filter
-        return try await master.ask { store async throws(StoreError) in
+        return try await master.withStore { store async throws(StoreError) in
             try await store.runs(wanted)
         }
     }
 
-    /// The number of runs after `instant`, up to `kept`; `nil` if there are too many to count.
+    /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
     private func newerRuns(
         _ job: UID,
-        than instant: Instant,
+        than time: Instant,
         _ kept: Int
     ) async throws(Problem) -> Int? {
         var filter = RunFilter()
         filter.job = job
-        filter.from = instant.advanced(by: .milliseconds(1))
+        filter.from = time.advanced(by: .milliseconds(1))
         filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// A run that was under way at `instant`, or else one that had yet to begin, if its record is
+    /// A run that was under way at `time`, or else one that had yet to begin, if its record is
     /// still kept.
-    private func rival(
+    private func overlappingRun(
         _ job: UID,
-        _ instant: Instant,
+        _ time: Instant,
         isPooled: Bool
     ) async throws(Problem) -> RunRecord? {
-        let day = instant.advanced(by: .seconds(-86_400))
-        let unfinished = try await runs(job, in: day...instant).filter { run in
-            run.key.instant < instant && run.finishedAt.map { $0 > instant } ?? true
+        let day = time.advanced(by: .seconds(-86_400))
+        let unfinished = try await runs(job, in: day...time).filter { run in
+            run.key.instant < time && run.finishedAt.map { $0 > time } ?? true
         }
-        return unfinished.first { $0.claimedAt <= instant }
+        return unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {
-                $0.claimedAt <= instant.advanced(by: .seconds(60))
+                $0.claimedAt <= time.advanced(by: .seconds(60))
                     || isPooled && $0.cause.isOfSchedule
             }
     }
 
-    private func skip(_ job: UID, _ instant: Instant) async throws(Problem) -> SkipRange? {
-        let skips = try await master.ask { store async throws(StoreError) in
-            try await store.skips(of: job, from: instant, through: instant, limit: 10)
+    private func skip(_ job: UID, _ time: Instant) async throws(Problem) -> SkipRange? {
+        let skips = try await master.withStore { store async throws(StoreError) in
+            try await store.skips(of: job, from: time, through: time, limit: 10)
         }
         // A range is open at its start.
-        return skips.first { $0.from < instant && instant <= $0.through }
+        return skips.first { $0.from < time && time <= $0.through }
     }
 
     private func cursor(_ job: UID) async throws(Problem) -> Instant? {
-        try await master.ask { store async throws(StoreError) in
+        try await master.withStore { store async throws(StoreError) in
             try await store.cursors(of: [job])
         }[job]
     }
 
     private func waiting(_ job: UID) async throws(Problem) -> [Trigger] {
-        try await master.ask { store async throws(StoreError) in
+        try await master.withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: job)
         }
     }
 }
 
 extension JobTimeline {
-    /// The schedule that was, is or will be in force at `instant`.
-    func clock(at instant: Instant, of job: Job, in language: Language = .english) -> WhyFacts.Clock
+    /// The schedule that was, is or will be in force at `time`.
+    func scheduleInForce(at time: Instant, of job: Job, in language: Language = .english) -> WhyFacts.Clock
     {
-        guard let span = span(at: instant) else {
+        guard let span = span(at: time) else {
             return WhyFacts.Clock(schedule: nil, zone: job.spec.timeZone, words: "")
         }
         return WhyFacts.Clock(

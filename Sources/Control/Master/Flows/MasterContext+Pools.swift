@@ -9,7 +9,7 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-extension MasterParts {
+extension MasterContext {
     /// The most runs listed for a pool, and the most waiting starts.
     private static let poolUseLimit = 100
 
@@ -25,19 +25,19 @@ extension MasterParts {
         where priorities[job] != nil && timers.counts[.running] != nil
             && runs.count < Self.poolUseLimit
         {
-            runs += try await ask { store async throws(StoreError) in
+            runs += try await withStore { store async throws(StoreError) in
                 try await store.timers(.page(job, .running, after: nil, limit: Self.poolUseLimit))
                     .flatMap { $0.attempts.filter(\.state.isOpen).map($0.record) }
             }
         }
-        let (starts, due) = try await ask { store async throws(StoreError) in
+        let (starts, due) = try await withStore { store async throws(StoreError) in
             (
                 try await store.waitingTriggers(in: tenant, limit: .max),
                 Set(try await store.dueTriggers(perJob: .max).map(\.id))
             )
         }
         // Use the same order as a claim: due starts first, by priority and then by age.
-        func turn(_ start: Trigger) -> (Int, Int, Instant, TriggerID) {
+        func claimOrder(_ start: Trigger) -> (Int, Int, Instant, TriggerID) {
             (
                 due.contains(start.id) ? 0 : 1, -(priorities[start.key.job] ?? 0), start.notBefore,
                 start.id
@@ -49,7 +49,7 @@ extension MasterParts {
             of: Array(runs.prefix(Self.poolUseLimit))
         )
         var finder = BlockerFinder(self)
-        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted { turn($0) < turn($1) }
+        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted { claimOrder($0) < claimOrder($1) }
         for start in waiting.prefix(Self.poolUseLimit) {
             view.waiting.append(
                 try await finder.view(of: start, isDue: due.contains(start.id), at: clock.now)
@@ -65,13 +65,13 @@ extension MasterParts {
         var open = RunFilter()
         open.tenant = tenant
         let runs = try await openRuns(open)
-        let starts = try await ask { store async throws(StoreError) in
+        let starts = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(in: tenant, limit: .max)
         }
         let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
         let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
         let keys = pools.map { TimerUsage.key(pool: $0.key) }
-        let timers = try await ask { store async throws(StoreError) in
+        let timers = try await withStore { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
         let summary = try await editor.timerSummary()

@@ -3,27 +3,27 @@
 package import Vocabulary
 
 extension Reasons {
-    package static let troubles = TroubleReasons()
+    package static let health = HealthReasons()
 }
 
 /// The problems of jobs and members, as `/v1/attention` and `/v1/nodes` report them.
-package final class TroubleReasons: Catalogue {
+package final class HealthReasons: Catalogue {
     package let jobFailing = Sentence<String, String?, Instant>(
         "job-failing",
         "{state}[[, {exit}]] at {at}"
     )
-    package let jobHeldUp = Sentence<Instant, NodeName>(
+    package let jobBlocked = Sentence<Instant, NodeName>(
         "job-held-up",
         """
         running since {since} on {node}, and until it ends nothing else of the job starts \
         (overlap=forbid)
         """
     )
-    package let jobHomeless = Sentence<Instant, Reason?>(
+    package let jobUnschedulable = Sentence<Instant, Reason?>(
         "job-homeless",
         "due since {since}, and no node may run it[[: {nodes}]]"
     )
-    package let jobsHomeless = Sentence<Int, Bool, Reason?>(
+    package let jobsUnschedulable = Sentence<Int, Bool, Reason?>(
         "jobs-homeless",
         "{count}[[{has_more} or more]] jobs are due, and no node may run them[[: {nodes}]]"
     )
@@ -40,7 +40,7 @@ package final class TroubleReasons: Catalogue {
         "still-reading",
         "it is still reading the list; more may need you"
     )
-    package let memberHasTrouble = Sentence<NodeName, Reason>(
+    package let memberIncident = Sentence<NodeName, Reason>(
         "member-has-trouble",
         "{member}: {trouble}"
     )

@@ -7,7 +7,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-extension MasterParts {
+extension MasterContext {
     /// Calls `visit` for each matching job of `tenant`, or of all, with the facts that `order`
     /// needs.
     ///

@@ -8,14 +8,14 @@ internal import Membership
 internal import Vocabulary
 
 /// Checks members using their state in gossip.
-enum FleetFindings {
-    static let update = Reasons.checks.update()
+enum FleetChecks {
+    static let upgradeHint = Reasons.checks.update()
 
-    /// The findings for the whole cluster; `racing` lists the nodes with a session in the store.
-    static func of(_ members: [Member], racing: [NodeName]) -> [Finding] {
+    /// The findings for the whole cluster; `liveNodes` lists the nodes with a session in the store.
+    static func of(_ members: [Member], liveNodes: [NodeName]) -> [Finding] {
         let present = members.filter(\.isPresent)
-        var findings = [
-            agreement(.versions, on: "release", \.release, among: present, fix: update),
+        var results = [
+            agreement(.versions, on: "release", \.release, among: present, fix: upgradeHint),
             agreement(
                 .tzdata,
                 on: "time zone data",
@@ -24,8 +24,8 @@ enum FleetFindings {
                 fix: "apt update && apt install tzdata"
             ),
         ].compactMap(\.self)
-        if racing.isEmpty, present.aliveNodes.isEmpty {
-            findings.append(
+        if liveNodes.isEmpty, present.aliveNodes.isEmpty {
+            results.append(
                 .fail(
                     .members,
                     Reasons.checks.noNode(),
@@ -33,12 +33,12 @@ enum FleetFindings {
                 )
             )
         }
-        return findings + unheard(racing, among: members)
+        return results + missingFromGossip(liveNodes, among: members)
     }
 
     /// The findings for nodes that have a session, but are missing or shown as stopped in gossip.
-    static func unheard(_ racing: [NodeName], among members: [Member]) -> [Finding] {
-        racing.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
+    static func missingFromGossip(_ liveNodes: [NodeName], among members: [Member]) -> [Finding] {
+        liveNodes.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
             .fail(.ports, Reasons.checks.gossipUnheard($0), fix: Reasons.checks.openGossip())
                 .about($0)
         }
@@ -101,14 +101,14 @@ enum FleetFindings {
             return .ok(.clock, "its clock agrees with the others")
         }
         let milliseconds = Int(offset.magnitude.milliseconds)
-        let detail = Reasons.troubles.clockSkewed(milliseconds, offset < .zero, true)
+        let detail = Reasons.health.clockSkewed(milliseconds, offset < .zero, true)
         let fix = "timedatectl set-ntp true"
         return offset.magnitude > MemberSnapshot.clockLimit
             ? .fail(.clock, detail, fix: fix) : .warn(.clock, detail, fix: fix)
     }
 }
 
-extension FleetFindings {
+extension FleetChecks {
     /// Compares the connections that a busy cluster takes with what the store's server allows.
     static func connections(_ budget: ConnectionBudget, members: Int, nodes: Int) -> Finding {
         guard case .direct(let available, let perMember, let hasLogs) = budget else {

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let routes = RouteRefusals()
+    package static let routes = RouteProblems()
 }
 
 /// The refusals of requests that only masters take.
-package final class RouteRefusals: Catalogue {
+package final class RouteProblems: Catalogue {
     package let rateExceeded = Sentence<Reason, Int>(
         "rate-exceeded",
         "{who} may send {rate} requests a second."
@@ -24,7 +24,7 @@ package final class RouteRefusals: Catalogue {
         "tenant is {named}, and the request is about {tenant}.",
         hint: "Leave tenant out, or ask with --tenant {named}"
     )
-    package let requestSaysTenant = Sentence<String>(
+    package let requestTenant = Sentence<String>(
         "request-says-tenant",
         "the request says {tenant}"
     )
@@ -40,7 +40,7 @@ package final class RouteRefusals: Catalogue {
         "This Idempotency-Key was sent before with another body.",
         hint: "Another key for every request, such as a UUID"
     )
-    package let answerNotKept = PlainRefusal(
+    package let responseNotSaved = PlainRefusal(
         "answer-not-kept",
         .conflict,
         "The request with this Idempotency-Key has succeeded before, but its answer was not kept.",
@@ -68,7 +68,7 @@ package final class RouteRefusals: Catalogue {
         "There is no {kind} {name}, and If-Match: * asks for one.",
         hint: "If-None-Match: * makes it"
     )
-    package let instantOrStretch = PlainRefusal(
+    package let timeOrRange = PlainRefusal(
         "instant-or-stretch",
         .badRequest,
         "instant is one, from and to are a stretch; say either."
@@ -135,7 +135,7 @@ package final class RouteRefusals: Catalogue {
         #"A job has no field "{field}"."#,
         hint: "fields=name,spec.schedule,status.next"
     )
-    package let watchTakesNo = Refusal<String>(
+    package let invalidWithWatch = Refusal<String>(
         "watch-takes-no",
         .badRequest,
         "A watch takes no {parameter}; leave one of the two out."
@@ -172,7 +172,7 @@ package final class RouteRefusals: Catalogue {
         "download-failed",
         "{why}. Download the file, and send that"
     )
-    package let urlAnswers = Sentence<Int>("url-answers", "it answers HTTP {status}")
+    package let urlReturnedStatus = Sentence<Int>("url-answers", "it answers HTTP {status}")
     package let crontabMissing = PlainSentence(
         "crontab-missing",
         "send the crontab, as crontab -l prints it"

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let hosts = HostRefusals()
+    package static let hosts = HostProblems()
 }
 
 /// The refusals of members and keys.
-package final class HostRefusals: Catalogue {
+package final class HostProblems: Catalogue {
     package let memberToForgetPresent = Refusal<String>(
         "member-to-forget-present",
         .conflict,
@@ -24,7 +24,7 @@ package final class HostRefusals: Catalogue {
         """,
         hint: "rota cluster key list, until none lacks it"
     )
-    package let keyStillSeals = Refusal<String, [Reason]>(
+    package let keyStillEncrypts = Refusal<String, [Reason]>(
         "key-still-seals",
         .conflict,
         "Key {key} may still be sealed with by {members}.",
@@ -52,7 +52,7 @@ package final class HostRefusals: Catalogue {
         "Others change the keys at this moment.",
         hint: "rota cluster key list"
     )
-    package let keysNotGiven = PlainRefusal(
+    package let keysNotReceived = PlainRefusal(
         "keys-not-given",
         .unavailable,
         "This master was not given the cluster's present keys.",
@@ -98,7 +98,7 @@ package final class HostRefusals: Catalogue {
         .badRequest,
         "public_key is no public key in PEM."
     )
-    package let memberStillThere = Refusal<NodeName, Bool>(
+    package let memberStillActive = Refusal<NodeName, Bool>(
         "member-still-there",
         .conflict,
         """
@@ -107,13 +107,13 @@ package final class HostRefusals: Catalogue {
         """,
         hint: "on its host: systemctl disable --now rota-node rota-master"
     )
-    package let removedKeyHolds = Refusal<NodeName, [Reason]>(
+    package let removedKeyStillValid = Refusal<NodeName, [Reason]>(
         "removed-key-holds",
         .conflict,
         "{member} is removed, but its key still holds: the new one waits for {members}.",
         hint: "rota doctor, then rota node rm {member} again"
     )
-    package let removalCutShort = Refusal<NodeName>(
+    package let removalInterrupted = Refusal<NodeName>(
         "removal-cut-short",
         .unavailable,
         "The removal was cut short.",

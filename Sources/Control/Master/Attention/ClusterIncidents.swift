@@ -9,26 +9,26 @@ internal import Operations
 internal import Vocabulary
 
 /// The troubles that concern every tenant.
-struct ClusterTroubles {
-    private let master: MasterParts
+struct ClusterIncidents {
+    private let master: MasterContext
     /// The tenant to report for; `nil` for all tenants.
     private let tenant: String?
 
-    init(_ master: MasterParts, tenant: String?) {
+    init(_ master: MasterContext, tenant: String?) {
         self.master = master
         self.tenant = tenant
     }
 
-    func entries() async throws(Problem) -> [TroubleList.Entry] {
+    func entries() async throws(Problem) -> [CurrentIncidents.Entry] {
         var entries = await members()
-        if let trouble = master.nodeWatch.trouble {
-            let view = AttentionView(.member, trouble, hint: "rota node list")
+        if let incident = master.nodeWatch.outageReason {
+            let view = AttentionView(.member, incident, hint: "rota node list")
             let topic = Incident.Topic(
                 .nodeDown,
                 Incident.nodesSubject,
                 in: tenant ?? Tenancy.standard
             )
-            entries.append(.init(topic, view, since: master.nodeWatch.troubledSince))
+            entries.append(.init(topic, view, since: master.nodeWatch.outageStart))
         }
         if let restore = try await master.operations.restoreTrouble() {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
@@ -41,30 +41,30 @@ struct ClusterTroubles {
             entries.append(entry(.restore, subject, view, of: owner))
         }
         // When no node works, the missing notifier needs no entry of its own.
-        for trouble in try await master.notifierTroubles(of: tenant)
-        where trouble.tenant != nil || master.nodeWatch.trouble == nil {
-            let view = AttentionView(.messages, trouble.what, hint: trouble.hint)
+        for incident in try await master.notifierIncidents(of: tenant)
+        where incident.tenant != nil || master.nodeWatch.outageReason == nil {
+            let view = AttentionView(.messages, incident.what, hint: incident.hint)
             entries.append(
-                entry(.notifierTrouble, trouble.tenant ?? "courier", view, of: trouble.tenant)
+                entry(.notifierTrouble, incident.tenant ?? "courier", view, of: incident.tenant)
             )
         }
         let nodes = master.members.aliveNodes
         if !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.draining] }) {
-            let view = AttentionView(.member, Reasons.troubles.allDrained(), hint: "rota node list")
+            let view = AttentionView(.member, Reasons.health.allDrained(), hint: "rota node list")
             entries.append(entry(.memberTrouble, Incident.nodesSubject, view))
         }
         guard !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.sessionLost] }) else { return entries }
         // The store cannot record its own failure, which is the cause of these incidents.
         let effects: [Incident.Kind] = [.sessionLost, .endsLate, .notifierTrouble]
-        let view = AttentionView(.store, Reasons.troubles.noSessions(), hint: "rota doctor")
+        let view = AttentionView(.store, Reasons.health.noSessions(), hint: "rota doctor")
         return [entry(.storeTrouble, Incident.storeSubject, view)]
             + entries.filter { !effects.contains($0.incident.topic.kind) }
     }
 
-    private func members() async -> [TroubleList.Entry] {
+    private func members() async -> [CurrentIncidents.Entry] {
         let snapshot = await MemberSnapshot(master)
         return await master.listedMembers().flatMap { member in
-            (member.troubles + snapshot.oddities(of: member).map { (.memberTrouble, $0) }).map {
+            (member.troubles + snapshot.mismatches(of: member).map { (.memberTrouble, $0) }).map {
                 entry($0.kind, member.name.text, AttentionView($0.reason, of: member))
             }
         }
@@ -75,23 +75,23 @@ struct ClusterTroubles {
         _ subject: String,
         _ view: AttentionView,
         of owner: String? = nil
-    ) -> TroubleList.Entry {
+    ) -> CurrentIncidents.Entry {
         let topic = Incident.Topic(kind, subject, in: owner ?? tenant ?? Tenancy.standard)
-        return TroubleList.Entry(topic, view, since: master.clock.now)
+        return CurrentIncidents.Entry(topic, view, since: master.clock.now)
     }
 }
 
 extension AttentionView {
-    fileprivate init(_ trouble: Reason, of member: Member) {
-        self.init(.member, trouble, hint: "rota doctor")
+    fileprivate init(_ incident: Reason, of member: Member) {
+        self.init(.member, incident, hint: "rota doctor")
         self.member = member.name
         memberState = OpenEnum(member.state)
     }
 }
 
-extension MasterParts {
+extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
-    func notifierTroubles(of tenant: String?) async throws(Problem) -> [NotifierTrouble] {
+    func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierTrouble] {
         try await operations.notifierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
     }
 }

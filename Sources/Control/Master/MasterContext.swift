@@ -17,15 +17,15 @@ internal import Platform
 internal import Vocabulary
 
 /// All components of a master, none of which holds state that a node needs.
-struct MasterParts: Sendable {
+struct MasterContext: Sendable {
     let settings: MasterSettings
     let api: APISettings
     let sessions: Sessions
     let lastRuns: LastRuns
-    let jobTexts = JobJSONCache()
+    let jobJSONCache = JobJSONCache()
     let nodeWatch = NodeWatch()
     let storeProbe = StoreProbe<StorePulse>()
-    let troubleProbe = StoreProbe<TroubleCounts>()
+    let incidentProbe = StoreProbe<IncidentCounts>()
     /// Where others dial this master, `host:port`.
     let address: String
     let log: DaemonLog
@@ -73,7 +73,7 @@ struct MasterParts: Sendable {
     /// The listed members, plus nodes that are known only from their sessions in the store.
     func allMembers() async throws(Problem) -> [Member] {
         let listed = await listedMembers()
-        return try await ask { store async throws(StoreError) in
+        return try await withStore { store async throws(StoreError) in
             try await store.members(completing: listed, as: .suspect)
         }
     }
@@ -84,11 +84,11 @@ struct MasterParts: Sendable {
     }
 
     /// Calls the store, converting its errors to `Problem`.
-    func ask<Answer: Sendable>(
-        _ question: (any LeaseStore) async throws(StoreError) -> Answer
+    func withStore<Answer: Sendable>(
+        _ body: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
         do throws(StoreError) {
-            return try await question(store)
+            return try await body(store)
         } catch {
             throw Problem(error)
         }
@@ -96,7 +96,7 @@ struct MasterParts: Sendable {
 
     /// The sessions that are alive, to tell open runs from lost ones.
     func liveSessions() async throws(Problem) -> Set<SessionID> {
-        let views = try await ask { store async throws(StoreError) in try await store.sessions() }
+        let views = try await withStore { store async throws(StoreError) in try await store.sessions() }
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 

@@ -16,14 +16,14 @@ internal import Vocabulary
 ///
 /// The result is correct even while the notifier lags or is gone. `rota status`, the overview,
 /// `/v1/incidents` and the metrics all read it.
-struct TroubleList {
+struct CurrentIncidents {
     /// One incident, with its view for users.
     struct Entry {
         var incident: Incident
         var view: AttentionView
         var silence: Silence?
         /// For a job that no node may run, the reason why all nodes are excluded.
-        var obstacle: Reason?
+        var ineligibility: Reason?
     }
 
     /// The entries, with those about members first, then the cluster, then jobs.
@@ -37,16 +37,16 @@ struct TroubleList {
     ///
     /// - Throws: If the store does not respond.
     init(
-        _ master: MasterParts,
+        _ master: MasterContext,
         of tenant: String?,
-        asking source: LastFailures = .memory
+        using source: LastFailures = .memory
     ) async throws(Problem) {
         let log = master.operations.messages
         let now = master.clock.now
         let stored = try await log.incidents(in: nil)
         var alerts = AlertMachine(stored.filter { tenant ?? $0.topic.tenant == $0.topic.tenant })
-        var seen = try await ClusterTroubles(master, tenant: tenant).entries()
-        seen += Self.storedMemberTroubles(among: stored, besides: seen, for: tenant)
+        var seen = try await ClusterIncidents(master, tenant: tenant).entries()
+        seen += Self.storedMemberIncidents(among: stored, besides: seen, for: tenant)
         var filter = RunFilter()
         filter.tenant = tenant
         let open = Dictionary(grouping: try await master.openRuns(filter), by: \.name.tenant)
@@ -60,7 +60,7 @@ struct TroubleList {
             hasMoreUnschedulable = hasMoreUnschedulable || snapshot.hasMoreUnschedulable
             for (run, job) in snapshot.running { alerts.saw(open: run, of: job, at: now) }
         }
-        let timers = try await Self.timerTroubles(master, of: tenant)
+        let timers = try await Self.timerIncidents(master, of: tenant)
         seen += timers
         for topic in alerts.open.keys
         where topic.kind == .timers && !timers.contains(where: { $0.incident.topic == topic }) {
@@ -82,14 +82,14 @@ struct TroubleList {
         }
     }
 
-    private static func timerTroubles(
-        _ master: MasterParts,
+    private static func timerIncidents(
+        _ master: MasterContext,
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
         let summary = try await master.editor.timerSummary()
-        let troubles: [ObjectKey: TimerTrouble]
+        let incidents: [ObjectKey: TimerTrouble]
         do {
-            troubles = try await TimerTrouble.all(
+            incidents = try await TimerTrouble.all(
                 in: summary,
                 of: tenant,
                 on: master,
@@ -99,20 +99,20 @@ struct TroubleList {
         } catch {
             throw error as? Problem ?? Problem(error as? StoreError ?? .unavailable("\(error)"))
         }
-        return troubles.map { key, trouble in
+        return incidents.map { key, incident in
             let view = AttentionView(
                 .timers,
                 job: key.name,
-                trouble.reason,
+                incident.reason,
                 hint: "rota timer list \(key.name)"
             )
-            return Entry(.init(.timers, of: key), view, since: trouble.since)
+            return Entry(.init(.timers, of: key), view, since: incident.since)
         }
     }
 
     /// Member problems that only the notifier has: failed checks, and deaths that gossip has
     /// dropped.
-    private static func storedMemberTroubles(
+    private static func storedMemberIncidents(
         among stored: [Incident],
         besides seen: [Entry],
         for tenant: String?
@@ -138,7 +138,7 @@ struct TroubleList {
         _ alerts: inout AlertMachine,
         failures: [RunRecord],
         besides known: Set<String>,
-        _ master: MasterParts
+        _ master: MasterContext
     ) async throws(Problem) -> [RunID: RunRecord] {
         let now = master.clock.now
         var failing: Set<ObjectKey> = []
@@ -155,7 +155,7 @@ struct TroubleList {
             if [.failed, .lost].contains(topic.kind) { failing.insert(key) }
         }
         let facts = master.facts
-        let (runs, ends) = try await master.ask { _ async throws(StoreError) in
+        let (runs, ends) = try await master.withStore { _ async throws(StoreError) in
             let runs = try await facts.lastEnds(of: failing) + failures
             return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
         }
@@ -166,7 +166,7 @@ struct TroubleList {
         for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
             RunID($0)
         }) where read[id] == nil {
-            read[id] = try await master.ask { store async throws(StoreError) in
+            read[id] = try await master.withStore { store async throws(StoreError) in
                 try await store.run(id)
             }
         }
@@ -199,7 +199,7 @@ struct TroubleList {
     }
 }
 
-extension TroubleList.Entry {
+extension CurrentIncidents.Entry {
     /// Creates an entry for a problem that this master observes; its id is stable while it lasts.
     init(_ topic: Incident.Topic, _ view: AttentionView, since: Instant) {
         let detail = topic.kind == .memberTrouble ? view.reason?.code : nil
@@ -215,7 +215,7 @@ extension TroubleList.Entry {
         var view = AttentionView(
             .init(topic.kind),
             job: topic.job?.name ?? "",
-            run.flatMap(Self.words) ?? incident.reason,
+            run.flatMap(Self.failureReason) ?? incident.reason,
             hint: incident.hint
         )
         view.run = incident[.run].map { RunID($0) }
@@ -225,14 +225,14 @@ extension TroubleList.Entry {
         self.init(incident: incident, view: view)
     }
 
-    private static func words(of failure: RunRecord) -> Reason? {
+    private static func failureReason(of failure: RunRecord) -> Reason? {
         guard RunState.troubles.contains(failure.state) else { return nil }
-        let words = Reasons.troubles.jobFailing(
+        let reason = Reasons.health.jobFailing(
             failure.state.rawValue,
             failure.exit?.description,
             failure.finishedAt ?? failure.key.instant
         )
-        return lateReport(of: failure).map(words.adding(note:)) ?? words
+        return lateReport(of: failure).map(reason.adding(note:)) ?? reason
     }
 
     /// The report that a lost run's node sent after the takeover.
@@ -281,7 +281,7 @@ extension Incident {
     }
 }
 
-extension TroubleList {
+extension CurrentIncidents {
     /// The most jobs listed individually that no node may run for the same reason.
     ///
     /// A larger group is summarized in one sentence.
@@ -335,25 +335,25 @@ extension TroubleList {
             guard all.first?.incident.id == entry.incident.id else { return nil }
             return (entry, entry.view(with: all.map(\.incident.topic.kind)))
         }
-        let homeless = shown.filter { $0.entry.incident.topic.kind == .noNode }
-        let crowds = Dictionary(grouping: homeless, by: \.entry.obstacle)
+        let unschedulable = shown.filter { $0.entry.incident.topic.kind == .noNode }
+        let largeGroups = Dictionary(grouping: unschedulable, by: \.entry.ineligibility)
             .filter { $1.count > Self.nameLimit }
         return shown.compactMap { entry, view in
-            guard entry.incident.topic.kind == .noNode, let crowd = crowds[entry.obstacle] else {
+            guard entry.incident.topic.kind == .noNode, let group = largeGroups[entry.ineligibility] else {
                 return view
             }
-            guard crowd.first?.entry.incident.id == entry.incident.id else { return nil }
-            let what = Reasons.troubles.jobsHomeless(
-                crowd.count,
+            guard group.first?.entry.incident.id == entry.incident.id else { return nil }
+            let what = Reasons.health.jobsUnschedulable(
+                group.count,
                 hasMoreUnschedulable,
-                entry.obstacle
+                entry.ineligibility
             )
             return AttentionView(.homeless, what, hint: "rota cluster status")
         }
     }
 }
 
-extension TroubleList.Entry {
+extension CurrentIncidents.Entry {
     fileprivate func view(with kinds: [Incident.Kind]) -> AttentionView {
         var view = view
         let topic = incident.topic

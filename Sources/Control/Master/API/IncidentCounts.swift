@@ -6,21 +6,21 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The number of ``TroubleList`` entries by tenant and kind, and the state of the timers.
-struct TroubleCounts: Sendable {
+/// The number of ``CurrentIncidents`` entries by tenant and kind, and the state of the timers.
+struct IncidentCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
     private var timers: TimerSummary
 
     /// Counts for `tenant`, or for all tenants if it is `nil`.
     ///
     /// - Throws: If the store does not respond.
-    init(_ master: MasterParts, of tenant: String?) async throws(Problem) {
+    init(_ master: MasterContext, of tenant: String?) async throws(Problem) {
         timers = try await master.editor.timerSummary()
         timers.jobs = timers.jobs.filter {
             $1.name != nil && $1.name?.tenant == tenant ?? $1.name?.tenant
         }
         for name in try await master.tenants(tenant) { byTenant[name] = [:] }
-        for topic in try await TroubleList(master, of: tenant).entries.map(\.incident.topic) {
+        for topic in try await CurrentIncidents(master, of: tenant).entries.map(\.incident.topic) {
             byTenant[topic.tenant, default: [:]][topic.kind, default: 0] += 1
         }
     }

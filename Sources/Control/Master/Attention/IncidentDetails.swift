@@ -11,22 +11,22 @@ internal import Platform
 internal import Vocabulary
 
 /// Adds the details that need further store reads to the items of `/v1/attention`.
-struct TroubleStory {
+struct IncidentDetails {
     /// The time limit after which the remaining items get no details.
-    private static let patience = Duration.seconds(2)
+    private static let timeout = Duration.seconds(2)
     /// The most recipients listed as notified, and the most listed as still to be notified.
     private static let noticeLimit = 10
     /// The number of rounds searched for an alert, which exceeds the levels of any policy.
     private static let roundLimit = 10
 
-    private let master: MasterParts
+    private let master: MasterContext
     private let tenant: String?
     /// The time just before the problems were collected.
     private let began: Instant
     private var rules: [String: MessageRules] = [:]
 
     /// Prepares to add details for `tenant`, or for all tenants if it is `nil`.
-    init(_ master: MasterParts, of tenant: String?) {
+    init(_ master: MasterContext, of tenant: String?) {
         self.master = master
         self.tenant = tenant
         began = master.clock.now
@@ -34,10 +34,10 @@ struct TroubleStory {
 
     mutating func add(
         to items: inout [AttentionView],
-        from troubles: TroubleList
+        from incidents: CurrentIncidents
     ) async throws(Problem) {
-        let entries = Dictionary(troubles.entries.map { ($0.incident.id, $0) }) { $1 }
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let entries = Dictionary(incidents.entries.map { ($0.incident.id, $0) }) { $1 }
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         for index in items.indices {
             guard let entry = items[index].incident.flatMap({ entries[$0] }) else { continue }
             let incident = entry.incident
@@ -57,7 +57,7 @@ struct TroubleStory {
             let job = ifValid({ try Editor.decode(record) }),
             item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
         else { return }
-        let run = try await master.ask { store async throws(StoreError) in try await store.run(id) }
+        let run = try await master.withStore { store async throws(StoreError) in try await store.run(id) }
         guard let run else { return }
         if item.kind == .approval {
             item.approval = RunView.Approval(run, of: job.spec)
@@ -71,7 +71,7 @@ struct TroubleStory {
     }
 
     private mutating func notices(
-        of entry: TroubleList.Entry
+        of entry: CurrentIncidents.Entry
     ) async throws(Problem) -> [AttentionView.Notice] {
         let incident = entry.incident
         let tenant = incident.topic.tenant
@@ -84,16 +84,16 @@ struct TroubleStory {
         let alerts = try await master.operations.messages.messages(
             addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }
         )
-        let told = addresses.compactMap {
+        let notified = addresses.compactMap {
             AttentionView.Notice(of: incident, to: $0, among: alerts)
         }.sorted { $0.at < $1.at }
-        guard entry.silence == nil else { return told }
+        guard entry.silence == nil else { return notified }
         let planned = known.plannedAlerts(
             of: incident,
             at: master.clock.now,
             offset: master.zones.offset
         )
-        return told
+        return notified
             + planned.prefix(Self.noticeLimit).map { .init(.planned, to: $0.address, at: $0.at) }
     }
 }
