@@ -23,8 +23,8 @@ extension NodeParts {
     }
 
     /// Runs the checks that are specific to nodes.
-    func findings() async -> [Finding] {
-        let session: Finding =
+    func findings() async -> [CheckResult] {
+        let session: CheckResult =
             await dispatcher.isTrusted
             ? .ok(.session, "it takes part in the race")
             : .fail(
@@ -39,7 +39,7 @@ extension NodeParts {
 
     /// Checks that a transient node's key file is current, since it has nothing else after a
     /// restart.
-    private func keyFindings() -> [Finding] {
+    private func keyFindings() -> [CheckResult] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
@@ -49,7 +49,7 @@ extension NodeParts {
         ]
     }
 
-    private func logStoreFindings() -> [Finding] {
+    private func logStoreFindings() -> [CheckResult] {
         let path = RunnerPaths.logFailureFile(in: settings.member.dataFolder)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
@@ -57,7 +57,7 @@ extension NodeParts {
     }
 
     /// Warns for one day after `log-limit` has removed logs.
-    private func logFindings() -> [Finding] {
+    private func logFindings() -> [CheckResult] {
         let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
         guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
@@ -68,7 +68,7 @@ extension NodeParts {
         ]
     }
 
-    private func traceFindings() -> [Finding] {
+    private func traceFindings() -> [CheckResult] {
         guard let spans else { return [] }
         guard let trouble = spans.trouble else {
             return [.ok(.traces, "spans sent: \(spans.counts.sent)")]
@@ -83,7 +83,7 @@ extension NodeParts {
     }
 
     /// Checks the current host rule, and returns only problems.
-    private func ruleFindings() -> [Finding] {
+    private func ruleFindings() -> [CheckResult] {
         let path = settings.host.ruleFile
         let rule: HostRule
         do throws(HostRuleError) {
@@ -100,7 +100,7 @@ extension NodeParts {
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }.map
         { user in
-            Finding.fail(.settings, Reasons.checks.noUser(path, user), fix: "useradd \(user)")
+            CheckResult.fail(.settings, Reasons.checks.noUser(path, user), fix: "useradd \(user)")
         }
         return missing + containerFindings(under: rule)
             + rule.gaps.map {
@@ -109,7 +109,7 @@ extension NodeParts {
     }
 
     /// Checks the host's prerequisites for containers, if its rule allows them.
-    private func containerFindings(under rule: HostRule) -> [Finding] {
+    private func containerFindings(under rule: HostRule) -> [CheckResult] {
         guard rule.allowsContainers else { return [] }
         let packages = Podman.missingPackages.joined(separator: " ")
         guard packages.isEmpty else {
@@ -137,7 +137,7 @@ extension NodeParts {
         }
     }
 
-    private func runnerFinding() async -> Finding {
+    private func runnerFinding() async -> CheckResult {
         guard await runner.isReady, !health.doubts.isRunnerSilent else {
             return .fail(.runner, Reasons.checks.runnerSilent(), fix: "journalctl -u rota-runner")
         }
@@ -154,12 +154,12 @@ extension NodeParts {
         )
     }
 
-    private func cgroupFinding() -> Finding {
+    private func cgroupFinding() -> CheckResult {
         func text(at path: String) -> String? {
             ifSuccessful { try SavedText.oneLine(FileStore.read(path)) }
         }
         let fix = Reasons.checks.useUnits()
-        if Finding.isInImage {
+        if CheckResult.isInImage {
             return .ok(.cgroups, "its container's limits hold for all runs together")
         }
         guard let group = text(at: RunnerPaths.cgroupFile(in: settings.member.dataFolder)) else {

@@ -36,7 +36,7 @@ package struct Node: Sendable {
         var router = NodeAPI(node: parts).router { request async throws(Problem) in
             try await authorizer.principal(of: request)
         }
-        router.foreign = parts.compat.respond
+        router.compatHandler = parts.compat.respond
         router.tenancy = parts.operations.tenancy
         server.gate.open(router)
         return Node(parts: parts, server: server)

@@ -9,7 +9,7 @@ import Vocabulary
     private let wall = Instant(unixSeconds: 1_000)
 
     private func clock(_ others: [Int64]) -> EditClock {
-        EditClock(others: { others.map { .milliseconds($0) } }, wall: { [wall] in wall })
+        EditClock(peerOffsets: { others.map { .milliseconds($0) } }, wall: { [wall] in wall })
     }
 
     private func correction(_ others: [Int64]) -> Int64 {
@@ -41,7 +41,7 @@ import Vocabulary
         let offset = Mutex<Duration?>(nil)
         let asked = Mutex(0)
         let clock = EditClock(
-            others: {
+            peerOffsets: {
                 // Known from the third question on.
                 let count = asked.withLock { count in
                     count += 1

@@ -127,7 +127,7 @@ struct `A scrape` {
     }
 
     @Test func `leaves one question for each tenant with a store that hangs`() async throws {
-        let probe = StoreProbe<Int>(patience: .milliseconds(20))
+        let probe = StoreProbe<Int>(timeout: .milliseconds(20))
         let gate = Gate()
         let asked = Mutex(0)
         let hanging: @Sendable () async -> Int = {
@@ -135,11 +135,11 @@ struct `A scrape` {
             await gate.opened()
             return 1
         }
-        for _ in 1...5 { #expect(await probe.answer(about: "shop", hanging) == nil) }
-        try await requireEventually { await probe.answer(about: "bank") { 2 } == 2 }
+        for _ in 1...5 { #expect(await probe.result(about: "shop", hanging) == nil) }
+        try await requireEventually { await probe.result(about: "bank") { 2 } == 2 }
         try await requireEventually { asked.withLock { $0 } > 0 }
         #expect(asked.withLock { $0 } == 1)
         gate.open()
-        try await requireEventually { await probe.answer(about: "shop") { 3 } == 3 }
+        try await requireEventually { await probe.result(about: "shop") { 3 } == 3 }
     }
 }

@@ -109,7 +109,7 @@ import Vocabulary
     }
 
     @Test func `gets advice that fits an image`() {
-        let finding = Finding.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
+        let finding = CheckResult.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
         #expect(finding.fix.hasPrefix("apt") && finding.forImage.fix.contains("newest image"))
     }
 

@@ -23,13 +23,13 @@ import Vocabulary
                 "GET",
                 "/x",
                 .role(.reader),
-                takes: ["limit", .words("state"), .toggle("watch")]
+                takes: ["limit", .list("state"), .toggle("watch")]
             ) { call in
                 .text(
-                    "\(call.words("state")) \(call.watches)"
+                    "\(call.values("state")) \(call.watches)"
                 )
             },
-            Route("POST", "/x", .role(.reader), takes: [.trial], body: ["reason"]) {
+            Route("POST", "/x", .role(.reader), takes: [.dryRun], body: ["reason"]) {
                 .text("\($0.isDryRun)")
             },
             Route("PUT", "/x", .role(.reader), body: .only([], not: ["environment": "no"])) { _ in
@@ -47,7 +47,7 @@ import Vocabulary
             headers: type.map { [(name: "content-type", value: $0)] } ?? [],
             body: Array(body.utf8)
         )
-        let answer = await router.answer(request)
+        let answer = await router.respond(request)
         guard case .bytes(let bytes) = answer.body else { return (answer.status, "") }
         return (answer.status, String(decoding: bytes, as: UTF8.self))
     }
@@ -164,7 +164,7 @@ import Vocabulary
         let none = try conditions([("if-none-match", "*")])
         #expect(try none.expectation(of: key, on: nil) == .absent)
         #expect(try conditions([]).expectation(of: key, on: nil) == nil)
-        #expect(try conditions([]).isUnsaid && !any.isUnsaid && !none.isUnsaid)
+        #expect(try conditions([]).isUnconditional && !any.isUnconditional && !none.isUnconditional)
     }
 
     @Test func `tell what a reader has already`() throws {

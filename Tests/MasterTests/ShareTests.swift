@@ -22,11 +22,11 @@ private struct SmallMaster {
     }
 
     mutating func useUpShare(of party: ShareParty) {
-        while let place = try? shares.take(.request, for: party) { held.append(place) }
+        while let place = try? shares.acquire(.request, for: party) { held.append(place) }
     }
 
     func status(_ path: String, _ method: String = "GET", from address: String = "a") async -> Int {
-        await router.answer(HTTPRequest(method: method, path: path, peer: address)).status
+        await router.respond(HTTPRequest(method: method, path: path, peer: address)).status
     }
 }
 

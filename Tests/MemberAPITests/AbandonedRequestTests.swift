@@ -30,7 +30,7 @@ import Vocabulary
         let router = Router(routes: [route], identify: { _ async throws(Problem) in reader }) { $1 }
         var request = HTTPRequest(method: method, path: "/v1/x")
         request.isAbandoned = { true }
-        #expect(await router.answer(request).status == (goesOn ? 200 : 503))
+        #expect(await router.respond(request).status == (goesOn ? 200 : 503))
         #expect(!witness.needsCheck)
     }
 }

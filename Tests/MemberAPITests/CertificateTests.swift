@@ -118,7 +118,7 @@ import Vocabulary
         await #expect(throws: MemberError.self) { try await node.refresh(at: day(40), nobody) }
         #expect(try await echo(from: node, to: node))
         #expect(
-            [40, 50, 91].flatMap { Finding.certificates(node, at: day($0)) }.map(\.status) == [
+            [40, 50, 91].flatMap { CheckResult.certificates(node, at: day($0)) }.map(\.status) == [
                 .ok, .warn, .fail,
             ]
         )

@@ -70,7 +70,7 @@ private final class Site: Sendable {
         ) { $1 }
         var granted = 0
         for _ in 0..<count {
-            let answer = await router.answer(HTTPRequest(method: "GET", path: path, query: query))
+            let answer = await router.respond(HTTPRequest(method: "GET", path: path, query: query))
             answers.withLock { $0.append(answer) }
             if answer.status == status { granted += 1 }
         }
@@ -175,7 +175,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
 
     @Test func `never add up to more than there is`() {
         var chance = SeededGenerator(seed: 35)
-        var table = ShareTable(places: 40)
+        var table = ShareTable(slots: 40)
         var held: [ShareTable.Holder] = []
         var most = 0
         for _ in 0..<5_000 {
@@ -183,10 +183,10 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
                 tenant: "t\(Int.random(in: 0..<30, using: &chance))",
                 caller: "c\(Int.random(in: 0..<3, using: &chance))"
             )
-            if table.take(for: holder) == nil { held.append(holder) }
+            if table.acquire(for: holder) == nil { held.append(holder) }
             most = max(most, held.count)
             guard Int.random(in: 0..<4, using: &chance) == 0, !held.isEmpty else { continue }
-            table.giveBack(for: held.remove(at: Int.random(in: held.indices, using: &chance)))
+            table.release(for: held.remove(at: Int.random(in: held.indices, using: &chance)))
         }
         #expect((30...40).contains(most))
     }

@@ -32,7 +32,7 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let later = history.commit([(History.key("a"), nil), (History.key("c"), "three")])
         var transcript = ""
-        for form in [FeedForm.lines, .serverSentEvents] {
+        for form in [FeedFormat.lines, .serverSentEvents] {
             let start = form == .lines ? nil : history.batches[0].position.revision
             let body = try await FeedBody.open(feed, since: start, form: form)
             if form == .lines { transcript += await text(body, chunks: 2) }
@@ -55,13 +55,13 @@ import Vocabulary
             ),
         ] {
             var rhythm = FeedIntervals()
-            rhythm.comment = .milliseconds(5)
+            rhythm.keepAlive = .milliseconds(5)
             rhythm.bookmark = pause
             let body = try await FeedBody.open(
                 feed,
                 since: .zero,
                 form: .serverSentEvents,
-                rhythm: rhythm
+                intervals: rhythm
             )
             #expect(await text(body, chunks: 3) == "retry: 1000\n\n" + expected)
         }
@@ -106,7 +106,7 @@ import Vocabulary
     )
 
     func copied(_ record: ObjectRecord) -> String {
-        var form = FeedEventForm()
+        var form = FeedEventEncoder()
         var bytes: [UInt8] = []
         form.append(record, type: "put", resumable: FeedPosition(list: record.revision), to: &bytes)
         return String(decoding: bytes, as: UTF8.self)

@@ -46,7 +46,7 @@ import Vocabulary
         try await print(lines.map { LogLine(stream: $0, at: .epoch, text: $1) })
         let time = #""t":"1970-01-01T00:00:00Z""#
         #expect(
-            try await text(.stretches) == """
+            try await text(.segments) == """
                 {"n":4,"o":0,"s":"out",\(time)}
                 a
                 b
@@ -58,7 +58,7 @@ import Vocabulary
                 """
         )
         #expect(
-            try await text(.stretches, streams: .err, limit: 4).hasPrefix(
+            try await text(.segments, streams: .err, limit: 4).hasPrefix(
                 #"{"complete":true,"end":8,"next":4}"#
             )
         )

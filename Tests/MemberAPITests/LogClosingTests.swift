@@ -18,14 +18,14 @@ import Vocabulary
             _ = try await sink.append([line], to: run)
         }
         if isClosed { try await sink.close(run) }
-        return await LogClosing.doubt { try? await sink.read(run, from: $0, limit: $1) }
+        return await LogClosing.unconfirmedEnd { try? await sink.read(run, from: $0, limit: $1) }
     }
 
     @Test func `proves the end once it is closed, whatever the task has printed`() async throws {
         #expect(try await doubt([]) == nil)
         #expect(try await doubt([(.out, Reasons.endings.survivedKill().text)]) == nil)
         #expect(try await doubt([(.out, "up")], isClosed: false) == .nodeSilent)
-        #expect(await LogClosing.doubt { _, _ in nil } == .nodeSilent)
+        #expect(await LogClosing.unconfirmedEnd { _, _ in nil } == .nodeSilent)
     }
 
     @Test(arguments: [UnconfirmedEnd.survivedKill, .handlerSilent, .serverSilent])

@@ -54,7 +54,7 @@ private final class Registry: Sendable {
 
     private func body(from router: Router) async throws -> any HTTPBodyStream {
         var body: (any HTTPBodyStream)?
-        if case .stream(let stream) = await router.answer(request).body { body = stream }
+        if case .stream(let stream) = await router.respond(request).body { body = stream }
         return try #require(body)
     }
 
@@ -114,8 +114,8 @@ private final class Registry: Sendable {
         }
         var router = router(wait)
         if isForeign {
-            router.foreign = { [registry] _, open in
-                open.tie(to: Registry.editor, credential: "key") { () async throws(Problem) in
+            router.compatHandler = { [registry] _, open in
+                open.bind(to: Registry.editor, credential: "key") { () async throws(Problem) in
                     try registry.identify()
                 }
                 return await wait()
@@ -124,7 +124,7 @@ private final class Registry: Sendable {
         let answered = Gate()
         let asking = Task { [router] in
             defer { answered.open() }
-            return await router.answer(request).status
+            return await router.respond(request).status
         }
         await eventually("it is answered") { answered.isOpen }
         done.open()
@@ -137,20 +137,20 @@ private final class Registry: Sendable {
             registry.revoke()
             return .text("revoked")
         }
-        #expect(await router.answer(request).status == 200)
+        #expect(await router.respond(request).status == 200)
     }
 
     @Test func `that is quick is passed over by the watch`() async {
         let began = SystemClock.monotonic
         var router = router { .text("done") }
-        router.foreign = { _, open in
-            open.tie(to: Registry.editor, credential: "key") { Registry.editor }
-            let isLasting = open.isLasting
+        router.compatHandler = { _, open in
+            open.bind(to: Registry.editor, credential: "key") { Registry.editor }
+            let isLasting = open.isLongLived
             // On a machine that has stalled meanwhile it is not quick, and may be watched.
             #expect(!isLasting || began.duration(to: SystemClock.monotonic) >= AccessWatch.interval)
             return .text("done")
         }
-        #expect(await router.answer(request).status == 200)
+        #expect(await router.respond(request).status == 200)
     }
 
     @Test func `shares its question with all others of the same token`() async throws {

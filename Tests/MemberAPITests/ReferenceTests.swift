@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct `The metrics` {
     private func table(of teller: Metric.Reporter) -> String {
-        let rows = Metric.allCases.filter { $0.teller == teller }.map { metric in
+        let rows = Metric.allCases.filter { $0.reporter == teller }.map { metric in
             let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")
             return ["`\(metric.rawValue)`", metric.kind.rawValue, labels, metric.help]
         }

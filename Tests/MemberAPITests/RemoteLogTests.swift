@@ -22,7 +22,7 @@ import Vocabulary
     }
 
     private func noted(_ page: LogPage, from offset: Int64) -> LogPage {
-        RemoteLog.noting(page, from: offset, NodeName("n1"), NodeName("n2"), at: .epoch)
+        RemoteLog.addingCopyNote(page, from: offset, NodeName("n1"), NodeName("n2"), at: .epoch)
     }
 
     @Test func `ends with whose it is and how far it reaches, and is told so once`() {
@@ -38,9 +38,9 @@ import Vocabulary
     }
 
     @Test func `that leads back is not believed`() {
-        #expect(RemoteLog.isAnswer(page(next: 2, end: 9), from: 0))
-        #expect(RemoteLog.isAnswer(page(next: 2, end: 2), from: 99))
-        #expect(!RemoteLog.isAnswer(page(next: 2, end: 9), from: 3))
+        #expect(RemoteLog.isValidPage(page(next: 2, end: 9), from: 0))
+        #expect(RemoteLog.isValidPage(page(next: 2, end: 2), from: 99))
+        #expect(!RemoteLog.isValidPage(page(next: 2, end: 9), from: 3))
     }
 
     @Test func `is passed on as it is where more of it comes, or where it has everything`() {
@@ -103,7 +103,7 @@ import Vocabulary
             state: .open,
             claimedAt: .epoch
         )
-        let copy = await LogLocator(origin: origin).copy(of: run)
+        let copy = await LogLocator(proxy: origin).copy(of: run)
         return (copy?.page.end, requests.withLock { $0 })
     }
 }

@@ -28,7 +28,7 @@ import Vocabulary
             Route("GET", "/healthz", .open) { _ in .text("ok") },
         ]
         let request = HTTPRequest(method: method, path: path, query: query)
-        return await router(routes, as: principal).answer(request).status
+        return await router(routes, as: principal).respond(request).status
     }
 
     let reader = Principal(name: "li", tenant: "acme", role: .reader)
@@ -66,7 +66,7 @@ import Vocabulary
             Route("POST", "/v1/runs", .role(.reader)) { _ in .text("") },
         ]
         let request = HTTPRequest(method: "PUT", path: "/v1/runs")
-        let answer = await router(routes, as: editor).answer(request)
+        let answer = await router(routes, as: editor).respond(request)
         #expect(answer.status == 405)
         #expect(answer.headers.first { $0.name == "Allow" }?.value == "GET, HEAD, POST")
     }
@@ -79,7 +79,7 @@ import Vocabulary
         ) { $1 }
         let query = [(name: "probe", value: "7")]
         let request = HTTPRequest(method: "GET", path: "/healthz", query: query)
-        #expect(await router.answer(request).status == 200)
+        #expect(await router.respond(request).status == 200)
     }
 
     @Test(

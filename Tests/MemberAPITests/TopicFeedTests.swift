@@ -39,7 +39,7 @@ import Vocabulary
         let principal = Principal(name: "test", tenant: tenant, role: .admin)
         let call = Call(request: request, principal: principal, tenant: "default", captures: [:])
         let feed = TopicFeed(feed: ChangeFeed(replica), store: store) { members }
-        let response = try await feed.answer(call, topics: call.words("topics"))
+        let response = try await feed.respond(call, topics: call.values("topics"))
         guard case .stream(let body) = response.body else { return [] }
         defer { body.cancel() }
         var events: [Value] = []

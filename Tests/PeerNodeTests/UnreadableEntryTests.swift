@@ -42,8 +42,8 @@ import Vocabulary
     }
 
     @Test func `fails a check, except during an upgrade`() {
-        #expect(Finding.unreadableEntries(0, releases: ["1"]).isEmpty)
-        #expect(Finding.unreadableEntries(1, releases: ["1"]).map(\.status) == [.fail])
-        #expect(Finding.unreadableEntries(1, releases: ["1", "2"]).map(\.status) == [.warn])
+        #expect(CheckResult.unreadableEntries(0, releases: ["1"]).isEmpty)
+        #expect(CheckResult.unreadableEntries(1, releases: ["1"]).map(\.status) == [.fail])
+        #expect(CheckResult.unreadableEntries(1, releases: ["1", "2"]).map(\.status) == [.warn])
     }
 }

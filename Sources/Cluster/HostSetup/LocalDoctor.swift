@@ -38,7 +38,7 @@ package enum LocalDoctor {
                 "\(error)".contains("Permission denied") && HostUser.ownID != 0
                 ? "sudo rota doctor --local" : "mend it, then systemctl restart \(program.name)"
             let failures = "\(error)".split(separator: "\n").map {
-                Finding.fail(.settings, String($0), fix: fix)
+                CheckResult.fail(.settings, String($0), fix: fix)
             }
             items = failures.views(of: program.name)
         }
@@ -55,12 +55,12 @@ package enum LocalDoctor {
     }
 
     private static func notSetUp(_ program: MemberProgram) -> [Encoded<FindingView>] {
-        let result = Finding.warn(
+        let result = CheckResult.warn(
             .settings,
             "it is not set up on this host",
             fix: "rota-master init, or the line from rota cluster invite"
         )
-        return ([result] + Finding.ofHost(folder: "/var/lib")).views(of: program.name)
+        return ([result] + CheckResult.ofHost(folder: "/var/lib")).views(of: program.name)
     }
 
     private static func examine(
@@ -78,10 +78,10 @@ package enum LocalDoctor {
         let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
-        var results = [Finding.ok(.settings, "its settings are right")]
+        var results = [CheckResult.ok(.settings, "its settings are right")]
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
-        let store = await Finding.store {
+        let store = await CheckResult.store {
             try openStore(settings.storeURL, isThere: true, witness: HistoryWitness(seen: seen))
         }
         if port == 0 {
@@ -97,10 +97,10 @@ package enum LocalDoctor {
                 "GET",
                 MemberDoctor.path,
                 to: address,
-                within: MemberDoctor.patience
+                within: MemberDoctor.timeout
             )
         }),
-            let own = MemberDoctor.findings(in: response)
+            let own = MemberDoctor.checkResults(in: response)
         {
             if store.status != .ok { results.append(store) }
             return (results + [.ok(.members, "it runs")]).views(of: name) + own
@@ -114,8 +114,8 @@ package enum LocalDoctor {
             )
         }
         results +=
-            Finding.ofHost(folder: settings.dataFolder)
-            + Finding.certificates(manager, at: SystemClock.wall)
+            CheckResult.ofHost(folder: settings.dataFolder)
+            + CheckResult.certificates(manager, at: SystemClock.wall)
         results.append(store)
         return results.views(of: name)
     }

@@ -33,7 +33,7 @@ package enum Access: Equatable, Sendable {
     }
 
     /// Whether only callers who belong to the request's tenant are admitted.
-    package var isOfTenant: Bool {
+    package var isTenantScoped: Bool {
         switch self {
         case .role, .roleOrApp: true
         case .open, .signedIn, .clusterRole, .worker, .cluster: false
@@ -41,7 +41,7 @@ package enum Access: Equatable, Sendable {
     }
 
     /// The label of this access level in the API description.
-    var words: String {
+    var label: String {
         switch self {
         case .open: "anybody"
         case .signedIn: "signed in"
@@ -86,7 +86,7 @@ package struct Principal: Equatable, Sendable {
     package static let anonymous = Self(name: "", tenant: "", role: .reader)
 
     /// The tenant to use when a request does not name one.
-    package var home: String {
+    package var defaultTenant: String {
         role(in: "default") == nil ? roles.keys.min() ?? "default" : "default"
     }
 
@@ -96,7 +96,7 @@ package struct Principal: Equatable, Sendable {
     }
 
     /// Throws unless the caller has the level `access` in `tenant`.
-    func demand(_ access: Access, in tenant: String) throws(Problem) {
+    func require(_ access: Access, in tenant: String) throws(Problem) {
         if access == .open || access == .signedIn { return }
         guard let role = role(in: tenant) else {
             throw .noTenant(tenant, among: roles.keys.sorted())

@@ -49,7 +49,7 @@ package struct Call: Sendable {
     package var isDryRun: Bool { request.parameter(TrialQuery.name).flatMap(QueryBoolean.parse) ?? false }
 
     /// All values of a repeatable, comma-separated query parameter.
-    package func words(_ name: String) -> [String] {
+    package func values(_ name: String) -> [String] {
         request.query.filter { $0.name == name }.flatMap { $0.value.split(separator: ",") }
             .map(String.init)
     }

@@ -50,7 +50,7 @@ package struct Conditions: Equatable, Sendable {
     }
 
     /// Whether the request has no precondition that applies to a write.
-    package var isUnsaid: Bool { match == nil && noneMatch != .any }
+    package var isUnconditional: Bool { match == nil && noneMatch != .any }
 
     /// Whether the client already has `present`, so that a 304 response is enough.
     package func isKnown(_ present: ObjectRecord) -> Bool {

@@ -10,7 +10,7 @@ package struct MemberClient: Sendable {
     /// A member's response, or the error that prevented one.
     package typealias Reply = Result<HTTPClientResponse, HTTPClientError>
 
-    private static let atOnce = 64
+    private static let maxConcurrency = 64
 
     private let client = HTTPClient()
     /// This member's certificates; `nil` if the cluster uses plain HTTP.
@@ -52,7 +52,7 @@ package struct MemberClient: Sendable {
     }
 
     /// Requests `path` from each of `members`, 64 at a time; `timeout` applies per request.
-    package func ask(
+    package func fetchAll(
         _ members: [Member],
         _ path: String,
         within timeout: Duration
@@ -60,7 +60,7 @@ package struct MemberClient: Sendable {
         await withTaskGroup(of: (NodeName, Reply).self) { group in
             var replies: [NodeName: Reply] = [:]
             for (number, member) in members.enumerated() {
-                if number >= Self.atOnce, let (name, reply) = await group.next() {
+                if number >= Self.maxConcurrency, let (name, reply) = await group.next() {
                     replies[name] = reply
                 }
                 group.addTask { (member.name, await reply(of: member, to: path, timeout)) }

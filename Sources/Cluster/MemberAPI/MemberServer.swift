@@ -34,7 +34,7 @@ package struct MemberServer: Sendable {
             settings: HTTPServerSettings(listen: settings.listen),
             certificates: certificates
         ) { [gate] in
-            await gate.answer($0)
+            await gate.respond($0)
         }
         address = SocketAddress.join(MemberAddress.host(of: settings), server.port)
     }

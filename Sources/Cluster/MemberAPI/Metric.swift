@@ -95,7 +95,7 @@ package enum Metric: String, CaseIterable, Sendable {
         }
     }
 
-    package var teller: Reporter {
+    package var reporter: Reporter {
         switch self {
         case .buildInfo, .revision, .members, .storeUp, .failures: .every
         case .troubles, .timers, .timerDelay, .requests: .master

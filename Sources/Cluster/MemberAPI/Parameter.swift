@@ -10,7 +10,7 @@ package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
         /// `1`, `true`, `0` or `false`, given at most once.
         case toggle
         /// A list of values, separated by commas or given by repeating the parameter.
-        case words
+        case list
         /// A tenant, or `*` for all that the caller may see; only for listings.
         case tenants
     }
@@ -28,10 +28,10 @@ package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     }
 
     package static func toggle(_ name: String) -> Self { Self(name, .toggle) }
-    package static func words(_ name: String) -> Self { Self(name, .words) }
+    package static func list(_ name: String) -> Self { Self(name, .list) }
     package static let tenants = Self("tenant", .tenants)
     /// The dry-run parameter, which reports the effect of a change without making it.
-    package static let trial = Self.toggle(TrialQuery.name)
+    package static let dryRun = Self.toggle(TrialQuery.name)
 }
 
 /// Describes the request body that a route accepts.
@@ -39,15 +39,15 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
     /// The allowed fields of the JSON object; `nil` if the route parses the bytes itself.
     package let members: [String]?
     /// Unsupported fields that a client might expect, each with the reason.
-    package let missing: [String: String]
+    package let unsupported: [String: String]
 
     package init(_ members: [String]) {
         self.init(members: members)
     }
 
-    private init(members: [String]?, missing: [String: String] = [:]) {
+    private init(members: [String]?, unsupported: [String: String] = [:]) {
         self.members = members
-        self.missing = missing
+        self.unsupported = unsupported
     }
 
     package init(arrayLiteral members: String...) {
@@ -56,7 +56,7 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
 
     package static let bytes = Self(members: nil)
 
-    package static func only(_ members: [String], not missing: [String: String]) -> Self {
-        Self(members: members, missing: missing)
+    package static func only(_ members: [String], not unsupported: [String: String]) -> Self {
+        Self(members: members, unsupported: unsupported)
     }
 }

@@ -11,10 +11,10 @@ package struct PathPattern: Sendable {
     private let segments: [Substring]
     private let verb: Substring
     /// The last path segment, including its verb.
-    private let lastStep: Substring?
+    private let lastSegment: Substring?
 
     package init(_ text: String) {
-        lastStep = text.split(separator: "/").last
+        lastSegment = text.split(separator: "/").last
         (segments, verb) = Self.split(text)
     }
 
@@ -28,7 +28,7 @@ package struct PathPattern: Sendable {
     /// Matches a path that has already been split into segments.
     func match(_ path: Self) -> [String: String]? {
         var (theirs, theirVerb) = (path.segments, path.verb)
-        if segments.last == Self.freeText, verb.isEmpty, let last = path.lastStep,
+        if segments.last == Self.freeText, verb.isEmpty, let last = path.lastSegment,
             theirs.count == segments.count
         {
             theirs[theirs.count - 1] = last

@@ -15,34 +15,34 @@ package struct APIRequest<Path: PathParameters, Query: Payload, Body: Payload>: 
 }
 
 /// A response that can override the endpoint's default status or headers.
-package enum Reply<Answer: Payload>: Sendable {
+package enum Reply<Response: Payload>: Sendable {
     /// A JSON response; a `nil` status means the first that the endpoint declares.
-    case json(Answer, status: Int? = nil, headers: [(name: String, value: String)] = [])
+    case json(Response, status: Int? = nil, headers: [(name: String, value: String)] = [])
     /// A feed, another media type, or no body.
     case other(HTTPResponse)
 }
 
 extension Route {
     /// Serves `endpoint` to callers with `access`.
-    package init<Path, Query, Body, Answer>(
-        _ endpoint: Endpoint<Path, Query, Body, Answer>,
+    package init<Path, Query, Body, Response>(
+        _ endpoint: Endpoint<Path, Query, Body, Response>,
         _ access: Access,
-        _ answer:
+        _ response:
             @escaping @Sendable (APIRequest<Path, Query, Body>) async throws(Problem) ->
-            Answer
+            Response
     ) {
-        self.init(endpoint, access) { request async throws(Problem) -> Reply<Answer> in
-            .json(try await answer(request))
+        self.init(endpoint, access) { request async throws(Problem) -> Reply<Response> in
+            .json(try await response(request))
         }
     }
 
     /// Serves `endpoint` with a handler that can set the status, headers and media type.
-    package init<Path, Query, Body, Answer>(
-        _ endpoint: Endpoint<Path, Query, Body, Answer>,
+    package init<Path, Query, Body, Response>(
+        _ endpoint: Endpoint<Path, Query, Body, Response>,
         _ access: Access,
         replying reply:
             @escaping @Sendable (APIRequest<Path, Query, Body>) async throws(Problem) ->
-            Reply<Answer>
+            Reply<Response>
     ) {
         let about = endpoint.descriptor
         let captures = about.captures
@@ -64,7 +64,7 @@ extension Route {
             case .other(let response): return response
             case .json(let answer, let status, let headers):
                 let status = status ?? about.statuses.first ?? 200
-                guard Answer.self != Nothing.self else {
+                guard Response.self != Nothing.self else {
                     return HTTPResponse(status: status, headers: headers)
                 }
                 return .json(answer.value, status: status, headers: headers)
@@ -85,9 +85,9 @@ extension Payload {
             try self.init(checking: document)
         } catch {
             // Name the field in the message, since not every client shows JSON pointers.
-            let place = error.faults.first.map { $0.pointer.dropFirst(2) } ?? ""
+            let field = error.faults.first.map { $0.pointer.dropFirst(2) } ?? ""
             let reason =
-                place.isEmpty ? error.reason : Reasons.faults.atField(String(place), error.reason)
+                field.isEmpty ? error.reason : Reasons.faults.atField(String(field), error.reason)
             throw Problem(error.kind, reason, hint: error.hint, faults: error.faults)
         }
     }
@@ -98,7 +98,7 @@ extension Parameter {
         (endpoint.traits.contains(.listsAllTenants) ? [.tenants] : [])
             + endpoint.query.map { field in
                 if case .flag = field.shape { return .toggle(field.name) }
-                if case .list = field.shape { return .words(field.name) }
+                if case .list = field.shape { return .list(field.name) }
                 return Self(stringLiteral: field.name)
             }
     }

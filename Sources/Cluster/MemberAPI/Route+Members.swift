@@ -46,6 +46,6 @@ extension Route {
         case .role, .roleOrApp: reach = .tenant
         case .signedIn, .clusterRole, .worker: reach = .other
         }
-        return endpoint.map { OpenAPI.Operation($0, access: access.words, scope: reach) }
+        return endpoint.map { OpenAPI.Operation($0, access: access.label, scope: reach) }
     }
 }

@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// One entry of the route table.
 package struct Route: Sendable {
-    package typealias Answer = @Sendable (Call) async throws(Problem) -> HTTPResponse
+    package typealias Handler = @Sendable (Call) async throws(Problem) -> HTTPResponse
 
     /// How a route's requests are counted in ``ConnectionShares``.
     package enum Share: Sendable {
@@ -31,10 +31,10 @@ package struct Route: Sendable {
     package let parameters: [Parameter]
     package let body: BodyRule
     /// Whether the route stores an `Idempotency-Key` with its effect, and handles retries itself.
-    package var recognizesRepetitions = false
+    package var handlesIdempotency = false
     /// The endpoint served; `nil` if the route is not part of the API.
     package internal(set) var endpoint: EndpointDescription?
-    package var answer: Answer
+    package var handler: Handler
     private(set) var share = Share.request
 
     package init(
@@ -43,14 +43,14 @@ package struct Route: Sendable {
         _ access: Access,
         takes parameters: [Parameter] = [],
         body: BodyRule = [],
-        _ answer: @escaping Answer
+        _ handler: @escaping Handler
     ) {
         self.method = method
         self.pattern = pattern
         self.access = access
         self.parameters = parameters
         self.body = body
-        self.answer = answer
+        self.handler = handler
     }
 
     /// Returns a copy of this route whose requests are counted as `share`.
@@ -78,7 +78,7 @@ extension Route {
         guard let members = body.members else { return nil }
         guard !request.body.isEmpty else { return [:] }
         let document = try read(request)
-        for (name, reason) in body.missing.sorted(by: { $0.key < $1.key })
+        for (name, reason) in body.unsupported.sorted(by: { $0.key < $1.key })
         where document[name] != nil {
             throw Refusals.requests.fieldNotHere(name, reason).at("#/\(name)", .relaying(reason))
         }
@@ -97,7 +97,7 @@ extension Route {
                 throw Refusals.requests.parameterHasNUL(name)
             }
             let isFirst = seen.insert(name).inserted
-            guard isFirst || parameter.form == .words else {
+            guard isFirst || parameter.form == .list else {
                 throw Refusals.requests.parameterRepeated(name)
             }
             guard parameter.form != .toggle || QueryBoolean.parse(value) != nil else {
@@ -117,7 +117,7 @@ extension Route {
 
     private func unknown(_ name: String) -> Problem {
         let shown = String(name.prefix(40)).plain
-        if name == Parameter.trial.name, method != "GET" {
+        if name == Parameter.dryRun.name, method != "GET" {
             return Refusals.requests.noDryRun(method, pattern, name)
         }
         let names = (parameters.map(\.name).filter { $0 != "tenant" } + ["tenant"]).sorted()
@@ -159,8 +159,8 @@ extension Route {
     private static func checkMediaType(of request: HTTPRequest) throws(Problem) {
         guard let header = request.header("content-type") else { return }
         let type = header.prefix { $0 != ";" }.lowercased().filter { !$0.isWhitespace }
-        let unsaid = ["", "application/x-www-form-urlencoded", "text/plain"]
-        guard !unsaid.contains(type), !type.hasSuffix("/json"), !type.hasSuffix("+json") else {
+        let unspecified = ["", "application/x-www-form-urlencoded", "text/plain"]
+        guard !unspecified.contains(type), !type.hasSuffix("/json"), !type.hasSuffix("+json") else {
             return
         }
         throw Refusals.requests.mediaTypeWrong(String(type.prefix(80)).plain)

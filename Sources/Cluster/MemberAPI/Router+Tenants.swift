@@ -15,14 +15,14 @@ extension Router {
     /// Adds headers to a response or error if the tenant of `call` does not exist.
     ///
     /// Status and body are unchanged: scripts read an empty list before they create a tenant.
-    func notingMissingTenant(
+    func flaggingMissingTenant(
         of call: Call,
         _ route: Route,
-        _ answer: () async throws(Problem) -> HTTPResponse
+        _ respond: () async throws(Problem) -> HTTPResponse
     ) async throws(Problem) -> HTTPResponse {
         var response: HTTPResponse
         do throws(Problem) {
-            response = try await answer()
+            response = try await respond()
         } catch {
             response = error.response
         }
@@ -53,12 +53,12 @@ extension Router {
     }
 
     /// Runs `route`, and names in a header any tenant that the call created or would create.
-    func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         guard route.method != "GET" else {
             if route.parameters.contains(where: { $0.name == "since" }) {
                 try await checkFeedStart(of: call)
             }
-            return try await route.answer(call)
+            return try await route.handler(call)
         }
         let options = call.request.header(Self.newTenantHeader)
         guard options == nil || options == "refuse" else {
@@ -66,7 +66,7 @@ extension Router {
         }
         let tenants = NewTenants(options == nil || call.isDryRun ? .allowed : .refused)
         var response = try await tenants.observe { () async throws(Problem) in
-            try await route.answer(call)
+            try await route.handler(call)
         }
         if response.status < 300 {
             response.headers += tenants.names.map { (name: Self.newTenantHeader, value: $0) }
@@ -77,12 +77,12 @@ extension Router {
     /// Rejects a feed that would replay the history of a removed tenant with the same name.
     private func checkFeedStart(of call: Call) async throws(Problem) {
         guard call.principal.clusterRole == nil,
-            let since = ifValid({ try FeedAnswer.position(call) })
+            let since = ifValid({ try FeedResponse.position(call) })
         else {
             return
         }
-        let words = call.words("topics")
-        let followsList = words.isEmpty ? true : try !FeedTopics(words).kinds.isEmpty
+        let topics = call.values("topics")
+        let followsList = topics.isEmpty ? true : try !FeedTopics(topics).kinds.isEmpty
         // A tenant with a token cannot be removed, so most readers need no store read here.
         let mayReplayList =
             followsList && call.principal.tokenRevision.map { since.list < $0 } ?? true

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// Dispatches requests through a table of routes; no route checks access itself.
 ///
-/// A response lasts no longer than the rights of its caller: see ``OpenAnswer``.
+/// A response lasts no longer than the rights of its caller: see ``OpenResponse``.
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
 
@@ -17,7 +17,7 @@ package struct Router: Sendable {
     package var trustedProxies: Set<String> = []
     /// The handler for other protocols, which is tried first, authenticates its own callers and
     /// ties responses to their rights.
-    package var foreign: @Sendable (HTTPRequest, OpenAnswer) async -> HTTPResponse? = { _, _ in nil
+    package var compatHandler: @Sendable (HTTPRequest, OpenResponse) async -> HTTPResponse? = { _, _ in nil
     }
     /// Looks up which tenants were removed and recreated.
     package var tenancy: Tenancy?
@@ -51,7 +51,7 @@ package struct Router: Sendable {
         self.finish = finish
     }
 
-    package func answer(_ request: HTTPRequest) async -> HTTPResponse {
+    package func respond(_ request: HTTPRequest) async -> HTTPResponse {
         var request = request
         // Each proxy appends its client; earlier entries may be forged.
         var hops = request.headers.filter { $0.name == "x-forwarded-for" }.flatMap {
@@ -60,10 +60,10 @@ package struct Router: Sendable {
         while trustedProxies.contains(request.peer), let hop = hops.popLast() {
             request.peer = String(hop.prefix(64))
         }
-        let open = OpenAnswer(watchedBy: watch, place: RequestPlace(among: shares))
+        let open = OpenResponse(watchedBy: watch, slot: RequestSlot(among: shares))
         let response = await open.response { [request] in
-            let translated = await foreign(request, open)
-            open.place.release()
+            let translated = await compatHandler(request, open)
+            open.slot.release()
             if let translated { return translated }
             do throws(Problem) { return try await dispatch(request, open) } catch {
                 return error.response
@@ -74,7 +74,7 @@ package struct Router: Sendable {
 
     private func dispatch(
         _ request: HTTPRequest,
-        _ open: OpenAnswer
+        _ open: OpenResponse
     ) async throws(Problem) -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
         var others: Set<String> = []
@@ -100,23 +100,23 @@ package struct Router: Sendable {
         _ route: Route,
         _ request: HTTPRequest,
         _ captures: [String: String],
-        _ open: OpenAnswer
+        _ open: OpenResponse
     ) async throws(Problem) -> HTTPResponse {
         // Open routes ignore credentials, because gateways send theirs with every call.
         guard route.access != .open else {
-            return try await route.answer(
+            return try await route.handler(
                 Call(request: request, principal: .anonymous, tenant: "", captures: captures)
             )
         }
         let principal = try await identify(request)
         guard principal != .anonymous else { throw Self.notSignedIn }
         let credential = principal.session ?? request.header("authorization") ?? ""
-        open.tie(to: principal, credential: credential) { [identify] () async throws(Problem) in
+        open.bind(to: principal, credential: credential) { [identify] () async throws(Problem) in
             try await identify(request)
         }
         let wanted = captures["tenant"] ?? request.parameter("tenant")
-        let tenant = wanted == "*" ? principal.home : wanted ?? principal.home
-        try principal.demand(route.access, in: tenant)
+        let tenant = wanted == "*" ? principal.defaultTenant : wanted ?? principal.defaultTenant
+        try principal.require(route.access, in: tenant)
         try Self.requireApp(of: principal, route, captures)
         try await checkName(of: wanted, principal, route)
         let call = Call(
@@ -127,10 +127,10 @@ package struct Router: Sendable {
             captures: captures,
             body: try route.document(of: request)
         )
-        return try await notingMissingTenant(of: call, route) { () async throws(Problem) in
+        return try await flaggingMissingTenant(of: call, route) { () async throws(Problem) in
             try await ReadRequest.run(until: { route.method == "GET" && request.isAbandoned() }) {
                 () async throws(Problem) in
-                try await answer(call, by: route).asYAML(ifWantedBy: request)
+                try await respond(call, by: route).asYAML(ifWantedBy: request)
             }
         }
     }

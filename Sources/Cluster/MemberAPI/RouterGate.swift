@@ -16,10 +16,10 @@ package final class RouterGate: Sendable {
         self.router.withLock { $0 = router }
     }
 
-    package func answer(_ request: HTTPRequest) async -> HTTPResponse {
+    package func respond(_ request: HTTPRequest) async -> HTTPResponse {
         guard let router = router.withLock({ $0 }) else {
             return Refusals.requests.starting().response
         }
-        return await router.answer(request)
+        return await router.respond(request)
     }
 }

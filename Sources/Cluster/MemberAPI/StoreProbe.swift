@@ -8,54 +8,54 @@ internal import Vocabulary
 ///
 /// Store calls cannot be cancelled, so a query continues after its timeout. Later scrapes wait for
 /// the same query, so calls do not pile up on a hung store.
-package final class StoreProbe<Answer: Sendable>: Sendable {
-    private typealias Listener = AsyncStream<Answer?>.Continuation
+package final class StoreProbe<Output: Sendable>: Sendable {
+    private typealias Listener = AsyncStream<Output?>.Continuation
 
-    private let patience: Duration
+    private let timeout: Duration
     /// The waiters of each query in flight.
     private let listeners = Mutex<[String?: [Int: Listener]]>([:])
     private let tickets = Atomic(0)
 
     /// Creates a probe; the default timeout lets a scrape finish within three seconds.
-    package init(patience: Duration = .milliseconds(2500)) {
-        self.patience = patience
+    package init(timeout: Duration = .milliseconds(2500)) {
+        self.timeout = timeout
     }
 
-    /// Returns the result of `question`; `nil` if it fails or times out.
+    /// Returns the result of `query`; `nil` if it fails or times out.
     ///
     /// If a query for the same `tenant` is already in flight, its result is used instead.
-    package func answer(
+    package func result(
         about tenant: String? = nil,
-        _ question: @escaping @Sendable () async throws -> Answer
-    ) async -> Answer? {
-        let (answers, listener) = AsyncStream.makeStream(of: Answer?.self)
+        _ query: @escaping @Sendable () async throws -> Output
+    ) async -> Output? {
+        let (results, listener) = AsyncStream.makeStream(of: Output?.self)
         let ticket = tickets.add(1, ordering: .relaxed).newValue
         let isFirst = listeners.withLock { listeners in
             defer { listeners[tenant, default: [:]][ticket] = listener }
             return listeners[tenant] == nil
         }
-        if isFirst { Task { tell(await ifSuccessful { try await question() }, about: tenant) } }
-        let timer = Task { [patience] in
-            try await Task.sleep(for: patience)
+        if isFirst { Task { publish(await ifSuccessful { try await query() }, about: tenant) } }
+        let timer = Task { [timeout] in
+            try await Task.sleep(for: timeout)
             listener.finish()
         }
         defer {
             timer.cancel()
             listeners.withLock { $0[tenant]?[ticket] = nil }
         }
-        for await answer in answers { return answer }
+        for await result in results { return result }
         return nil
     }
 
-    private func tell(_ answer: Answer?, about tenant: String?) {
+    private func publish(_ result: Output?, about tenant: String?) {
         let waiting = listeners.withLock { $0.removeValue(forKey: tenant) } ?? [:]
-        for listener in waiting.values { listener.yield(answer) }
+        for listener in waiting.values { listener.yield(result) }
     }
 }
 
 extension StoreProbe<StorePulse> {
     /// Whether `store` answers a read in time.
     package func isUp(_ store: any LeaseStore) async -> Bool {
-        await answer { try await store.pulse() } != nil
+        await result { try await store.pulse() } != nil
     }
 }

@@ -24,9 +24,9 @@ extension Route {
     /// This route, with errors that quote numbers as the request spelled them.
     package var namingNumbersAsWritten: Self {
         var route = self
-        route.answer = { call async throws(Problem) in
-            do throws(Problem) { return try await answer(call) } catch {
-                throw WrittenNumbers.named(in: error, as: call.request.body)
+        route.handler = { call async throws(Problem) in
+            do throws(Problem) { return try await handler(call) } catch {
+                throw WrittenNumbers.restoringSpelling(in: error, as: call.request.body)
             }
         }
         return route
@@ -38,7 +38,7 @@ enum WrittenNumbers {
     /// The longest number that is quoted in full, in characters.
     private static let limit = 40
     /// The words that precede the value in a fault's message.
-    private static let lead = "this is "
+    private static let valuePrefix = "this is "
 
     /// Parses a request body, keeping the original text of a manifest's string fields.
     static func read(_ body: [UInt8]) -> Value? {
@@ -75,28 +75,28 @@ enum WrittenNumbers {
     /// Rewrites `problem` to quote numbers as sent, such as `12e4` instead of `120000.0`.
     ///
     /// - Complexity: O(bytes of the body) if a fault is about a value, else O(faults).
-    static func named(in problem: Problem, as body: [UInt8]) -> Problem {
-        guard problem.faults.contains(where: { $0.detail.contains(lead) }),
+    static func restoringSpelling(in problem: Problem, as body: [UInt8]) -> Problem {
+        guard problem.faults.contains(where: { $0.detail.contains(valuePrefix) }),
             let read = JSON.parseIfValid(body), let written = Self.read(body)
         else { return problem }
         var reason = problem.reason
-        let faults = problem.faults.map { fault in
-            guard case .number(let number)? = read.value(at: fault.pointer),
-                let text = written.value(at: fault.pointer)?.string
-            else { return fault }
-            let worth = "\(number)"
-            let letters = String(text.prefix(limit))
+        let errors = problem.faults.map { fieldError in
+            guard case .number(let number)? = read.value(at: fieldError.pointer),
+                let text = written.value(at: fieldError.pointer)?.string
+            else { return fieldError }
+            let parsed = "\(number)"
+            let spelling = String(text.prefix(limit))
             let asWritten = { (said: String) in
-                said == worth ? letters : said.replacing(lead + worth, with: lead + letters)
+                said == parsed ? spelling : said.replacing(valuePrefix + parsed, with: valuePrefix + spelling)
             }
-            if reason.text.hasSuffix(fault.detail) { reason = reason.mappingTexts(asWritten) }
-            return Problem.Fault(pointer: fault.pointer, fault.reason.mappingTexts(asWritten))
+            if reason.text.hasSuffix(fieldError.detail) { reason = reason.mappingTexts(asWritten) }
+            return Problem.Fault(pointer: fieldError.pointer, fieldError.reason.mappingTexts(asWritten))
         }
         return Problem(
             problem.kind,
             reason,
             hint: problem.hint,
-            faults: faults,
+            faults: errors,
             extra: problem.extra
         )
     }

@@ -65,7 +65,7 @@ package struct APISettings: Sendable {
         provider = try OpenIDProvider(invocation)
     }
 
-    var limits: [StatedLimit] {
-        StatedLimit.all(tokenRate: tokenRate, tenantRate: tenantRate, burst: RateBuckets.burst)
+    var limits: [PublishedLimit] {
+        PublishedLimit.all(tokenRate: tokenRate, tenantRate: tenantRate, burst: RateBuckets.burst)
     }
 }

@@ -37,7 +37,7 @@ struct SessionRoutes: Sendable {
     /// The sign-in route, which is unauthenticated and so checks the body's size before parsing.
     private var signInRoute: Route {
         var route = Route(Endpoints.signIn, .open, replying: signIn)
-        route.answer = { [answer = route.answer] call async throws(Problem) in
+        route.handler = { [answer = route.handler] call async throws(Problem) in
             guard call.request.body.count <= Self.signInBytes else {
                 throw Refusals.signIn.signInTooLarge(Self.signInBytes)
             }
@@ -53,7 +53,7 @@ struct SessionRoutes: Sendable {
         let http = request.call.request
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
-        let caller = try await view(principal, in: principal.home)
+        let caller = try await view(principal, in: principal.defaultTenant)
         return .other(.json(caller.value, status: 201).holding(secret))
     }
 

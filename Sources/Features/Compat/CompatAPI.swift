@@ -47,7 +47,7 @@ package struct CompatAPI: Sendable {
 
     /// Handles `request`, or returns `nil` if it is not for a compatibility endpoint, enabled or
     /// not.
-    package func respond(_ request: HTTPRequest, _ open: OpenAnswer) async -> HTTPResponse? {
+    package func respond(_ request: HTTPRequest, _ open: OpenResponse) async -> HTTPResponse? {
         guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
             return nil
         }

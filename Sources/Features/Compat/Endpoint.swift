@@ -21,7 +21,7 @@ protocol Endpoint: Sendable {
 /// A request to an endpoint.
 struct CompatCall: Sendable {
     let request: HTTPRequest
-    let open: OpenAnswer
+    let open: OpenResponse
     /// The rest of the path, after the endpoint's name and the key.
     var path: [String]
     /// The token in the URL, if any.
@@ -97,14 +97,14 @@ struct CompatMember: Sendable {
             peer: peer
         )
         let principal = try await authorizer.principal(of: authRequest)
-        call.open.tie(to: principal, credential: header) { [authorizer] () async throws(Problem) in
+        call.open.bind(to: principal, credential: header) { [authorizer] () async throws(Problem) in
             try await authorizer.principal(of: authRequest)
         }
-        try call.open.place.take(for: .caller(principal, tenant: principal.home))
+        try call.open.slot.acquire(for: .caller(principal, tenant: principal.defaultTenant))
         try admit(
-            Call(request: call.request, principal: principal, tenant: principal.home, captures: [:])
+            Call(request: call.request, principal: principal, tenant: principal.defaultTenant, captures: [:])
         )
-        return principal.caller(in: principal.home, from: peer, at: name)
+        return principal.caller(in: principal.defaultTenant, from: peer, at: name)
     }
 
     /// Authenticates a call that needs read access to every job of the tenant.

@@ -91,11 +91,11 @@ struct PingEndpoint: Endpoint {
         _ call: CompatCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
         // The job's owner is unknown until the store is read, so the call counts as anonymous.
-        try call.open.place.take(for: .anonymous(address: call.request.peer))
+        try call.open.slot.acquire(for: .anonymous(address: call.request.peer))
         guard let digits = PingTask.digits(of: uuid),
             let job = try await member.operations.pingedJob(digits)
         else { throw Self.notFound }
-        try call.open.place.take(for: .pings(job: job.key))
+        try call.open.slot.acquire(for: .pings(job: job.key))
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
     }
 

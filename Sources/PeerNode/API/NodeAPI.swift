@@ -45,7 +45,7 @@ struct NodeAPI: Sendable {
             .openAPI("What a node serves.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
             Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
-                .other(try await FeedAnswer.make(for: request.call, feed: node.feed, kinds: [.job]))
+                .other(try await FeedResponse.make(for: request.call, feed: node.feed, kinds: [.job]))
             },
             Route(Endpoints.callback, .open, replying: callback),
         ]
@@ -162,10 +162,10 @@ struct NodeAPI: Sendable {
 
     /// Searches a log for a string; the calling master has already validated the query.
     private func search(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
-        let question = LogQuestion(
+        let question = LogSearchOptions(
             text: call.request.parameter("q") ?? "",
             letters: call.request.parameter("letters") == "any" ? .anyCase : .exact,
-            limit: try call.number("limit", default: 200, in: LogQuestion.limits)
+            limit: try call.number("limit", default: 200, in: LogSearchOptions.limits)
         )
         let run = RunID(call.capture("id"))
         let logs = await node.restoredLogs.reader(of: run) ?? logs

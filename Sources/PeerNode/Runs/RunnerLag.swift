@@ -25,7 +25,7 @@ enum RunnerLag: Equatable, Sendable {
     }
 
     /// The `rota doctor` finding for `node`.
-    func finding(at node: NodeName, refusesRuns: Bool) -> Finding {
+    func finding(at node: NodeName, refusesRuns: Bool) -> CheckResult {
         let fix = Reasons.checks.drain(node)
         let path: String? = if case .otherRule(let path) = self { path } else { nil }
         let lag = Reasons.checks.runnerLags(path, refusesRuns)

@@ -6,15 +6,15 @@ internal import Vocabulary
 
 extension ActivityMonitor {
     /// The findings for activities that keep failing or hang.
-    var findings: [Finding] { Finding.all(of: faults) }
+    var checkResults: [CheckResult] { CheckResult.all(of: faults) }
 }
 
-extension Finding {
+extension CheckResult {
     /// Returns one finding per faulty activity, merging those that fail with the same error.
-    package static func all(of faults: [Activity: ActivityHealth.Fault]) -> [Finding] {
+    package static func all(of failures: [Activity: ActivityHealth.Fault]) -> [CheckResult] {
         var groups: [(isLoop: Bool, error: String?, names: [String])] = []
-        for (activity, fault) in faults.sorted(by: { $0.key < $1.key }) {
-            let error: String? = if case .failing(let error) = fault { error } else { nil }
+        for (activity, failure) in failures.sorted(by: { $0.key < $1.key }) {
+            let error: String? = if case .failing(let error) = failure { error } else { nil }
             let (isLoop, name) =
                 switch activity {
                 case .loop(let name): (true, name)

@@ -79,7 +79,7 @@ package final class CheckReasons: Catalogue {
         "check-add-node",
         "systemctl start rota-node, or rota cluster invite"
     )
-    package let gossipUnheard = Sentence<NodeName>(
+    package let gossipUnreachable = Sentence<NodeName>(
         "check-gossip-unheard",
         "{node} reaches the store, but its gossip is not heard"
     )
@@ -94,7 +94,7 @@ package final class CheckReasons: Catalogue {
     package let silent = PlainSentence("check-silent", "it does not answer")
     package let stopped = PlainSentence("check-stopped", "it was stopped")
     package let listStale = PlainSentence("check-list-stale", "its list is too old to decide by")
-    package let listForeign = PlainSentence("check-list-foreign", "its list is of another history")
+    package let listDiverged = PlainSentence("check-list-foreign", "its list is of another history")
     package let listBehind = Sentence<Int>(
         "check-list-behind",
         "its list is {count} revisions behind"
@@ -178,11 +178,11 @@ package final class CheckReasons: Catalogue {
         "check-zones-old",
         "time zone data {release} may lack changes of the law"
     )
-    package let makeRoom = Sentence<String>(
+    package let freeDiskSpace = Sentence<String>(
         "check-make-room",
         "df -h {folder}, and make room there"
     )
-    package let diskScarce = Sentence<String, String>(
+    package let diskLow = Sentence<String, String>(
         "check-disk-scarce",
         "{room} free in {folder}"
     )
@@ -200,8 +200,8 @@ package final class CheckReasons: Catalogue {
         "systemctl start rota-master, on a host that has authority.key"
     )
     package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
-    package let ranOut = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
-    package let runsOut = Sentence<String, Instant>("check-runs-out", "{what} runs out at {end}")
+    package let expired = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
+    package let expiresSoon = Sentence<String, Instant>("check-runs-out", "{what} runs out at {end}")
     package let storeFailed = Sentence<String>("check-store-failed", "{error}")
     package let seeStore = PlainSentence(
         "check-see-store",
@@ -212,7 +212,7 @@ package final class CheckReasons: Catalogue {
         "the gossip of {member} has not answered lately"
     )
     package let openAddress = Sentence<String>("check-open-address", "open {address}, UDP and TCP")
-    package let unreached = Sentence<NodeName, String>(
+    package let unreachable = Sentence<NodeName, String>(
         "check-unreached",
         "{member} does not answer: {error}"
     )

@@ -17,7 +17,7 @@ package struct MemberDoctor: Sendable {
     /// The path at which members serve their findings to one another.
     package static let path = "/v1/member/checks"
     /// The response timeout, which allows for waiting on an unavailable store.
-    package static let patience = Duration.seconds(20)
+    package static let timeout = Duration.seconds(20)
     /// The most peers that each member probes, so that calls grow linearly with the fleet.
     private static let peerLimit = 16
 
@@ -40,22 +40,22 @@ package struct MemberDoctor: Sendable {
     }
 
     /// The route that returns the checks common to all members, plus this member's `more`.
-    package func route(_ more: @escaping @Sendable () async -> [Finding] = { [] }) -> Route {
+    package func route(_ more: @escaping @Sendable () async -> [CheckResult] = { [] }) -> Route {
         Route("GET", Self.path, .cluster) { _ in
-            let findings = await findings(callingOn: Self.peerLimit, more)
-            return .json(HostFindingsView(findings.views(of: settings.name.text)).value)
+            let checkResults = await checkResults(probing: Self.peerLimit, more)
+            return .json(HostFindingsView(checkResults.views(of: settings.name.text)).value)
         }
     }
 
     /// Repeats these checks and `more` until cancelled, and reports those that fail twice in a row.
-    package func keepChecking(_ more: () async -> [Finding]) async {
+    package func keepChecking(_ more: () async -> [CheckResult]) async {
         var suspects: [FailedCheck] = []
         // A previous process of this member may have left a report.
         var hasReport = true
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = reviewLedger()
         await monitor.loop("self-check", every: settings.timings.selfCheck) {
-            let failures = await findings(callingOn: 2, more).compactMap {
+            let failures = await checkResults(probing: 2, more).compactMap {
                 $0.failure(foundBy: settings.name)
             }
             let former = exchange(&suspects, with: [])
@@ -97,9 +97,9 @@ package struct MemberDoctor: Sendable {
             let former = exchange(&rounds, with: isBroken ? 0 : rounds)
             guard isBroken || former > 0 else { return }
             // As in the self-check, a round counts only if the store accepts its report.
-            let findings = isBroken && former > 0 ? monitor.findings : []
+            let checkResults = isBroken && former > 0 ? monitor.checkResults : []
             try await store.report(
-                findings.compactMap { $0.failure(foundBy: settings.name) },
+                checkResults.compactMap { $0.failure(foundBy: settings.name) },
                 by: reporter,
                 at: SystemClock.wall
             )
@@ -108,39 +108,39 @@ package struct MemberDoctor: Sendable {
     }
 
     /// Parses the findings in a response from ``route(_:)``; `nil` if it is invalid.
-    package static func findings(in answer: HTTPClientResponse) -> [Encoded<FindingView>]? {
-        guard answer.status == 200, let document = JSON.parseIfValid(answer.body) else {
+    package static func checkResults(in response: HTTPClientResponse) -> [Encoded<FindingView>]? {
+        guard response.status == 200, let document = JSON.parseIfValid(response.body) else {
             return nil
         }
         // A valid response always contains at least one finding.
-        let findings = HostFindingsView(lenient: document).items
-        return findings.isEmpty ? nil : findings
+        let checkResults = HostFindingsView(lenient: document).items
+        return checkResults.isEmpty ? nil : checkResults
     }
 
-    private func findings(
-        callingOn peerCount: Int,
-        _ more: () async -> [Finding]
-    ) async -> [Finding] {
+    private func checkResults(
+        probing peerCount: Int,
+        _ more: () async -> [CheckResult]
+    ) async -> [CheckResult] {
         async let ports = ports(of: peerCount)
         let own =
-            Finding.ofHost(folder: settings.dataFolder)
-            + Finding.certificates(client.certificates, at: SystemClock.wall) + monitor.findings
-        let unreadable = Finding.unreadableEntries(
+            CheckResult.ofHost(folder: settings.dataFolder)
+            + CheckResult.certificates(client.certificates, at: SystemClock.wall) + monitor.checkResults
+        let unreadable = CheckResult.unreadableEntries(
             store.unreadableEntries?.keys.count ?? 0,
             releases: Set(gossip.members.filter(\.isPresent).map(\.release))
         )
-        return await own + unreadable + [Finding.store { store }] + more() + ports
+        return await own + unreadable + [CheckResult.store { store }] + more() + ports
     }
 
-    private func ports(of peerCount: Int) async -> [Finding] {
+    private func ports(of peerCount: Int) async -> [CheckResult] {
         let present = gossip.members.filter(\.isPresent)
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
         let peers = Array(ring.prefix(peerCount))
-        let replies = await client.ask(peers, Endpoints.health().path, within: .seconds(5))
-        let faults = peers.compactMap { peer -> Finding? in
+        let replies = await client.fetchAll(peers, Endpoints.health().path, within: .seconds(5))
+        let failures = peers.compactMap { peer -> CheckResult? in
             if case .failure(let error) = replies[peer.name] {
-                return .unreached(peer.name, error).about(peer.name)
+                return .unreachable(peer.name, error).about(peer.name)
             }
             guard peer.state == .suspect else { return nil }
             return .warn(
@@ -149,11 +149,11 @@ package struct MemberDoctor: Sendable {
                 fix: Reasons.checks.openAddress("\(peer.address)")
             )
         }
-        return faults.isEmpty ? [.ok(.ports, "it reaches the other members")] : faults
+        return failures.isEmpty ? [.ok(.ports, "it reaches the other members")] : failures
     }
 }
 
-extension Finding {
+extension CheckResult {
     /// Reports unreadable ledger entries.
     ///
     /// This is only a warning while `releases` differ, since a newer member may have written them.
@@ -169,11 +169,11 @@ extension Finding {
     }
 
     /// The finding for a failed call to the member `name`.
-    package static func unreached(_ name: NodeName, _ error: HTTPClientError) -> Self {
+    package static func unreachable(_ name: NodeName, _ error: HTTPClientError) -> Self {
         guard case .notTrusted = error.kind else {
             return .fail(
                 .ports,
-                Reasons.checks.unreached(name, "\(error)"),
+                Reasons.checks.unreachable(name, "\(error)"),
                 fix: Reasons.checks.openPort(name)
             )
         }

@@ -10,12 +10,12 @@ extension LeaseStore {
     ///
     /// They are marked `suspect`. A node known only by name, such as one on 0.3.0, has no tags.
     package func unheardNodes(besides members: [Member]) async throws(StoreError) -> [Member] {
-        let heard = Set(members.filter { $0.state == .alive }.map(\.name))
-        let unheard = try await sessions().filter {
-            $0.isLive && !$0.isGone && !heard.contains($0.node.name)
+        let alive = Set(members.filter { $0.state == .alive }.map(\.name))
+        let unreachable = try await sessions().filter {
+            $0.isLive && !$0.isGone && !alive.contains($0.node.name)
         }
-        let profiles = try await profiles(of: Set(unheard.map(\.id)))
-        return unheard.map { session in
+        let profiles = try await profiles(of: Set(unreachable.map(\.id)))
+        return unreachable.map { session in
             var node = members.first { $0.name == session.node.name } ?? Member(session.node)
             node.version.state = .suspect
             if let profile = profiles[session.id] {

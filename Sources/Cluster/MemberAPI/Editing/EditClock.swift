@@ -11,35 +11,35 @@ package import Vocabulary
 /// clock, the old schedule would keep firing after the edit was acknowledged.
 package struct EditClock: EditTime {
     /// The longest that a newly started master waits for clock comparisons with other members.
-    private static let patience = Duration.seconds(3)
+    private static let startupTimeout = Duration.seconds(3)
 
     /// How far each other clock is ahead of ours; `nil` for one not measured yet.
-    private let others: @Sendable () -> [Duration?]
+    private let peerOffsets: @Sendable () -> [Duration?]
     private let wall: @Sendable () -> Instant
     private let openedAt = SystemClock.monotonic
 
     package init(
-        others: @escaping @Sendable () -> [Duration?],
+        peerOffsets: @escaping @Sendable () -> [Duration?],
         wall: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) {
-        self.others = others
+        self.peerOffsets = peerOffsets
         self.wall = wall
     }
 
     package init(_ gossip: GossipDriver) {
-        self.init(others: { gossip.clockOffsets(at: .now) })
+        self.init(peerOffsets: { gossip.clockOffsets(at: .now) })
     }
 
     /// How far most clocks are ahead of this master's.
-    package var correction: Duration { ClockWatch.correction(among: others().compactMap(\.self)) }
+    package var correction: Duration { ClockWatch.correction(among: peerOffsets().compactMap(\.self)) }
 
     /// The current time according to the majority of clocks.
     package var now: Instant { wall().advanced(by: correction) }
 
     /// Returns the timestamp for an edit, waiting briefly after startup for clock comparisons.
     package func moment() async -> Instant {
-        let deadline = openedAt.advanced(by: Self.patience)
-        while others().contains(nil), SystemClock.monotonic < deadline {
+        let deadline = openedAt.advanced(by: Self.startupTimeout)
+        while peerOffsets().contains(nil), SystemClock.monotonic < deadline {
             await Task.pause(for: .milliseconds(20))
         }
         return now

@@ -39,11 +39,11 @@ extension Principal {
             role: role(in: tenant) ?? .reader,
             clusterRole: clusterRole
         )
-        let ways = [session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" }]
+        let credentials = [session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" }]
         caller.source = AuditSource(
             name: name,
             address: address,
-            via: ways.compactMap(\.self).joined(separator: ", "),
+            via: credentials.compactMap(\.self).joined(separator: ", "),
             master: member.text
         )
         caller.app = scope?.app

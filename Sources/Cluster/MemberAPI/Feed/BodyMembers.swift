@@ -12,14 +12,14 @@ struct BodyMembers {
     private static let depthLimit = 64
 
     private let bytes: [UInt8]
-    private var place = 0
+    private var offset = 0
     private var found: [(name: Range<Int>, value: Range<Int>)] = []
 
     /// Returns `nil` unless `bytes` are one JSON object without whitespace between tokens.
     init?(_ bytes: [UInt8]) {
         self.bytes = bytes
         guard bytes.allSatisfy({ $0 < 0x80 }) || String(validating: bytes, as: UTF8.self) != nil,
-            object(depth: 0, keeping: true), place == bytes.count
+            object(depth: 0, keeping: true), offset == bytes.count
         else { return nil }
     }
 
@@ -30,7 +30,7 @@ struct BodyMembers {
     }
 
     /// Whether all names are unique, so that copying gives the same result as parsing.
-    var isPlain: Bool {
+    var hasUniqueNames: Bool {
         for (index, member) in found.enumerated() {
             for other in found[..<index] where bytes[other.name] == bytes[member.name] {
                 return false
@@ -39,11 +39,11 @@ struct BodyMembers {
         return true
     }
 
-    private var next: UInt8? { place < bytes.count ? bytes[place] : nil }
+    private var next: UInt8? { offset < bytes.count ? bytes[offset] : nil }
 
     private mutating func accept(_ byte: UInt8) -> Bool {
         guard next == byte else { return false }
-        place += 1
+        offset += 1
         return true
     }
 
@@ -53,9 +53,9 @@ struct BodyMembers {
         case UInt8(ascii: "{"): return object(depth: depth, keeping: false)
         case UInt8(ascii: "["): return array(depth: depth)
         case UInt8(ascii: "\""): return string()
-        case UInt8(ascii: "t"): return word("true")
-        case UInt8(ascii: "f"): return word("false")
-        case UInt8(ascii: "n"): return word("null")
+        case UInt8(ascii: "t"): return literal("true")
+        case UInt8(ascii: "f"): return literal("false")
+        case UInt8(ascii: "n"): return literal("null")
         case _: return number()
         }
     }
@@ -64,13 +64,13 @@ struct BodyMembers {
         guard accept(UInt8(ascii: "{")) else { return false }
         if accept(UInt8(ascii: "}")) { return true }
         repeat {
-            let start = place + 1
+            let start = offset + 1
             guard string() else { return false }
-            let name = start..<place - 1
+            let name = start..<offset - 1
             guard accept(UInt8(ascii: ":")) else { return false }
-            let from = place
+            let from = offset
             guard value(depth: depth + 1) else { return false }
-            if isKept { found.append((name, from..<place)) }
+            if isKept { found.append((name, from..<offset)) }
         } while accept(UInt8(ascii: ","))
         return accept(UInt8(ascii: "}"))
     }
@@ -87,13 +87,13 @@ struct BodyMembers {
     private mutating func string() -> Bool {
         guard accept(UInt8(ascii: "\"")) else { return false }
         while let byte = next {
-            place += 1
+            offset += 1
             if byte == UInt8(ascii: "\"") { return true }
             guard byte >= 0x20 else { return false }
             guard byte == UInt8(ascii: "\\") else { continue }
             // Accept only escapes that the writer emits; leave surrogates to the full parser.
             guard let escaped = next, #""\nrt"#.utf8.contains(escaped) else { return false }
-            place += 1
+            offset += 1
         }
         return false
     }
@@ -101,9 +101,9 @@ struct BodyMembers {
     /// Scans an integer; other numbers are left to the full writer to format.
     private mutating func number() -> Bool {
         _ = accept(UInt8(ascii: "-"))
-        let start = place
-        while let byte = next, (0x30...0x39).contains(byte) { place += 1 }
-        let count = place - start
+        let start = offset
+        while let byte = next, (0x30...0x39).contains(byte) { offset += 1 }
+        let count = offset - start
         guard (1...18).contains(count), bytes[start] != UInt8(ascii: "0") || count == 1 else {
             return false
         }
@@ -111,8 +111,8 @@ struct BodyMembers {
         return next != UInt8(ascii: ".") && next.map { $0 | 0x20 } != UInt8(ascii: "e")
     }
 
-    private mutating func word(_ word: String) -> Bool {
-        for byte in word.utf8 where !accept(byte) { return false }
+    private mutating func literal(_ literal: String) -> Bool {
+        for byte in literal.utf8 where !accept(byte) { return false }
         return true
     }
 }

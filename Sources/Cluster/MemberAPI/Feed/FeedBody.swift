@@ -14,7 +14,7 @@ package import Vocabulary
 ///
 /// - SeeAlso: WHATWG HTML, section 9.2, "Server-sent events";
 ///   <https://github.com/ndjson/ndjson-spec>.
-package enum FeedForm: Sendable {
+package enum FeedFormat: Sendable {
     case lines
     case serverSentEvents
 
@@ -34,9 +34,9 @@ package enum FeedForm: Sendable {
 /// How often an idle feed sends keep-alives and bookmarks.
 package struct FeedIntervals: Equatable, Sendable {
     /// The interval between keep-alives, which stop proxies from dropping the connection.
-    package var comment = Duration.seconds(5)
+    package var keepAlive = Duration.seconds(5)
     /// The interval between bookmarks, which keep a watcher's resume point ahead of compaction; at
-    /// least `comment`.
+    /// least `keepAlive`.
     package var bookmark = Duration.seconds(5)
 
     package init() {}
@@ -65,13 +65,13 @@ package final class FeedBody: HTTPBodyStream {
     }
 
     /// Shared by the whole process, because it divides the process's CPU time.
-    private static let turns = TenantTurns()
+    private static let turns = TenantSerialQueue()
 
     private let cursor: FeedCursor
     /// The tenant whose queue in `turns` this feed uses; empty if it covers all tenants.
     private let tenant: String
-    private let form: FeedForm
-    private let rhythm: FeedIntervals
+    private let form: FeedFormat
+    private let intervals: FeedIntervals
     private let watcher: Principal
     private let state: Mutex<State>
 
@@ -79,30 +79,30 @@ package final class FeedBody: HTTPBodyStream {
         _ cursor: FeedCursor,
         tenant: String,
         since: Revision?,
-        form: FeedForm,
-        rhythm: FeedIntervals,
+        form: FeedFormat,
+        intervals: FeedIntervals,
         watcher: Principal
     ) {
         self.cursor = cursor
         self.tenant = tenant
         self.form = form
-        self.rhythm = rhythm
+        self.intervals = intervals
         self.watcher = watcher
         state = Mutex(State(resumable: since ?? .zero, lastBookmark: SystemClock.monotonic))
     }
 
     /// Opens a body for one watcher, or throws before anything is sent.
     ///
-    /// - Throws: ``FeedError/compacted(floor:head:)`` and ``FeedError/reset(head:)``, which map to
-    ///   410; ``FeedError/future(head:)`` after the feed's timeout, which maps to 503 with
+    /// - Throws: ``FeedError/compacted(horizon:head:)`` and ``FeedError/reset(head:)``, which map
+    ///   to 410; ``FeedError/future(head:)`` after the feed's timeout, which maps to 503 with
     ///   `Retry-After`.
     package static func open(
         _ feed: ChangeFeed,
         since revision: Revision?,
         filter: FeedFilter = FeedFilter(),
         mode: FeedMode = .every,
-        form: FeedForm,
-        rhythm: FeedIntervals = FeedIntervals(),
+        form: FeedFormat,
+        intervals: FeedIntervals = FeedIntervals(),
         for watcher: Principal = .anonymous
     ) async throws(FeedError) -> FeedBody {
         let cursor = feed.cursor(since: revision, filter: filter, mode: mode)
@@ -112,7 +112,7 @@ package final class FeedBody: HTTPBodyStream {
             tenant: filter.tenants?.min() ?? "",
             since: revision,
             form: form,
-            rhythm: rhythm,
+            intervals: intervals,
             watcher: watcher
         )
     }
@@ -121,7 +121,7 @@ package final class FeedBody: HTTPBodyStream {
     package var response: HTTPResponse { Self.response(form, self) }
 
     /// The response that carries a feed of either form.
-    static func response(_ form: FeedForm, _ body: any HTTPBodyStream) -> HTTPResponse {
+    static func response(_ form: FeedFormat, _ body: any HTTPBodyStream) -> HTTPResponse {
         HTTPResponse(
             status: 200,
             headers: [
@@ -142,9 +142,9 @@ package final class FeedBody: HTTPBodyStream {
         do throws(FeedError) {
             // A listing never waits for changes, so it is read within the tenant's turn.
             let isListing = cursor.resumable == nil
-            let changes = isListing ? [] : try await cursor.next(timeout: rhythm.comment)
+            let changes = isListing ? [] : try await cursor.next(timeout: intervals.keepAlive)
             return try await Self.turns.run(for: tenant) { () async throws(FeedError) in
-                bytes(of: isListing ? try await cursor.next(timeout: rhythm.comment) : changes)
+                bytes(of: isListing ? try await cursor.next(timeout: intervals.keepAlive) : changes)
             }
         } catch {
             return ending(error)
@@ -161,7 +161,7 @@ package final class FeedBody: HTTPBodyStream {
             return bookmark(revision)
         }
         var bytes: [UInt8] = []
-        var text = FeedEventForm(for: watcher)
+        var text = FeedEventEncoder(for: watcher)
         for (index, item) in items.enumerated() {
             if case .lagging(let behind, let head) = item {
                 bytes += lagging(behind: behind, head: head)
@@ -196,7 +196,7 @@ package final class FeedBody: HTTPBodyStream {
         let isDue = state.withLock { state in
             let isDue =
                 state.resumable != revision
-                || state.lastBookmark.duration(to: now) >= rhythm.bookmark
+                || state.lastBookmark.duration(to: now) >= intervals.bookmark
             if isDue {
                 state.resumable = revision
                 state.lastBookmark = now

@@ -12,7 +12,7 @@ struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
     var list: Revision
     var runs: EventPosition?
     /// How many events of the commit were delivered; 0 means all.
-    var part = 0
+    var delivered = 0
 
     init(list: Revision) {
         self.list = list
@@ -29,17 +29,17 @@ struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
         else { return nil }
         runs = EventPosition(epoch: epoch, commit: commit)
         guard numbers.count == 3 else { return }
-        guard let part = Int(numbers[2]), part > 0 else { return nil }
-        self.part = part
+        guard let delivered = Int(numbers[2]), delivered > 0 else { return nil }
+        self.delivered = delivered
     }
 
     var description: String {
         guard let runs else { return "\(list)" }
-        return "\(list)~\(runs.epoch).\(runs.commit)" + (part > 0 ? ".\(part)" : "")
+        return "\(list)~\(runs.epoch).\(runs.commit)" + (delivered > 0 ? ".\(delivered)" : "")
     }
 
     /// The commit after which to resume, chosen so that a partly delivered one is read again.
     var nextCommits: EventPosition? {
-        runs.map { EventPosition(epoch: $0.epoch, commit: part > 0 ? $0.commit - 1 : $0.commit) }
+        runs.map { EventPosition(epoch: $0.epoch, commit: delivered > 0 ? $0.commit - 1 : $0.commit) }
     }
 }

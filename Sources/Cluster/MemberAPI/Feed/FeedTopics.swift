@@ -12,21 +12,21 @@ struct FeedTopics: Equatable, Sendable {
     var hasSkips = false
     var hasNodes = false
 
-    private static let words = ManifestKind.allCases.map(\.plural) + ["runs", "skips", "nodes"]
+    private static let names = ManifestKind.allCases.map(\.plural) + ["runs", "skips", "nodes"]
 
     /// - Throws: A ``Problem`` that names the unknown topic.
-    init(_ words: [String]) throws(Problem) {
-        for word in words {
-            switch word {
+    init(_ names: [String]) throws(Problem) {
+        for name in names {
+            switch name {
             case "runs": hasRuns = true
             case "skips": hasSkips = true
             case "nodes": hasNodes = true
             case _:
-                guard let kind = ManifestKind.allCases.first(where: { $0.plural == word }) else {
+                guard let kind = ManifestKind.allCases.first(where: { $0.plural == name }) else {
                     throw Refusals.feeds.noSuchTopic(
-                        word,
-                        word.nearest(among: Self.words),
-                        Self.words
+                        name,
+                        name.nearest(among: Self.names),
+                        Self.names
                     )
                 }
                 kinds.insert(kind.objectKind)

@@ -6,8 +6,8 @@ internal import Synchronization
 final class Mailbox<Item: Sendable>: Sendable {
     private struct State {
         var item: Item?
-        var taker: CheckedContinuation<Item?, Never>?
-        var bringers: [CheckedContinuation<Void, Never>] = []
+        var receiver: CheckedContinuation<Item?, Never>?
+        var senders: [CheckedContinuation<Void, Never>] = []
         var isClosed = false
     }
 
@@ -16,23 +16,23 @@ final class Mailbox<Item: Sendable>: Sendable {
     /// Sends an item, and returns `false` if the mailbox is closed.
     func put(_ item: Item) async -> Bool {
         while true {
-            let (isDone, taker) = state.withLock {
+            let (isDone, receiver) = state.withLock {
                 state -> (Bool?, CheckedContinuation<Item?, Never>?) in
                 if state.isClosed { return (false, nil) }
-                if let taker = state.taker {
-                    state.taker = nil
-                    return (true, taker)
+                if let receiver = state.receiver {
+                    state.receiver = nil
+                    return (true, receiver)
                 }
                 guard state.item == nil else { return (nil, nil) }
                 state.item = item
                 return (true, nil)
             }
-            taker?.resume(returning: item)
+            receiver?.resume(returning: item)
             if let isDone { return isDone }
             await withCheckedContinuation { continuation in
                 let isFree = state.withLock { state in
                     let isFree = state.isClosed || state.item == nil
-                    if !isFree { state.bringers.append(continuation) }
+                    if !isFree { state.senders.append(continuation) }
                     return isFree
                 }
                 if isFree { continuation.resume() }
@@ -43,27 +43,27 @@ final class Mailbox<Item: Sendable>: Sendable {
     /// The next item; `nil` once this is closed.
     func receive() async -> Item? {
         await withCheckedContinuation { continuation in
-            let (item, isOver, bringers) = state.withLock { state in
+            let (item, isOver, senders) = state.withLock { state in
                 defer {
                     if state.item != nil || state.isClosed {
-                        (state.item, state.bringers) = (nil, [])
+                        (state.item, state.senders) = (nil, [])
                     } else {
-                        state.taker = continuation
+                        state.receiver = continuation
                     }
                 }
-                return (state.item, state.isClosed, state.item != nil ? state.bringers : [])
+                return (state.item, state.isClosed, state.item != nil ? state.senders : [])
             }
-            for bringer in bringers { bringer.resume() }
+            for sender in senders { sender.resume() }
             if item != nil || isOver { continuation.resume(returning: item) }
         }
     }
 
     func close() {
-        let (taker, bringers) = state.withLock { state in
-            defer { (state.taker, state.bringers, state.isClosed) = (nil, [], true) }
-            return (state.taker, state.bringers)
+        let (receiver, senders) = state.withLock { state in
+            defer { (state.receiver, state.senders, state.isClosed) = (nil, [], true) }
+            return (state.receiver, state.senders)
         }
-        taker?.resume(returning: nil)
-        for bringer in bringers { bringer.resume() }
+        receiver?.resume(returning: nil)
+        for sender in senders { sender.resume() }
     }
 }

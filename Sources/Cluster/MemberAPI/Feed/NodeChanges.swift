@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Reports every node once, then each node whose state changes; uses no clock.
 struct NodeChanges {
     private let filter: TagFilter
-    private var told: [NodeName: MemberNewsView] = [:]
+    private var reported: [NodeName: MemberNewsView] = [:]
 
     init(showing filter: TagFilter) { self.filter = filter }
 
@@ -18,11 +18,11 @@ struct NodeChanges {
             members.filter { $0.role == .node }
                 .map { ($0.name, MemberNewsView($0, tags: filter.tags(of: $0))) }
         ) { first, _ in first }
-        for (name, view) in views.sorted(by: { $0.key < $1.key }) where told[name] != view {
+        for (name, view) in views.sorted(by: { $0.key < $1.key }) where reported[name] != view {
             changes.append((name, view))
         }
-        for name in told.keys.sorted() where views[name] == nil { changes.append((name, nil)) }
-        told = views
+        for name in reported.keys.sorted() where views[name] == nil { changes.append((name, nil)) }
+        reported = views
         return changes
     }
 }

@@ -24,7 +24,7 @@ actor RunEventFeed {
     }
 
     /// The position of the store's latest event.
-    func now() async throws(StoreError) -> EventPosition {
+    func currentHead() async throws(StoreError) -> EventPosition {
         try await store.eventHead()
     }
 
@@ -35,7 +35,7 @@ actor RunEventFeed {
 
     /// Returns the batches after `position` in order, or none if a short wait yields nothing.
     ///
-    /// `nil` means that some are no longer kept: list the runs, and resume from ``now()``.
+    /// `nil` means that some are no longer kept: list the runs, and resume from ``currentHead()``.
     func next(
         after position: EventPosition,
         limit: Int = 200
@@ -62,14 +62,14 @@ actor RunEventFeed {
         if let reading { return await reading.value }
         let task = Task {
             await Task.pause(for: Self.interval)
-            await self.readOn()
+            await self.fetchNewEvents()
         }
         reading = task
         await task.value
         reading = nil
     }
 
-    private func readOn() async {
+    private func fetchNewEvents() async {
         guard let head else { return }
         // If the store is unavailable, drop the cache; the watchers will retry.
         guard

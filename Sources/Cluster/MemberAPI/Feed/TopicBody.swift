@@ -20,11 +20,12 @@ final class TopicBody: HTTPBodyStream {
 
     /// An item produced by one of the followed sources.
     enum Update: Sendable {
-        /// Job list changes; `place` is the gapless resume point, `nil` during the initial listing.
-        case list([FeedItem], place: Revision?)
+        /// Job list changes; `resumePoint` is the gapless resume point, `nil` during the initial
+        /// listing.
+        case list([FeedItem], resumePoint: Revision?)
         case runs([RunEventBatch])
         case nodes([(name: NodeName, view: MemberNewsView?)])
-        case nothing
+        case keepAlive
         case end(reason: EventView.ResetReason, detail: String)
         /// One source has failed, and continuing with the others would hide the gap.
         case broken
@@ -38,7 +39,7 @@ final class TopicBody: HTTPBodyStream {
 
     private let topics: FeedTopics
     private let tenants: Set<String>?
-    private let form: FeedForm
+    private let form: FeedFormat
     private let watcher: Principal
     private let mailbox = Mailbox<Update>()
     private let state: Mutex<State>
@@ -49,7 +50,7 @@ final class TopicBody: HTTPBodyStream {
         _ topics: FeedTopics,
         tenants: Set<String>?,
         from position: FeedPosition,
-        form: FeedForm,
+        form: FeedFormat,
         for watcher: Principal = .anonymous
     ) {
         self.topics = topics
@@ -66,8 +67,8 @@ final class TopicBody: HTTPBodyStream {
     /// Calls `follow` repeatedly for updates, until it returns `nil` or the client disconnects.
     func follow(_ follow: @escaping @Sendable () async -> Update?) {
         let task = Task { [mailbox] in
-            while !Task.isCancelled, let news = await follow() {
-                guard await mailbox.put(news) else { return }
+            while !Task.isCancelled, let update = await follow() {
+                guard await mailbox.put(update) else { return }
             }
         }
         followers.withLock { $0.append(task) }
@@ -89,9 +90,9 @@ final class TopicBody: HTTPBodyStream {
             let start = form == .serverSentEvents ? Array("retry: 1000\n\n".utf8) : []
             return start + bookmark()
         }
-        while let news = await mailbox.receive() {
-            if case .broken = news { return nil }
-            let bytes = bytes(of: news)
+        while let update = await mailbox.receive() {
+            if case .broken = update { return nil }
+            let bytes = bytes(of: update)
             if !bytes.isEmpty { return bytes }
         }
         return nil
@@ -99,26 +100,26 @@ final class TopicBody: HTTPBodyStream {
 
     // MARK: Writing
 
-    private func bytes(of news: Update) -> [UInt8] {
-        switch news {
-        case .list(let items, let place): list(items, place)
+    private func bytes(of update: Update) -> [UInt8] {
+        switch update {
+        case .list(let items, let resumePoint): list(items, resumePoint)
         case .runs(let batches): batches.flatMap(runs)
         case .nodes(let changes): changes.flatMap(node)
-        case .nothing: bookmark()
+        case .keepAlive: bookmark()
         case .end(let reason, let detail): end(reason, detail)
         case .broken: []
         }
     }
 
-    private func list(_ items: [FeedItem], _ place: Revision?) -> [UInt8] {
+    private func list(_ items: [FeedItem], _ resumePoint: Revision?) -> [UInt8] {
         var bytes: [UInt8] = []
-        var text = FeedEventForm(for: watcher)
+        var text = FeedEventEncoder(for: watcher)
         for (index, item) in items.enumerated() {
             guard let record = item.record else { continue }
             let isLast =
                 index + 1 == items.count || items[index + 1].record?.revision != record.revision
             let position = state.withLock { state in
-                if isLast, place != nil { state.position.list = record.revision }
+                if isLast, resumePoint != nil { state.position.list = record.revision }
                 return state.position
             }
             open(at: position, &bytes)
@@ -127,21 +128,21 @@ final class TopicBody: HTTPBodyStream {
             close(&bytes)
         }
         let isSilent = state.withLock { state in
-            defer { if let place { state.position.list = max(state.position.list, place) } }
-            return bytes.isEmpty && state.position.list == place
+            defer { if let resumePoint { state.position.list = max(state.position.list, resumePoint) } }
+            return bytes.isEmpty && state.position.list == resumePoint
         }
         return bytes.isEmpty && !isSilent ? bookmark() : bytes
     }
 
     private func runs(_ batch: RunEventBatch) -> [UInt8] {
         let skipped = state.withLock { state in
-            state.position.runs == batch.position ? state.position.part : 0
+            state.position.runs == batch.position ? state.position.delivered : 0
         }
         var bytes: [UInt8] = []
         for (index, event) in batch.events.enumerated().dropFirst(skipped) {
             let position = state.withLock { state in
                 state.position.runs = batch.position
-                state.position.part = index + 1 < batch.events.count ? index + 1 : 0
+                state.position.delivered = index + 1 < batch.events.count ? index + 1 : 0
                 return state.position
             }
             guard topics.matches(event), tenants?.contains(event.name.tenant) != false else {

@@ -12,7 +12,7 @@ internal import Platform
 
 /// Serves a member's event stream from the job list, run events and membership.
 package struct TopicFeed: Sendable {
-    private static let silence = Duration.seconds(5)
+    private static let keepAliveInterval = Duration.seconds(5)
     private static let nodeInterval = Duration.seconds(1)
 
     private let feed: ChangeFeed
@@ -32,36 +32,36 @@ package struct TopicFeed: Sendable {
     /// The `/v1/events` route, identical on masters and nodes.
     package var route: Route {
         Route(Endpoints.events, .role(.reader)) { request async throws(Problem) in
-            .other(try await answer(request.call, topics: request.query.topics))
+            .other(try await respond(request.call, topics: request.query.topics))
         }
     }
 
-    /// Serves `/v1/events`; without topics it streams only the job list, through ``FeedAnswer``.
+    /// Serves `/v1/events`; without topics it streams only the job list, through ``FeedResponse``.
     ///
     /// - Throws: A refusal for unknown topics, and 410 for a position that is no longer kept.
-    func answer(_ call: Call, topics words: [String]) async throws(Problem) -> HTTPResponse {
-        guard !words.isEmpty else {
-            return try await FeedAnswer.make(for: call, feed: feed, kinds: nil)
+    func respond(_ call: Call, topics names: [String]) async throws(Problem) -> HTTPResponse {
+        guard !names.isEmpty else {
+            return try await FeedResponse.make(for: call, feed: feed, kinds: nil)
         }
-        let topics = try FeedTopics(words)
+        let topics = try FeedTopics(names)
         if topics.hasEvents { try checkReleases() }
-        let since = try FeedAnswer.position(call)
+        let since = try FeedResponse.position(call)
         let start = try await start(since, topics)
-        let tenants = FeedAnswer.tenants(of: call, kinds: nil)
-        let form = FeedForm(accept: call.request.header("accept"))
+        let tenants = FeedResponse.tenants(of: call, kinds: nil)
+        let form = FeedFormat(accept: call.request.header("accept"))
         let body = TopicBody(topics, tenants: tenants, from: start, form: form, for: call.principal)
         if !topics.kinds.isEmpty {
             let filter = FeedFilter(tenants: tenants, kinds: topics.kinds)
-            let mode = try FeedAnswer.mode(call)
+            let mode = try FeedResponse.mode(call)
             let cursor = feed.cursor(since: since?.list, filter: filter, mode: mode)
             do throws(FeedError) { try await cursor.prepare() } catch { throw Problem(error) }
-            body.follow { await Self.news(of: cursor) }
+            body.follow { await Self.update(of: cursor) }
         }
-        if let place = start.nextCommits { follow(place, for: body) }
+        if let position = start.nextCommits { follow(position, for: body) }
         if topics.hasNodes { followNodes(for: body, of: call.principal) }
         body.follow {
-            do { try await Task.sleep(for: Self.silence) } catch { return nil }
-            return .nothing
+            do { try await Task.sleep(for: Self.keepAliveInterval) } catch { return nil }
+            return .keepAlive
         }
         return FeedBody.response(form, body)
     }
@@ -80,16 +80,16 @@ package struct TopicFeed: Sendable {
     ) async throws(Problem) -> FeedPosition {
         var start = since ?? FeedPosition(list: .zero)
         guard topics.hasEvents else {
-            (start.runs, start.part) = (nil, 0)
+            (start.runs, start.delivered) = (nil, 0)
             return start
         }
         do throws(StoreError) {
-            if let place = start.nextCommits {
-                guard try await runs.isKept(place) else {
+            if let position = start.nextCommits {
+                guard try await runs.isKept(position) else {
                     throw .compacted(oldest: start.list)
                 }
             } else {
-                start.runs = try await runs.now()
+                start.runs = try await runs.currentHead()
             }
         } catch {
             guard case .compacted = error else { throw Problem(error) }
@@ -98,10 +98,10 @@ package struct TopicFeed: Sendable {
         return start
     }
 
-    private static func news(of cursor: FeedCursor) async -> TopicBody.Update? {
+    private static func update(of cursor: FeedCursor) async -> TopicBody.Update? {
         do throws(FeedError) {
-            let items = try await cursor.next(timeout: silence)
-            return .list(items, place: cursor.resumable)
+            let items = try await cursor.next(timeout: keepAliveInterval)
+            return .list(items, resumePoint: cursor.resumable)
         } catch {
             switch error {
             case .compacted: return .end(reason: .compacted, detail: error.description)
@@ -114,10 +114,10 @@ package struct TopicFeed: Sendable {
     }
 
     private func follow(_ start: EventPosition, for body: TopicBody) {
-        let place = Mutex(start)
+        let position = Mutex(start)
         body.follow { [runs] in
             while !Task.isCancelled {
-                let behind = place.withLock(\.self)
+                let behind = position.withLock(\.self)
                 let found: [RunEventBatch]?
                 do {
                     found = try await runs.next(after: behind)
@@ -133,7 +133,7 @@ package struct TopicFeed: Sendable {
                     )
                 }
                 guard let last = batches.last else { continue }
-                place.withLock { $0 = last.position }
+                position.withLock { $0 = last.position }
                 return .runs(batches)
             }
             return nil
@@ -144,8 +144,8 @@ package struct TopicFeed: Sendable {
         let changes = Mutex(NodeChanges(showing: TagFilter(for: reader)))
         body.follow { [members] in
             while true {
-                let news = changes.withLock { $0.next(members()) }
-                if !news.isEmpty { return .nodes(news) }
+                let update = changes.withLock { $0.next(members()) }
+                if !update.isEmpty { return .nodes(update) }
                 do { try await Task.sleep(for: Self.nodeInterval) } catch { return nil }
             }
         }

@@ -8,12 +8,12 @@ package import Vocabulary
 package struct LogBackup: Sendable {
     /// The page size, kept small because empty lines grow about fiftyfold on the wire.
     private static let pageBytes = 32_768
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 
     /// The offsets still to read, excluding anything that an open run prints later.
     package private(set) var rest: Range<Int64>
     /// Why the end of the log is missing, if only an incomplete copy was found.
-    package private(set) var shortfall: String?
+    package private(set) var truncationReason: String?
     private let run: RunRecord
     private let remote: RemoteLog
 
@@ -29,8 +29,8 @@ package struct LogBackup: Sendable {
         self.run = run
         self.remote = remote
         self.rest = rest ?? 0..<page.end
-        if remote.place != .own, !page.isComplete {
-            shortfall = """
+        if remote.location != .own, !page.isComplete {
+            truncationReason = """
                 The log of run \(run.id) is on \(run.node), which does not answer; \
                 \(remote.node) has a copy up to byte \(page.end).
                 """
@@ -42,10 +42,10 @@ package struct LogBackup: Sendable {
         _ run: RunRecord,
         _ origin: LogProxy
     ) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
-        let finding = LogLocator(origin: origin)
+        let locator = LogLocator(proxy: origin)
         let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
-        guard isGone else { return try await finding.find(run) }
-        if let copy = await finding.copy(of: run) { return copy }
+        guard isGone else { return try await locator.find(run) }
+        if let copy = await locator.copy(of: run) { return copy }
         throw Refusals.logs.logNodeDown(run.id, run.node)
     }
 
@@ -53,11 +53,11 @@ package struct LogBackup: Sendable {
     package mutating func next() async throws(Problem) -> SavedLog {
         let offset = rest.lowerBound
         do throws(LogError) {
-            let page = try await remote.stored(
+            let page = try await remote.fetchPage(
                 run.id,
                 from: offset,
                 limit: Self.pageBytes,
-                patience: Self.patience
+                timeout: Self.timeout
             )
             guard page.next > offset || rest.isEmpty, var part = LogPart(page, from: offset) else {
                 throw .unavailable("\(remote.node) has only \(page.end) bytes of it")
@@ -74,7 +74,7 @@ package struct LogBackup: Sendable {
 
     private func facts() async throws(LogError) -> RunFacts {
         do throws(LogError) {
-            return try await remote.facts(of: run.id, patience: Self.patience)
+            return try await remote.facts(of: run.id, timeout: Self.timeout)
         } catch .noSuchLog {
             // The run has printed nothing yet.
             return RunFacts()

@@ -21,7 +21,7 @@ package enum LogFormat: Sendable {
     /// Like `lines`, but lines that the task printed together share one object.
     ///
     /// It has `"n":size` instead of `"l"`, and that many bytes follow. `limit` counts both streams.
-    case stretches
+    case segments
 
     /// Picks the format from an `Accept` header, defaulting to plain text.
     package init(accept: String?) {
@@ -30,7 +30,7 @@ package enum LogFormat: Sendable {
             accept.contains("text/event-stream")
             ? .events
             : accept.contains(LogEntry.segmentsType)
-                ? .stretches : accept.contains("json") ? .lines : .plain
+                ? .segments : accept.contains("json") ? .lines : .plain
     }
 
     package var contentType: String {
@@ -38,7 +38,7 @@ package enum LogFormat: Sendable {
         case .plain: "text/plain; charset=utf-8"
         case .lines: "application/x-ndjson"
         case .events: "text/event-stream"
-        case .stretches: LogEntry.segmentsType
+        case .segments: LogEntry.segmentsType
         }
     }
 }
@@ -60,7 +60,7 @@ extension LogStreams {
 /// `event: progress` with `{"percent":40,"text":"dumping"}`. A read error aborts the connection,
 /// since the log would otherwise look complete.
 package actor LogBody: HTTPBodyStream {
-    private static let patience = Duration.seconds(15)
+    private static let timeout = Duration.seconds(15)
 
     private let reader: any LogReader
     private let run: RunID
@@ -104,7 +104,7 @@ package actor LogBody: HTTPBodyStream {
             guard rest > 0 else { return end() }
             let page = try await page()
             let start = offset
-            let bytes = format == .stretches ? copy(page) : encode(page, from: start)
+            let bytes = format == .segments ? copy(page) : encode(page, from: start)
             last = page
             if !bytes.isEmpty { return bytes }
             if rest == 0 { return end() }
@@ -113,7 +113,7 @@ package actor LogBody: HTTPBodyStream {
             // No progress: stop, or the unreadable part would be requested forever.
             if offset < page.end { return end() }
             if page.isComplete || !follows { return end() }
-            await reader.wait(for: run, beyond: offset, timeout: Self.patience)
+            await reader.wait(for: run, beyond: offset, timeout: Self.timeout)
             if format == .events, await isQuiet() { return Array(": waiting\n\n".utf8) }
         }
         return nil
@@ -129,7 +129,7 @@ package actor LogBody: HTTPBodyStream {
     }
 
     private func page() async throws(LogError) -> LogPage {
-        if format == .stretches {
+        if format == .segments {
             return try await reader.read(run, from: offset, limit: min(rest, LogPage.copyingBytes))
         }
         // When filtering by stream, the other lines do not count toward the limit.
@@ -147,21 +147,21 @@ package actor LogBody: HTTPBodyStream {
     private func copy(_ page: LogPage) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(page.segments.reduce(0) { $0 + $1.text.count + 100 })
-        for stretch in page.segments {
-            rest = max(0, rest - stretch.text.count)
-            guard streams.includes(stretch.stream) else { continue }
-            if stretch.stream == .note {
-                for (offset, line) in stretch.lines {
+        for segment in page.segments {
+            rest = max(0, rest - segment.text.count)
+            guard streams.includes(segment.stream) else { continue }
+            if segment.stream == .note {
+                for (offset, line) in segment.lines {
                     bytes += JSON.bytes(value(offset, line)) + [0x0A]
                 }
             } else {
                 bytes += JSON.bytes([
-                    "o": .integer(stretch.offset), "t": .of(stretch.at),
-                    "s": .string(stretch.stream.rawValue),
-                    LogEntry.sizeField: .of(stretch.text.count),
+                    "o": .integer(segment.offset), "t": .of(segment.at),
+                    "s": .string(segment.stream.rawValue),
+                    LogEntry.sizeField: .of(segment.text.count),
                 ])
                 bytes.append(LogLine.newline)
-                bytes += stretch.text
+                bytes += segment.text
             }
         }
         offset = page.next
@@ -179,7 +179,7 @@ package actor LogBody: HTTPBodyStream {
                 self.offset = reached
                 return bytes
             }
-            if offset > reached { noteGap(reached..<offset, &bytes) }
+            if offset > reached { appendGap(reached..<offset, &bytes) }
             reached = offset + Int64(line.size)
             guard isWanted else { continue }
             hasBegun = true
@@ -188,28 +188,28 @@ package actor LogBody: HTTPBodyStream {
             case .plain:
                 bytes += line.text
                 if !line.isOpen { bytes.append(LogLine.newline) }
-            case .lines, .stretches:
+            case .lines, .segments:
                 bytes += JSON.bytes(value(offset, line))
                 bytes.append(LogLine.newline)
             case .events:
                 bytes += Array("event: log\nid: \(reached)\n".utf8)
                 bytes += Array("data: ".utf8) + JSON.bytes(value(offset, line)) + [0x0A, 0x0A]
-                noteProgress(line, &bytes)
+                appendProgress(line, &bytes)
             }
         }
-        if page.next > reached { noteGap(reached..<page.next, &bytes) }
+        if page.next > reached { appendGap(reached..<page.next, &bytes) }
         offset = page.next
         return bytes
     }
 
-    private func noteProgress(_ line: LogLine, _ bytes: inout [UInt8]) {
+    private func appendProgress(_ line: LogLine, _ bytes: inout [UInt8]) {
         guard line.stream != .note, case .progress(let percent, let text) = ProgressLine(line.text)
         else { return }
         let progress = RunFacts.Progress(percent: percent, text: text)
         bytes += Array("event: progress\ndata: ".utf8) + JSON.bytes(progress.value) + [0x0A, 0x0A]
     }
 
-    private func noteGap(_ missing: Range<Int64>, _ bytes: inout [UInt8]) {
+    private func appendGap(_ missing: Range<Int64>, _ bytes: inout [UInt8]) {
         guard format == .events else { return }
         let range: Value = [.integer(missing.lowerBound), .integer(missing.upperBound)]
         bytes += Array("event: truncated\nid: \(missing.upperBound)\ndata: ".utf8)
@@ -232,7 +232,7 @@ package actor LogBody: HTTPBodyStream {
         closing.missing = last.flatMap { $0.missing.isEmpty ? nil : $0.missing }
         switch format {
         case .plain: return nil
-        case .lines, .stretches: return JSON.bytes(closing.value) + [0x0A]
+        case .lines, .segments: return JSON.bytes(closing.value) + [0x0A]
         case .events:
             return Array("event: end\nid: \(offset)\ndata: ".utf8) + JSON.bytes(closing.value)
                 + [0x0A, 0x0A]

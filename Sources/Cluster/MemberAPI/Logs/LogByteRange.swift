@@ -79,7 +79,7 @@ package actor LogBytes: HTTPBodyStream {
     package func next() async throws -> [UInt8]? {
         guard offset < until, !isCancelled.withLock({ $0 }) else { return nil }
         let page = try await reader.read(run, from: offset, limit: LogPage.readingBytes)
-        guard let bytes = take(page), !bytes.isEmpty else {
+        guard let bytes = consume(page), !bytes.isEmpty else {
             // The bytes were dropped meanwhile, so the body is shorter than its headers promise.
             throw LogError.unavailable("what is at \(offset) has been dropped by the limit")
         }
@@ -87,7 +87,7 @@ package actor LogBytes: HTTPBodyStream {
     }
 
     /// The bytes of the page that are wanted; `nil` if it does not begin where the last one ended.
-    private func take(_ page: LogPage) -> [UInt8]? {
+    private func consume(_ page: LogPage) -> [UInt8]? {
         guard let first = page.segments.first, first.offset <= offset else { return nil }
         var bytes: [UInt8] = []
         var end = first.offset

@@ -12,7 +12,7 @@ enum LogClosing {
     /// Returns why the run's end is unconfirmed, or `nil` if the log proves that it ended.
     ///
     /// `read` returns `nil` if the node does not respond.
-    static func doubt(
+    static func unconfirmedEnd(
         reading read: (_ offset: Int64, _ limit: Int) async -> LogPage?
     ) async -> UnconfirmedEnd? {
         guard let head = await read(0, 1), head.isComplete else { return .nodeSilent }
@@ -21,8 +21,8 @@ enum LogClosing {
             guard let page = await read(offset, tailBytes), page.next > offset else {
                 return .nodeSilent
             }
-            for stretch in page.segments where stretch.stream == .note {
-                let text = String(decoding: stretch.text, as: UTF8.self)
+            for segment in page.segments where segment.stream == .note {
+                let text = String(decoding: segment.text, as: UTF8.self)
                 if let noted = LegacyEndings.doubt(notedIn: text) { return noted }
             }
             offset = page.next

@@ -11,15 +11,15 @@ internal import Vocabulary
 /// Looks for logs among the nodes.
 struct LogLocator {
     /// The timeout for the first read from the node that ran the run.
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
     /// The timeout for each node that may have a copy, and the most nodes to query.
-    private static let copyPatience = Duration.seconds(2)
+    private static let copyTimeout = Duration.seconds(2)
     private static let copyLimit = 16
     /// How many more nodes to query after a partial copy, since one may have taken over copying.
-    private static let standIns = 2
+    private static let extraCandidates = 2
     /// How long after a run ends its log may still arrive.
-    private static let closingTime = Duration.seconds(2)
-    let origin: LogProxy
+    private static let closeGrace = Duration.seconds(2)
+    let proxy: LogProxy
 
     /// Locates a readable log of `run`, and returns it with a minimal first page.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
@@ -27,19 +27,19 @@ struct LogLocator {
             throw Refusals.logs.logOfLateSuccess(run.id, lost)
         }
         guard !run.values.isMark else { throw Refusals.logs.logOfMark(run.id, run.cause.detail) }
-        let refusal: Problem
+        let failure: Problem
         do throws(Problem) {
-            let own = try await holder(of: run)
+            let own = try await originalLog(of: run)
             do throws(LogError) {
-                let page = try await own.stored(run.id, from: 0, limit: 1, patience: Self.patience)
+                let page = try await own.fetchPage(run.id, from: 0, limit: 1, timeout: Self.timeout)
                 return (own, page)
             } catch {
-                refusal = Self.problem(error, of: run)
+                failure = Self.problem(error, of: run)
             }
         } catch {
-            refusal = error
+            failure = error
         }
-        guard let copy = await copy(of: run) else { throw refusal }
+        guard let copy = await copy(of: run) else { throw failure }
         return copy
     }
 
@@ -47,12 +47,12 @@ struct LogLocator {
     ///
     /// Only nodes known to be alive are contacted. `empty` is returned for a timer's run that
     /// succeeded without output, which leaves no log.
-    func glance<Answer>(
+    func tryRead<Answer>(
         at run: RunRecord,
         ifEmpty empty: Answer,
         _ read: (RemoteLog) async throws -> Answer
     ) async -> Answer? {
-        if let node = origin.members().aliveNodes.first(where: { $0.name == run.node }) {
+        if let node = proxy.members().aliveNodes.first(where: { $0.name == run.node }) {
             do {
                 return try await read(remoteLog(of: run, at: node.httpAddress))
             } catch {
@@ -65,15 +65,15 @@ struct LogLocator {
     }
 
     /// The log on the node that ran `run`, located through gossip or the store's sessions.
-    private func holder(of run: RunRecord) async throws(Problem) -> RemoteLog {
-        let known = origin.members().first { $0.name == run.node }
+    private func originalLog(of run: RunRecord) async throws(Problem) -> RemoteLog {
+        let known = proxy.members().first { $0.name == run.node }
         if let known, known.isPresent { return remoteLog(of: run, at: known.httpAddress) }
         var address: String?
         do throws(StoreError) {
             // Never call a removed host: that would send the current member token to its new owner.
-            if MemberRemoval(try await origin.store.object(MemberDocument.key(of: run.node))) == nil
+            if MemberRemoval(try await proxy.store.object(MemberDocument.key(of: run.node))) == nil
             {
-                let session = try await origin.store.sessions().last { $0.node.name == run.node }
+                let session = try await proxy.store.sessions().last { $0.node.name == run.node }
                 address = known?.httpAddress ?? session?.node.address
             }
         } catch {
@@ -86,15 +86,15 @@ struct LogLocator {
     }
 
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
-        let (store, id) = (origin.store, run.id)
-        return RemoteLog(node: run.node, at: address, .own, origin, tenant: run.name.tenant) {
+        let (store, id) = (proxy.store, run.id)
+        return RemoteLog(node: run.node, at: address, .own, proxy, tenant: run.name.tenant) {
             () async throws(LogError) in
             let found: RunRecord?
             do { found = try await store.anyRun(id) } catch { throw .unavailable("\(error)") }
             guard let run = found else { return false }
             // A run is reported before its log is closed.
             guard let end = run.finishedAt else { return true }
-            return end.duration(to: SystemClock.wall) < Self.closingTime
+            return end.duration(to: SystemClock.wall) < Self.closeGrace
         }
     }
 
@@ -102,8 +102,8 @@ struct LogLocator {
     ///
     /// A neighbour that became unavailable has only the beginning, so the longest copy wins.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
-        let nodes = origin.members().aliveNodes
-        var further = Self.standIns
+        let nodes = proxy.members().aliveNodes
+        var further = Self.extraCandidates
         var longest: (log: RemoteLog, page: LogPage)?
         for name in LogCopyPlacement.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
             if longest != nil { further -= 1 }
@@ -115,15 +115,15 @@ struct LogLocator {
                 node: name,
                 at: address,
                 .copy(of: run.node),
-                origin,
+                proxy,
                 tenant: run.name.tenant
             )
             let page = await ifSuccessful {
-                try await log.stored(
+                try await log.fetchPage(
                     run.id,
                     from: 0,
                     limit: 1,
-                    patience: Self.copyPatience
+                    timeout: Self.copyTimeout
                 )
             }
             guard let page else { continue }
@@ -139,7 +139,7 @@ struct LogLocator {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     func facts(of run: RunRecord) async -> RunFacts? {
-        if let log = await ifSuccessful({ try await holder(of: run) }) {
+        if let log = await ifSuccessful({ try await originalLog(of: run) }) {
             return await ifAvailable { try await log.facts(of: run.id) }
         }
         // The node of a restored run may never have been in this cluster.
@@ -149,13 +149,13 @@ struct LogLocator {
     /// Checks the log on the lost run's own node, and returns why its end is unconfirmed, if it is.
     ///
     /// Copies are not consulted, because they are also closed when they get old.
-    func doubtInLog(of run: RunRecord) async -> UnconfirmedEnd? {
-        guard let log = await ifSuccessful({ try await holder(of: run) }) else {
+    func unconfirmedEndInLog(of run: RunRecord) async -> UnconfirmedEnd? {
+        guard let log = await ifSuccessful({ try await originalLog(of: run) }) else {
             return .nodeSilent
         }
-        return await LogClosing.doubt { offset, limit in
+        return await LogClosing.unconfirmedEnd { offset, limit in
             await ifSuccessful {
-                try await log.stored(run.id, from: offset, limit: limit, patience: .seconds(1))
+                try await log.fetchPage(run.id, from: offset, limit: limit, timeout: .seconds(1))
             }
         }
     }

@@ -18,12 +18,12 @@ extension LogProxy {
         -> UnconfirmedEnd?
     {
         let task = isLost ? try await task(of: run) : nil
-        var doubt = UnconfirmedEnd(of: run, isLost: isLost, task: task)
+        var unconfirmed = UnconfirmedEnd(of: run, isLost: isLost, task: task)
         // If the job was deleted, it is unknown whether its work ran inside the runner.
-        if doubt == .nodeSilent, task != nil {
-            doubt = await LogLocator(origin: self).doubtInLog(of: run)
+        if unconfirmed == .nodeSilent, task != nil {
+            unconfirmed = await LogLocator(proxy: self).unconfirmedEndInLog(of: run)
         }
-        return doubt
+        return unconfirmed
     }
 
     private func task(of run: RunRecord) async throws(Problem) -> TaskSpec? {

@@ -14,14 +14,14 @@ package struct LogTail: Sendable {
 }
 
 extension LogProxy {
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 
     /// Searches the log of `run`; `nil` if it cannot be read within 5 s.
-    package func hits(of question: LogQuestion, in run: RunRecord) async -> LogHitsView? {
+    package func hits(of search: LogSearchOptions, in run: RunRecord) async -> LogHitsView? {
         guard !run.values.isMark else { return LogHitsView() }
-        return await Self.inTime {
-            await LogLocator(origin: self).glance(at: run, ifEmpty: LogHitsView()) {
-                try await $0.search(run.id, question)
+        return await Self.withTimeout {
+            await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogHitsView()) {
+                try await $0.search(run.id, search)
             }
         }
     }
@@ -29,8 +29,8 @@ extension LogProxy {
     /// The lines in about the last `bytes` of a log; `nil` if they cannot be read within 5 s.
     package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
         guard !run.values.isMark else { return LogTail() }
-        return await Self.inTime {
-            await LogLocator(origin: self).glance(at: run, ifEmpty: LogTail()) {
+        return await Self.withTimeout {
+            await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogTail()) {
                 try await $0.tail(of: run.id, bytes: bytes)
             }
         }
@@ -40,7 +40,7 @@ extension LogProxy {
     package func lastLines(of runs: some Sequence<RunRecord>) async -> [RunID: String] {
         await withTaskGroup(of: (RunID, String?).self) { group in
             for run in runs {
-                group.addTask { (run.id, await Self.inTime { await lastLine(of: run) }) }
+                group.addTask { (run.id, await Self.withTimeout { await lastLine(of: run) }) }
             }
             var lines: [RunID: String] = [:]
             for await (id, line) in group { lines[id] = line }
@@ -48,13 +48,13 @@ extension LogProxy {
         }
     }
 
-    private static func inTime<Answer: Sendable>(
+    private static func withTimeout<Answer: Sendable>(
         _ read: @escaping @Sendable () async -> Answer?
     ) async -> Answer? {
         await withTaskGroup(of: Answer?.self) { group in
             group.addTask { await read() }
             group.addTask {
-                await Task.pause(for: patience)
+                await Task.pause(for: timeout)
                 return nil
             }
             defer { group.cancelAll() }
@@ -65,13 +65,13 @@ extension LogProxy {
 
 extension RemoteLog {
     fileprivate func tail(of run: RunID, bytes: Int) async throws(LogError) -> LogTail {
-        let first = try await stored(run, from: 0, limit: 1, patience: .seconds(5))
+        let first = try await fetchPage(run, from: 0, limit: 1, timeout: .seconds(5))
         let start = max(0, first.end - Int64(bytes))
         var tail = LogTail()
-        tail.isWhole = start == 0 && first.missing.isEmpty && (first.isComplete || place == .own)
+        tail.isWhole = start == 0 && first.missing.isEmpty && (first.isComplete || location == .own)
         var offset = start
         while offset < first.end {
-            let page = try await stored(run, from: offset, limit: bytes, patience: .seconds(5))
+            let page = try await fetchPage(run, from: offset, limit: bytes, timeout: .seconds(5))
             guard page.next > offset else { break }
             tail.lines += page.lines
             offset = page.next

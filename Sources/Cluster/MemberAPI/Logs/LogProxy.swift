@@ -40,17 +40,17 @@ package struct LogProxy: Sendable {
 
     /// The requested run, or the lost run that did its work and therefore has the log.
     func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
-        let asked = try await run(of: call)
-        guard let reason = asked.ending.facts?.reason,
+        let requested = try await run(of: call)
+        guard let reason = requested.ending.facts?.reason,
             reason.code == Reasons.endings.doneByLostRun.code,
             let lost = reason.values["run"]?.string
-        else { return asked }
-        return try await Tenancy(store).run(RunID(lost), of: call.tenant) ?? asked
+        else { return requested }
+        return try await Tenancy(store).run(RunID(lost), of: call.tenant) ?? requested
     }
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     package func facts(of run: RunRecord) async -> RunFacts? {
-        run.values.isMark ? nil : await LogLocator(origin: self).facts(of: run)
+        run.values.isMark ? nil : await LogLocator(proxy: self).facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
@@ -59,7 +59,7 @@ package struct LogProxy: Sendable {
         for round in 0...10 {
             guard
                 let (log, first) = await ifSuccessful({
-                    try await LogLocator(origin: self).find(run)
+                    try await LogLocator(proxy: self).find(run)
                 }),
                 first.isComplete || round == 10
             else {
@@ -87,7 +87,7 @@ package struct LogProxy: Sendable {
     /// The last line that `run` printed; `nil` if there is none or its node is unavailable.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
-            let (log, first) = await ifAvailable({ try await LogLocator(origin: self).find(run) }),
+            let (log, first) = await ifAvailable({ try await LogLocator(proxy: self).find(run) }),
             let page = await ifAvailable({
                 try await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
             })

@@ -37,7 +37,7 @@ struct LogReadOptions {
     }
 }
 
-extension LogQuestion {
+extension LogSearchOptions {
     /// - Throws: ``Problem`` if the search string is empty or too long.
     package init(_ query: LogSearchQuery) throws(Problem) {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {

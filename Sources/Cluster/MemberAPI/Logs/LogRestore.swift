@@ -11,17 +11,17 @@ package struct LogRestore: Sendable {
     /// The path at which a node accepts restored logs.
     package static let path = "/v1/member/restored-logs"
     private static let holderCount = 2
-    private static let patience = Duration.seconds(10)
+    private static let timeout = Duration.seconds(10)
 
-    private let origin: LogProxy
+    private let proxy: LogProxy
     private let nodes: [Member]
 
     /// Targets the nodes that are currently alive.
     ///
     /// - Throws: ``Problem`` if no node is alive.
-    package init(_ origin: LogProxy) throws(Problem) {
-        self.origin = origin
-        nodes = origin.members().aliveNodes
+    package init(_ proxy: LogProxy) throws(Problem) {
+        self.proxy = proxy
+        nodes = proxy.members().aliveNodes
         guard !nodes.isEmpty else {
             throw Refusals.logs.noNodeForLogs()
         }
@@ -39,25 +39,25 @@ package struct LogRestore: Sendable {
             for name in ranked.prefix(Self.holderCount) { shares[name, default: []] += values }
         }
         for node in nodes {
-            guard let share = shares[node.name], let why = await refusal(of: share, by: node)
+            guard let share = shares[node.name], let why = await upload(of: share, by: node)
             else { continue }
             throw Refusals.logs.logsNotTaken(node.name, why)
         }
     }
 
-    private func refusal(of logs: [Value], by node: Member) async -> String? {
-        let remote = RemoteLog(node: node.name, at: node.httpAddress, .own, origin)
+    private func upload(of logs: [Value], by node: Member) async -> String? {
+        let remote = RemoteLog(node: node.name, at: node.httpAddress, .own, proxy)
         let body: Value = ["logs": .array(logs)]
         do throws(LogError) {
-            let answer = try await remote.send(
+            let response = try await remote.send(
                 "POST",
                 Self.path,
                 body: body,
-                patience: Self.patience
+                timeout: Self.timeout
             )
-            if answer.status == 200 { return nil }
-            if answer.status == 404 { return "release \(node.release) cannot. Update it first" }
-            return JSON.parseIfValid(answer.body)?["detail"]?.string ?? "HTTP \(answer.status)"
+            if response.status == 200 { return nil }
+            if response.status == 404 { return "release \(node.release) cannot. Update it first" }
+            return JSON.parseIfValid(response.body)?["detail"]?.string ?? "HTTP \(response.status)"
         } catch {
             return "\(error)"
         }

@@ -8,10 +8,10 @@ internal import Vocabulary
 
 /// The routes of logs; they are read from the nodes that hold them.
 package struct LogRoutes: Sendable {
-    private let origin: LogProxy
+    private let proxy: LogProxy
 
-    package init(_ origin: LogProxy) {
-        self.origin = origin
+    package init(_ proxy: LogProxy) {
+        self.proxy = proxy
     }
 
     package var routes: [Route] {
@@ -26,21 +26,21 @@ package struct LogRoutes: Sendable {
     private func log(
         _ request: APIRequest<RunID, LogQuery, Nothing>
     ) async throws(Problem) -> HTTPResponse {
-        let run = try await origin.runWithLog(of: request.call)
+        let run = try await proxy.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
-        let (remote, page) = try await LogLocator(origin: origin).find(run)
+        let (remote, page) = try await LogLocator(proxy: proxy).find(run)
         if let seen = options.seen, page.isComplete, seen >= page.end {
             // An EventSource keeps reconnecting until it receives a 204 (HTML, 9.2.3).
             return HTTPResponse(status: 204)
         }
-        let extent = LogExtent(page, isCopy: remote.place != .own)
-        var answer = HTTPResponse(status: 200, headers: Self.headers(remote, page, options))
+        let extent = LogExtent(page, isCopy: remote.location != .own)
+        var response = HTTPResponse(status: 200, headers: Self.headers(remote, page, options))
         if options.isBytes, extent != nil {
-            answer.headers.append((name: "Accept-Ranges", value: "bytes"))
+            response.headers.append((name: "Accept-Ranges", value: "bytes"))
         }
         // If ranges do not apply, send the whole log (RFC 9110, 14.2).
         guard let range = options.range, let extent else {
-            answer.body = .stream(
+            response.body = .stream(
                 LogBody(
                     reader: remote,
                     run: run.id,
@@ -51,15 +51,15 @@ package struct LogRoutes: Sendable {
                     follows: options.follows
                 )
             )
-            return answer
+            return response
         }
         guard let bytes = range.bytes(end: extent.length, missing: 0..<0) else {
             return Self.unsatisfiable(extent.length)
         }
         // The length of a log that still grows is not known (RFC 9110, 14.4).
         let length = page.isComplete ? "\(extent.length)" : "*"
-        answer.status = 206
-        answer.headers.append(
+        response.status = 206
+        response.headers.append(
             (
                 name: "Content-Range",
                 value: "bytes \(bytes.lowerBound)-\(bytes.upperBound - 1)/\(length)"
@@ -68,8 +68,8 @@ package struct LogRoutes: Sendable {
         let bodies = extent.offsets(of: bytes).map { offsets in
             LogBytes(reader: remote, run: run.id, range: offsets)
         }
-        answer.body = .stream(BodyChain(bodies))
-        return answer
+        response.body = .stream(BodyChain(bodies))
+        return response
     }
 
     private static func headers(
@@ -88,24 +88,24 @@ package struct LogRoutes: Sendable {
             let (count, start) = (page.missing.count, page.missing.lowerBound)
             headers.append((name: "Rota-Log-Missing", value: "\(count) bytes from \(start)"))
         }
-        if remote.place != .own { headers.append((name: "Rota-Log-Copy", value: "true")) }
+        if remote.location != .own { headers.append((name: "Rota-Log-Copy", value: "true")) }
         return headers
     }
 
     private static func unsatisfiable(_ length: Int64) -> HTTPResponse {
-        var answer = Refusals.logs.rangeBeyondLog(Int(length)).response
-        answer.headers.append((name: "Content-Range", value: "bytes */\(length)"))
-        return answer
+        var response = Refusals.logs.rangeBeyondLog(Int(length)).response
+        response.headers.append((name: "Content-Range", value: "bytes */\(length)"))
+        return response
     }
 
     private func search(
         _ request: APIRequest<RunID, LogSearchQuery, Nothing>
     ) async throws(Problem) -> LogHitsView {
-        let run = try await origin.runWithLog(of: request.call)
-        let question = try LogQuestion(request.query)
-        let remote = try await LogLocator(origin: origin).find(run).log
+        let run = try await proxy.runWithLog(of: request.call)
+        let options = try LogSearchOptions(request.query)
+        let remote = try await LogLocator(proxy: proxy).find(run).log
         do throws(LogError) {
-            return try await remote.search(run.id, question)
+            return try await remote.search(run.id, options)
         } catch {
             throw LogLocator.problem(error, of: run)
         }

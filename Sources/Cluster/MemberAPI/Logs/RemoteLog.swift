@@ -24,7 +24,7 @@ struct RemoteLog: LogReader {
 
     /// The node to read from.
     let node: NodeName
-    let place: Place
+    let location: Place
     /// The tenant whose connection share the node charges for a wait.
     private let tenant: String?
     private let address: String
@@ -35,61 +35,61 @@ struct RemoteLog: LogReader {
     init(
         node: NodeName,
         at address: String,
-        _ place: Place,
+        _ location: Place,
         _ origin: LogProxy,
         tenant: String? = nil,
         isAwaited: @escaping @Sendable () async throws(LogError) -> Bool = { false }
     ) {
         self.isAwaited = isAwaited
         self.node = node
-        self.place = place
+        self.location = location
         self.tenant = tenant
         self.address = address
         client = origin.client
     }
 
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
-        let page = try await stored(run, from: offset, limit: limit, patience: .seconds(5))
-        guard case .copy(let holder) = place else { return page }
-        return Self.noting(page, from: offset, holder, node, at: SystemClock.wall)
+        let page = try await fetchPage(run, from: offset, limit: limit, timeout: .seconds(5))
+        guard case .copy(let holder) = location else { return page }
+        return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
     }
 
-    /// Fetches a page exactly as the node stores it, with `patience` as the timeout.
-    func stored(
+    /// Fetches a page exactly as the node stores it, with `timeout` as the timeout.
+    func fetchPage(
         _ run: RunID,
         from offset: Int64,
         limit: Int,
-        patience: Duration
+        timeout: Duration
     ) async throws(LogError) -> LogPage {
         // A node of release 0.1.0 ignores `packed` and returns JSON.
         let query =
             "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
             + "&packed=\(min(limit, LogPage.copyingBytes))"
-        let answer: HTTPClientResponse
+        let response: HTTPClientResponse
         do throws(LogError) {
-            answer = try await self.answer(of: run, query, patience)
+            response = try await self.response(of: run, query, timeout)
         } catch .noSuchLog(let run) {
             guard try await isAwaited() else { throw .noSuchLog(run) }
             return LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
         }
-        let isPacked = answer.headers.contains { $0.value == LogPage.packedType }
+        let isPacked = response.headers.contains { $0.value == LogPage.packedType }
         let page =
             isPacked
-            ? LogPage(packed: answer.body) : JSON.parseIfValid(answer.body).flatMap(LogPage.init)
-        guard let page, Self.isAnswer(page, from: offset) else {
+            ? LogPage(packed: response.body) : JSON.parseIfValid(response.body).flatMap(LogPage.init)
+        guard let page, Self.isValidPage(page, from: offset) else {
             throw .unavailable("\(address) answered no page of a log")
         }
         return page
     }
 
     /// Whether `page` continues from `offset`; one that points backwards would loop forever.
-    static func isAnswer(_ page: LogPage, from offset: Int64) -> Bool {
+    static func isValidPage(_ page: LogPage, from offset: Int64) -> Bool {
         page.next >= min(offset, page.end)
     }
 
     /// Adds a note to the last page of an incomplete copy and marks it complete, since it is
     /// unknown when more will arrive.
-    static func noting(
+    static func addingCopyNote(
         _ page: LogPage,
         from offset: Int64,
         _ holder: NodeName,
@@ -102,10 +102,10 @@ struct RemoteLog: LogReader {
             \(page.end)
             """
         // Do not repeat the note to a reader that has already reached the end.
-        let isNews = page.next > offset
+        let isNew = page.next > offset
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
         return LogPage(
-            lines: page.lines + (isNews ? [(page.end, note)] : []),
+            lines: page.lines + (isNew ? [(page.end, note)] : []),
             next: page.next,
             end: page.end,
             isComplete: true,
@@ -114,18 +114,18 @@ struct RemoteLog: LogReader {
     }
 
     func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        try await facts(of: run, patience: .seconds(1))
+        try await facts(of: run, timeout: .seconds(1))
     }
 
-    func facts(of run: RunID, patience: Duration) async throws(LogError) -> RunFacts {
-        guard let facts = RunFacts(try await value(of: run, "facts", patience)) else {
+    func facts(of run: RunID, timeout: Duration) async throws(LogError) -> RunFacts {
+        guard let facts = RunFacts(try await value(of: run, "facts", timeout)) else {
             throw .unavailable("\(address) answered no facts of a run")
         }
         return facts
     }
 
     /// Runs the search on the node, which avoids transferring the whole log.
-    func search(_ run: RunID, _ question: LogQuestion) async throws(LogError) -> LogHitsView {
+    func search(_ run: RunID, _ question: LogSearchOptions) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
             let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
             return LogHitsView(lenient: hits)
@@ -141,7 +141,7 @@ struct RemoteLog: LogReader {
         if let tenant {
             query += "&\(ConnectionShares.relayedTenant)=\(PercentCoding.encode(tenant))"
         }
-        let status = await ifSuccessful { try await ask(run, query, .seconds(30)).status }
+        let status = await ifSuccessful { try await fetch(run, query, .seconds(30)).status }
         // Avoid a tight loop while the node is unavailable or the run has printed nothing yet.
         if status != 200 {
             await Task.pause(for: .milliseconds(status == 404 ? 50 : 500))
@@ -151,39 +151,39 @@ struct RemoteLog: LogReader {
     private func value(
         of run: RunID,
         _ query: String,
-        _ patience: Duration
+        _ timeout: Duration
     ) async throws(LogError) -> Value {
-        let body = try await answer(of: run, query, patience).body
+        let body = try await response(of: run, query, timeout).body
         guard let value = JSON.parseIfValid(body) else {
             throw .unavailable("\(address) answered no JSON")
         }
         return value
     }
 
-    private func answer(
+    private func response(
         of run: RunID,
         _ query: String,
-        _ patience: Duration
+        _ timeout: Duration
     ) async throws(LogError) -> HTTPClientResponse {
-        let answer = try await ask(run, query, patience)
-        guard answer.status != 404 else { throw .noSuchLog(run) }
-        guard answer.status == 200 else {
-            let cause = JSON.parseIfValid(answer.body)?["detail"]?.string.map {
+        let response = try await fetch(run, query, timeout)
+        guard response.status != 404 else { throw .noSuchLog(run) }
+        guard response.status == 200 else {
+            let cause = JSON.parseIfValid(response.body)?["detail"]?.string.map {
                 ": \($0.cut(to: 500))"
             }
-            throw .unavailable("\(address) answered HTTP \(answer.status)\(cause ?? "")")
+            throw .unavailable("\(address) answered HTTP \(response.status)\(cause ?? "")")
         }
-        return answer
+        return response
     }
 
-    private func ask(
+    private func fetch(
         _ run: RunID,
         _ query: String,
-        _ patience: Duration
+        _ timeout: Duration
     ) async throws(LogError) -> HTTPClientResponse {
-        let folder = place == .own ? "member/runs" : "copies"
+        let folder = location == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
-        return try await send("GET", path, patience: patience)
+        return try await send("GET", path, timeout: timeout)
     }
 
     /// Calls the node as a member of its cluster.
@@ -191,10 +191,10 @@ struct RemoteLog: LogReader {
         _ method: String,
         _ path: String,
         body: Value? = nil,
-        patience: Duration
+        timeout: Duration
     ) async throws(LogError) -> HTTPClientResponse {
         do {
-            return try await client.send(method, path, to: address, body: body, within: patience)
+            return try await client.send(method, path, to: address, body: body, within: timeout)
         } catch {
             throw .unavailable("\(error)")
         }

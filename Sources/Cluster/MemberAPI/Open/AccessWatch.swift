@@ -11,32 +11,32 @@ final class AccessWatch: Sendable {
     static let interval = Duration.seconds(1)
 
     /// Open responses by credential; a key exists for as long as its task runs.
-    private let answers = Mutex<[String: [ObjectIdentifier: OpenAnswer]]>([:])
+    private let responses = Mutex<[String: [ObjectIdentifier: OpenResponse]]>([:])
 
-    func add(_ answer: OpenAnswer, under credential: String) {
-        let isWatched = answers.withLock { answers in
-            defer { answers[credential, default: [:]][ObjectIdentifier(answer)] = answer }
-            return answers[credential] != nil
+    func add(_ response: OpenResponse, under credential: String) {
+        let isWatched = responses.withLock { responses in
+            defer { responses[credential, default: [:]][ObjectIdentifier(response)] = response }
+            return responses[credential] != nil
         }
         if !isWatched { Task { await self.watch(credential) } }
     }
 
-    func remove(_ answer: OpenAnswer, under credential: String) {
-        answers.withLock { $0[credential]?[ObjectIdentifier(answer)] = nil }
+    func remove(_ response: OpenResponse, under credential: String) {
+        responses.withLock { $0[credential]?[ObjectIdentifier(response)] = nil }
     }
 
     private func watch(_ credential: String) async {
         while true {
             await Task.pause(for: Self.interval)
-            let open = answers.withLock { answers in
-                let open = Array(answers[credential, default: [:]].values)
-                if open.isEmpty { answers[credential] = nil }
+            let open = responses.withLock { responses in
+                let open = Array(responses[credential, default: [:]].values)
+                if open.isEmpty { responses[credential] = nil }
                 return open
             }
             guard !open.isEmpty else { return }
-            let lasting = open.filter(\.isLasting)
-            guard let standing = await lasting.first?.standing() else { continue }
-            for answer in lasting { answer.review(by: standing) }
+            let lasting = open.filter(\.isLongLived)
+            guard let authState = await lasting.first?.authState() else { continue }
+            for response in lasting { response.review(by: authState) }
         }
     }
 }

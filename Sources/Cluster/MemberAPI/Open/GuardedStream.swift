@@ -14,18 +14,18 @@ final class GuardedStream: HTTPBodyStream {
     private struct Revoked: Error {}
 
     /// The delay after an inconclusive check, so that not every chunk waits for a hung store.
-    private static let pauseAfterDoubt = Duration.seconds(30)
+    private static let pauseAfterUnknown = Duration.seconds(30)
 
     private let stream: any HTTPBodyStream
-    private let answer: OpenAnswer
+    private let response: OpenResponse
     private let nextReview = Mutex(SystemClock.monotonic)
 
-    init(_ stream: any HTTPBodyStream, of answer: OpenAnswer) {
+    init(_ stream: any HTTPBodyStream, of response: OpenResponse) {
         self.stream = stream
-        self.answer = answer
+        self.response = response
     }
 
-    deinit { answer.close() }
+    deinit { response.close() }
 
     var isEndless: Bool { stream.isEndless }
 
@@ -33,23 +33,23 @@ final class GuardedStream: HTTPBodyStream {
         let read: @Sendable () async -> Result<[UInt8]?, any Error> = { [stream] in
             do { return .success(try await stream.next()) } catch { return .failure(error) }
         }
-        let chunk = try await answer.unlessRevoked(read) { _ in }?.get()
+        let chunk = try await response.unlessRevoked(read) { _ in }?.get()
         if chunk != nil, nextReview.withLock(\.self) <= SystemClock.monotonic { await review() }
-        guard answer.isRevoked else { return chunk }
+        guard response.isRevoked else { return chunk }
         guard isEndless else { throw Revoked() }
         return nil
     }
 
     func cancel() {
-        answer.close()
+        response.close()
         stream.cancel()
     }
 
     private func review() async {
-        let standing = await answer.standing()
-        answer.review(by: standing)
+        let authState = await response.authState()
+        response.review(by: authState)
         let pause =
-            if case .unknown = standing { Self.pauseAfterDoubt } else { AccessWatch.interval }
+            if case .unknown = authState { Self.pauseAfterUnknown } else { AccessWatch.interval }
         nextReview.withLock { $0 = SystemClock.monotonic.advanced(by: pause) }
     }
 }

@@ -20,16 +20,16 @@ package final class ConnectionShares: Sendable {
         /// An empty table with this use's fraction of `connections`.
         package func table(among connections: Int) -> ShareTable {
             switch self {
-            case .stream: ShareTable(places: connections / 2)
-            case .request: ShareTable(places: connections / 4)
-            case .relay: ShareTable(places: connections / 8)
+            case .stream: ShareTable(slots: connections / 2)
+            case .request: ShareTable(slots: connections / 4)
+            case .relay: ShareTable(slots: connections / 8)
             }
         }
 
-        fileprivate var words: Reason {
+        fileprivate var label: Reason {
             switch self {
             case .stream: Refusals.callers.streamsOpen()
-            case .request: Refusals.callers.requestsUnderWay()
+            case .request: Refusals.callers.requestsInProgress()
             case .relay: Refusals.callers.followers()
             }
         }
@@ -37,15 +37,15 @@ package final class ConnectionShares: Sendable {
 
     /// A connection slot that is released exactly once, explicitly or on deinit.
     final class Place: Sendable {
-        private let giveBack: Mutex<(@Sendable () -> Void)?>
+        private let onRelease: Mutex<(@Sendable () -> Void)?>
 
-        fileprivate init(_ giveBack: @escaping @Sendable () -> Void) {
-            self.giveBack = Mutex(giveBack)
+        fileprivate init(_ onRelease: @escaping @Sendable () -> Void) {
+            self.onRelease = Mutex(onRelease)
         }
 
         deinit { release() }
 
-        func release() { giveBack.withLock { $0.take() }?() }
+        func release() { onRelease.withLock { $0.take() }?() }
     }
 
     /// The query parameter in which a relaying member names the tenant that it waits for.
@@ -66,31 +66,31 @@ package final class ConnectionShares: Sendable {
     func guarding(_ route: Route) -> Route {
         guard route.share != .none else { return route }
         var guarded = route
-        guarded.answer = { call async throws(Problem) in try await self.answer(call, by: route) }
+        guarded.handler = { call async throws(Problem) in try await self.respond(call, by: route) }
         return guarded
     }
 
-    private func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
-        guard let use = Self.use(of: call, by: route) else { return try await route.answer(call) }
+    private func respond(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+        guard let use = Self.use(of: call, by: route) else { return try await route.handler(call) }
         let party = ShareParty(of: call, by: route)
-        var place = try take(use, for: party)
+        var slot = try acquire(use, for: party)
         var response: HTTPResponse
-        do throws(Problem) { response = try await route.answer(call) } catch {
-            place.release()
+        do throws(Problem) { response = try await route.handler(call) } catch {
+            slot.release()
             throw error
         }
         guard case .stream(let stream) = response.body else {
-            place.release()
+            slot.release()
             return response
         }
         if use == .request {
-            place.release()
-            do throws(Problem) { place = try take(.stream, for: party) } catch {
+            slot.release()
+            do throws(Problem) { slot = try acquire(.stream, for: party) } catch {
                 stream.cancel()
                 throw error
             }
         }
-        response.body = .stream(CountedStream(stream, in: place))
+        response.body = .stream(CountedStream(stream, in: slot))
         return response
     }
 
@@ -103,16 +103,16 @@ package final class ConnectionShares: Sendable {
     }
 
     /// Acquires a slot for `party`; throws if its share is used up.
-    func take(_ use: Use, for party: ShareParty) throws(Problem) -> Place {
+    func acquire(_ use: Use, for party: ShareParty) throws(Problem) -> Place {
         let holder = party.holder
-        guard let refusal = tables.withLock({ $0[use]?.take(for: holder) }) else {
-            return Place { self.tables.withLock { $0[use]?.giveBack(for: holder) } }
+        guard let exceeded = tables.withLock({ $0[use]?.acquire(for: holder) }) else {
+            return Place { self.tables.withLock { $0[use]?.release(for: holder) } }
         }
         let (who, count) =
-            switch refusal {
+            switch exceeded {
             case .tenant(let count): (party.groupName, count)
             case .caller(let count): (party.name, count)
             }
-        throw Refusals.callers.shareUsedUp(who, count, use.words)
+        throw Refusals.callers.quotaExceeded(who, count, use.label)
     }
 }

@@ -35,7 +35,7 @@ package enum ShareParty: Sendable {
         switch self {
         case .caller(let principal, let tenant):
             // Not every route has checked that the tenant which a request names is the caller's.
-            let own = principal.roles[tenant] == nil ? principal.home : tenant
+            let own = principal.roles[tenant] == nil ? principal.defaultTenant : tenant
             // Callers with a cluster role form their own group, so no tenant can lock them out.
             return .init(
                 tenant: principal.clusterRole == nil ? own : "*",

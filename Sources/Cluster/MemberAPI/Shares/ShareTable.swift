@@ -17,25 +17,25 @@ package struct ShareTable: Sendable {
         case caller(Int)
     }
 
-    package let places: Int
+    package let slots: Int
     private var taken = 0
     private var byTenant: [String: Int] = [:]
     private var byCaller: [Holder: Int] = [:]
 
-    init(places: Int) { self.places = places }
+    init(slots: Int) { self.slots = slots }
 
     /// The most slots that one tenant can hold.
-    package var tenantLimit: Int { Self.half(of: places) }
+    package var tenantLimit: Int { Self.half(of: slots) }
     /// The most slots that one token or user can hold.
     package var callerLimit: Int { Self.half(of: tenantLimit) }
 
     private static func half(of count: Int) -> Int { (count + 1) / 2 }
 
     /// Gives `holder` one more slot, or returns the reason for refusing.
-    mutating func take(for holder: Holder) -> Refusal? {
+    mutating func acquire(for holder: Holder) -> Refusal? {
         let ofTenant = byTenant[holder.tenant] ?? 0
         let ofCaller = byCaller[holder] ?? 0
-        let tenantShare = Self.half(of: places - (taken - ofTenant))
+        let tenantShare = Self.half(of: slots - (taken - ofTenant))
         guard ofTenant < tenantShare else { return .tenant(ofTenant) }
         guard ofCaller < Self.half(of: tenantShare - (ofTenant - ofCaller)) else {
             return .caller(ofCaller)
@@ -44,7 +44,7 @@ package struct ShareTable: Sendable {
         return nil
     }
 
-    mutating func giveBack(for holder: Holder) { count(-1, for: holder) }
+    mutating func release(for holder: Holder) { count(-1, for: holder) }
 
     private mutating func count(_ more: Int, for holder: Holder) {
         taken += more

@@ -100,7 +100,7 @@ package final class CertificateManager: CertificateSource {
                     }
                 }
             }
-            if let life = certificate?.life, life > .zero { pause = min(pause, life / 12) }
+            if let lifetime = certificate?.lifetime, lifetime > .zero { pause = min(pause, lifetime / 12) }
             await Task.pause(for: pause)
         }
     }
@@ -121,7 +121,7 @@ package final class CertificateManager: CertificateSource {
     private func isDue(at now: Instant) -> Bool {
         guard let certificate else { return true }
         return now < certificate.notBefore
-            || now.duration(to: certificate.notAfter) < certificate.life * 2 / 3
+            || now.duration(to: certificate.notAfter) < certificate.lifetime * 2 / 3
             || !hosts.allSatisfy(certificate.covers)
             || !trusted.contains(where: certificate.isIssued)
     }
@@ -158,7 +158,7 @@ package final class CertificateManager: CertificateSource {
 
 extension Certificate {
     /// The certificate's lifetime, from issuance to expiry.
-    var life: Duration { notBefore.duration(to: notAfter) - CertificateAuthority.backdating }
+    var lifetime: Duration { notBefore.duration(to: notAfter) - CertificateAuthority.backdating }
 }
 
 extension [Certificate] {

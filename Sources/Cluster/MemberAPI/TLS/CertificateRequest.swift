@@ -24,15 +24,15 @@ package struct CertificateRequest: Sendable {
         var reason = "no master is there. Start one"
         for master in members.shuffled() where master.role == .master && master.isPresent {
             do {
-                let answer = try await client.send(
+                let response = try await client.send(
                     "POST",
                     Self.path,
                     to: master.httpAddress,
                     body: body,
                     within: .seconds(10)
                 )
-                if answer.status == 200 { return String(decoding: answer.body, as: UTF8.self) }
-                reason = "\(master.name): \((try JSON.parse(answer.body))["detail"]?.string ?? "")"
+                if response.status == 200 { return String(decoding: response.body, as: UTF8.self) }
+                reason = "\(master.name): \((try JSON.parse(response.body))["detail"]?.string ?? "")"
             } catch {
                 reason = "\(master.name): \(error)"
             }

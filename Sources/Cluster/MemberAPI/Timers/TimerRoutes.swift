@@ -59,20 +59,20 @@ package struct TimerRoutes: Sendable {
         of job: String,
         _ call: Call
     ) async throws(Problem) -> [TimerChangeView] {
-        let stamp = call.request.header("idempotency-key").map { key in
+        let idempotencyHash = call.request.header("idempotency-key").map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
-        let answers = try await operations.changeTimers(
+        let outcomes = try await operations.changeTimers(
             of: job,
             items,
             as: caller(call),
-            stamp: stamp,
+            stamp: idempotencyHash,
             link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:))
         )
-        return zip(answers, items).map { answer, item in
-            var view = TimerChangeView(answer, key: item.key)
-            view.warnings = overlapWarnings(after: answer, of: job)
-            if isCompacted(item, in: answer) {
+        return zip(outcomes, items).map { outcome, item in
+            var view = TimerChangeView(outcome, key: item.key)
+            view.warnings = overlapWarnings(after: outcome, of: job)
+            if isCompacted(item, in: outcome) {
                 view.warnings.append(Reasons.warnings.payloadCompacted())
             }
             return view
@@ -80,18 +80,18 @@ package struct TimerRoutes: Sendable {
     }
 
     /// Whether the payload of `item` was too large as sent, and was stored in compact form.
-    private func isCompacted(_ item: TimerItem, in answer: TimerResponse) -> Bool {
-        guard answer.result != .kept, case .verbatim(let sent)? = item.request.payload,
-            var data = (answer.timer?.next ?? answer.timer?.plan)?.data
+    private func isCompacted(_ item: TimerItem, in outcome: TimerResponse) -> Bool {
+        guard outcome.result != .kept, case .verbatim(let sent)? = item.request.payload,
+            var data = (outcome.timer?.next ?? outcome.timer?.plan)?.data
         else { return false }
         data.payload = sent
         return data.byteCount > TimerData.byteLimit
     }
 
     /// Warns if the timer's last run may still be alive when the next one begins.
-    private func overlapWarnings(after answer: TimerResponse, of job: String) -> [Reason] {
-        guard answer.result == .replaced || answer.result == .retried,
-            let last = answer.timer?.attempts.last
+    private func overlapWarnings(after outcome: TimerResponse, of job: String) -> [Reason] {
+        guard outcome.result == .replaced || outcome.result == .retried,
+            let last = outcome.timer?.attempts.last
         else { return [] }
         let mayBeAlive =
             last.state.isOpen
@@ -168,7 +168,7 @@ package struct TimerRoutes: Sendable {
         var page = ListPage<Encoded<TimerView>>(limit: request.query.page.limit ?? 100)
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
         where state == wanted ?? state {
-            let after = start?.state == state ? start?.place : nil
+            let after = start?.state == state ? start?.position : nil
             let hasAll = try await operations.readTimers(of: job, state, after: after) { timer in
                 page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
             }
@@ -184,14 +184,14 @@ package struct TimerRoutes: Sendable {
     ) async throws(Problem) -> Reply<HookView> {
         let sent = request.call.request
         let delivery = HookDelivery(headers: sent.headers, body: sent.body)
-        guard let answer = try await operations.deliver(delivery, to: request.path.job) else {
+        guard let outcome = try await operations.deliver(delivery, to: request.path.job) else {
             return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
         }
-        guard let timer = answer.timer else {
+        guard let timer = outcome.timer else {
             throw Refusals.timers.tooManyTimers(request.path.job.tenant)
         }
         var view = HookView()
-        view.result = OpenEnum(answer.result == .created ? .accepted : .repeated)
+        view.result = OpenEnum(outcome.result == .created ? .accepted : .repeated)
         view.key = timer.id.key.text
         return .json(view)
     }
@@ -204,11 +204,11 @@ private struct TimerCursor {
         [.failed, .running, .waiting] + TimerState.allCases.filter(\.isSettled)
 
     let state: TimerState
-    let place: TimerPlace
+    let position: TimerPlace
 
     init(_ timer: TimerRecord) {
         state = timer.state
-        place = timer.place
+        position = timer.place
     }
 
     init(_ text: String) throws(Problem) {
@@ -217,8 +217,8 @@ private struct TimerCursor {
             throw .invalidCursor(text)
         }
         self.state = state
-        place = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerHash(numbers[2]))
+        position = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerHash(numbers[2]))
     }
 
-    var text: String { "\(state.code).\(place.at.unixMilliseconds).\(place.mark.rawValue)" }
+    var text: String { "\(state.code).\(position.at.unixMilliseconds).\(position.mark.rawValue)" }
 }

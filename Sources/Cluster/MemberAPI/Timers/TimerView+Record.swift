@@ -29,30 +29,30 @@ extension TimerView {
 
 extension TimerRecord {
     fileprivate func reasons(at now: Instant, wait: Reason?) -> [Reason] {
-        let words = Reasons.timers
+        let messages = Reasons.timers
         var past =
             run.map { run in
                 run.state.isOpen
-                    ? [words.timerRunning(run.number, run.node)]
+                    ? [messages.timerRunning(run.number, run.node)]
                     : [
-                        words.timerAttemptEnded(
+                        messages.timerAttemptEnded(
                             run.number,
                             run.state.rawValue,
                             run.ending.text.isEmpty ? nil : run.ending.text
                         )
                     ]
             } ?? []
-        if isInDoubt, state != .done { past.append(words.timerInDoubt()) }
+        if isInDoubt, state != .done { past.append(messages.timerInDoubt()) }
         let rest: [Reason?] =
             switch state {
-            case .waiting where at <= now: [words.timerDue(at, wait)]
-            case .waiting where started > 0: [words.timerAwaitsRetry(at, started + 1, wait)]
-            case .waiting: [words.timerWaits(at, wait)]
+            case .waiting where at <= now: [messages.timerDue(at, wait)]
+            case .waiting where started > 0: [messages.timerAwaitsRetry(at, started + 1, wait)]
+            case .waiting: [messages.timerWaits(at, wait)]
             case .running:
-                [isStopped ? words.timerStopped() : nil, next.map { words.timerFollowed($0.due) }]
-            case .cancelled where hasStarted: [run?.kill == nil ? words.timerStopped() : nil]
-            case .cancelled: [round == 0 ? words.timerCancelledEarly(at) : words.timerCancelled(at)]
-            case .expired: [words.timerExpired()]
+                [isStopped ? messages.timerStopped() : nil, next.map { messages.timerFollowed($0.due) }]
+            case .cancelled where hasStarted: [run?.kill == nil ? messages.timerStopped() : nil]
+            case .cancelled: [round == 0 ? messages.timerCancelledEarly(at) : messages.timerCancelled(at)]
+            case .expired: [messages.timerExpired()]
             case .done, .failed: []
             }
         return past + rest.compactMap(\.self)
@@ -63,7 +63,7 @@ extension TimerChangeView {
     init(_ answer: TimerResponse, key: String) {
         self.init()
         self.key = key
-        let told: Result =
+        let outcome: Result =
             switch answer.result {
             case .created: .created
             case .replaced: .replaced
@@ -74,7 +74,7 @@ extension TimerChangeView {
             case .nothingToRetry: .nothingToRetry
             case .overQuota: .overQuota
             }
-        result = OpenEnum(told)
+        result = OpenEnum(outcome)
         guard let timer = answer.timer else { return }
         state = OpenEnum(timer.state)
         due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due

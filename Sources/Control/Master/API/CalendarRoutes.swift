@@ -38,7 +38,7 @@ struct CalendarRoutes: Sendable {
         let call = request.call
         if request.query.watch.isWatching {
             return .other(
-                try await FeedAnswer.make(for: call, feed: master.feed, kinds: [.calendar])
+                try await FeedResponse.make(for: call, feed: master.feed, kinds: [.calendar])
             )
         }
         try await ReadYourWrites.wait(for: call, feed: master.feed)

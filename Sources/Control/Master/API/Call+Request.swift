@@ -15,7 +15,7 @@ extension Call {
     /// The precondition of a PUT: `If-Match`, or else the `version` that a GET returned.
     func expectation(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)
-        if conditions.isUnsaid, let version { return .versions([Version(version)]) }
+        if conditions.isUnconditional, let version { return .versions([Version(version)]) }
         return try conditions.required().expectation
     }
 

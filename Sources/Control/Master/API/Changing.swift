@@ -44,7 +44,7 @@ extension Access {
 extension Reply {
     /// The response to a change; a dry run writes nothing, so it ignores `status` and `headers`.
     static func changed(
-        _ response: Answer,
+        _ response: Response,
         _ query: TrialQuery,
         status: Int = 200,
         headers: [(name: String, value: String)]

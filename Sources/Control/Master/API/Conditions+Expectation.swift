@@ -36,7 +36,7 @@ extension Conditions {
 
     /// Throws if no condition is set, since a change to an existing object must name a version.
     func required() throws(Problem) -> Self {
-        guard isUnsaid else { return self }
+        guard isUnconditional else { return self }
         throw Refusals.routes.versionNeeded()
     }
 }

@@ -32,7 +32,7 @@ struct IdempotencyKeys {
             call.request.header("idempotency-key") != nil,
             ifValid({ try call.document() })?["password"] == nil,
             let scope = try call.idempotencyScope()
-        else { return try await route.answer(call) }
+        else { return try await route.handler(call) }
         let (ledger, period) = (
             Ledger(master.store), master.clock.now.unixSeconds / Self.periodSeconds
         )
@@ -57,7 +57,7 @@ struct IdempotencyKeys {
             return true
         }
         do throws(Problem) {
-            guard route.savesResponses else { return try await route.answer(call) }
+            guard route.savesResponses else { return try await route.handler(call) }
             return try await respondOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
@@ -93,7 +93,7 @@ struct IdempotencyKeys {
             return response
         }
         do throws(Problem) {
-            let response = try await route.answer(call)
+            let response = try await route.handler(call)
             await save(SavedResponse.encrypt(response, for: context, in: vault), under: keys[0])
             return response
         } catch {
@@ -152,12 +152,12 @@ extension Route {
     /// store.
     fileprivate var savesResponses: Bool {
         let reading: [Access] = [.signedIn, .role(.reader), .clusterRole(.reader)]
-        return !recognizesRepetitions && !reading.contains(access)
+        return !handlesIdempotency && !reading.contains(access)
     }
 
     var markedIdempotent: Route {
         var route = self
-        route.recognizesRepetitions = true
+        route.handlesIdempotency = true
         return route
     }
 }

@@ -69,7 +69,7 @@ enum MasterAPI {
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
             guard route.access != .open else { return route }
             var guarded = route
-            guarded.answer = { call async throws(Problem) in
+            guarded.handler = { call async throws(Problem) in
                 try master.limiter.admit(call, route.access)
                 return try await IdempotencyKeys(master: master).respond(call, by: route)
             }
@@ -91,7 +91,7 @@ enum MasterAPI {
             return response
         }
         router.trustedProxies = master.api.trustedProxies
-        router.foreign = master.compat.respond
+        router.compatHandler = master.compat.respond
         router.tenancy = master.operations.tenancy
         router.missingTenant = { await master.operations.missingTenant($0) }
         return router

@@ -13,7 +13,7 @@ enum MasterMetrics {
     static func text(of master: MasterContext, for call: Call) async -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
         async let isStoreUp = master.storeProbe.isUp(master.store)
-        let incidents = await master.incidentProbe.answer(about: tenant) {
+        let incidents = await master.incidentProbe.result(about: tenant) {
             try await IncidentCounts(master, of: tenant)
         }
         var page = MetricsPage()

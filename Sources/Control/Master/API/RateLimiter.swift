@@ -43,7 +43,7 @@ final class RateLimiter: Sendable {
             rate: settings.tokenRate
         )
         // Only tenant routes have verified that the caller belongs to the tenant.
-        guard access.isOfTenant else { return }
+        guard access.isTenantScoped else { return }
         try consume(
             from: "tenant \(call.tenant)",
             Refusals.callers.partyTenant(call.tenant),

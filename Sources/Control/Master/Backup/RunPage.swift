@@ -101,7 +101,7 @@ struct RunPage {
                 guard byteCount < Self.byteLimit, !isLate else { return log.rest }
                 add(try await log.next())
             }
-            if let why = log.shortfall {
+            if let why = log.truncationReason {
                 recordMissingLog(run, because: why)
             } else {
                 counts["logs", default: 0] += 1

@@ -30,7 +30,7 @@ struct DoctorRoutes: Sendable {
     }
 
     /// The findings that need no request to other members, which run their own checks.
-    func checkOtherMembers() async -> [Finding] {
+    func checkOtherMembers() async -> [CheckResult] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)
         let compared = members.filter(\.isPresent).flatMap { member in
@@ -53,7 +53,7 @@ struct DoctorRoutes: Sendable {
     }
 
     /// Runs `find`, and reports a failed read as a finding rather than as an empty result.
-    private func reportingStoreFailure(_ find: () async throws -> [Finding]) async -> [Finding] {
+    private func reportingStoreFailure(_ find: () async throws -> [CheckResult]) async -> [CheckResult] {
         do { return try await find() } catch {
             return [.fail(.store, Reasons.checks.storeFailed("\(error)"), fix: Self.storeAdvice)]
         }
@@ -61,16 +61,16 @@ struct DoctorRoutes: Sendable {
 
     private func runChecks() async -> [Encoded<FindingView>] {
         let members = await master.listedMembers()
-        async let pendingReplies = master.client.ask(
+        async let pendingReplies = master.client.fetchAll(
             members.filter(\.isPresent),
             MemberDoctor.path,
-            within: MemberDoctor.patience
+            within: MemberDoctor.timeout
         )
         let snapshot = await MemberSnapshot(master)
         var liveNodes: [NodeName] = []
         let stored = await reportingStoreFailure {
             liveNodes = try await nodesWithLiveSessions()
-            return try await checkStore() + master.notifierIncidents(of: nil).map(Finding.of) + checkAlerting()
+            return try await checkStore() + master.notifierIncidents(of: nil).map(CheckResult.of) + checkAlerting()
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {
@@ -86,9 +86,9 @@ struct DoctorRoutes: Sendable {
                 lag: snapshot.lag(of: member)
             )
             switch replies[member.name] {
-            case .failure(let error): seen.append(.unreached(member.name, error))
+            case .failure(let error): seen.append(.unreachable(member.name, error))
             case .success(let response):
-                guard let own = MemberDoctor.findings(in: response) else {
+                guard let own = MemberDoctor.checkResults(in: response) else {
                     seen.append(
                         .warn(
                             .versions,
@@ -107,10 +107,10 @@ struct DoctorRoutes: Sendable {
     }
 
     /// The findings about problems that keep alerts from being delivered.
-    private func checkAlerting() async throws -> [Finding] {
+    private func checkAlerting() async throws -> [CheckResult] {
         let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
-            Finding.of(
+            CheckResult.of(
                 NotifierTrouble(
                     tenant: $0.topic.tenant,
                     what: $0.reason,
@@ -129,10 +129,10 @@ struct DoctorRoutes: Sendable {
             }
     }
 
-    private func checkStore() async throws -> [Finding] {
+    private func checkStore() async throws -> [CheckResult] {
         let results =
             try await master.store.examine().map {
-                Finding.warn(.store, $0, fix: Self.storeAdvice)
+                CheckResult.warn(.store, $0, fix: Self.storeAdvice)
             } + checkStoreDisk()
         let members = await master.listedMembers().filter(\.isPresent)
         let connections = try await master.store.connectionBudget().map {
@@ -148,11 +148,11 @@ struct DoctorRoutes: Sendable {
             + (connections ?? [])
     }
 
-    private func checkStoreDisk() throws -> [Finding] {
+    private func checkStoreDisk() throws -> [CheckResult] {
         guard case .sqlite(let path) = try StoreURL(master.settings.storeURL),
             let (free, total) = DiskSpace.bytes(at: path)
         else { return [] }
-        return [Finding.disk(path, free: free, of: total)].filter { $0.status != .ok }
+        return [CheckResult.disk(path, free: free, of: total)].filter { $0.status != .ok }
     }
 }
 

@@ -12,7 +12,7 @@ enum FleetChecks {
     static let upgradeHint = Reasons.checks.update()
 
     /// The findings for the whole cluster; `liveNodes` lists the nodes with a session in the store.
-    static func of(_ members: [Member], liveNodes: [NodeName]) -> [Finding] {
+    static func of(_ members: [Member], liveNodes: [NodeName]) -> [CheckResult] {
         let present = members.filter(\.isPresent)
         var results = [
             agreement(.versions, on: "release", \.release, among: present, fix: upgradeHint),
@@ -37,20 +37,20 @@ enum FleetChecks {
     }
 
     /// The findings for nodes that have a session, but are missing or shown as stopped in gossip.
-    static func missingFromGossip(_ liveNodes: [NodeName], among members: [Member]) -> [Finding] {
+    static func missingFromGossip(_ liveNodes: [NodeName], among members: [Member]) -> [CheckResult] {
         liveNodes.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
-            .fail(.ports, Reasons.checks.gossipUnheard($0), fix: Reasons.checks.openGossip())
+            .fail(.ports, Reasons.checks.gossipUnreachable($0), fix: Reasons.checks.openGossip())
                 .about($0)
         }
     }
 
     private static func agreement(
-        _ check: Finding.Check,
+        _ check: CheckResult.Check,
         on what: String,
         _ value: (Member) -> String,
         among members: [Member],
-        fix: some FindingWords
-    ) -> Finding? {
+        fix: some ReasonConvertible
+    ) -> CheckResult? {
         let groups = Dictionary(grouping: members, by: value).sorted { $0.key < $1.key }
         guard groups.count > 1 else {
             return groups.first.map { .ok(check, "\(what) \($0.key) everywhere") }
@@ -66,7 +66,7 @@ enum FleetChecks {
     }
 
     /// The findings for a member that is `lag` revisions behind, or has another history if `nil`.
-    static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [Finding] {
+    static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [CheckResult] {
         let fix = Reasons.checks.startOrRemove("\(member.role)", member.name)
         switch member.state {
         case .failed: return [.fail(.members, Reasons.checks.silent(), fix: fix)]
@@ -74,7 +74,7 @@ enum FleetChecks {
         case .alive, .suspect: break
         }
         let zones = member.missingZones.map {
-            Finding.fail(
+            CheckResult.fail(
                 .tzdata,
                 Reasons.checks.lacksZone(ZonePackage.reason(lacking: $0)),
                 fix: "apt update && apt install tzdata"
@@ -84,19 +84,19 @@ enum FleetChecks {
             + [clockOffset.map(clock)].compactMap(\.self)
     }
 
-    private static func replica(of member: Member, lag: Int64?) -> Finding {
+    private static func replica(of member: Member, lag: Int64?) -> CheckResult {
         let fix = "rota doctor --local"
         if member.flags[.stale] {
             return .fail(.replica, Reasons.checks.listStale(), fix: fix)
         }
         if member.isKnownIndirectly { return .ok(.replica, "it has not told of its list yet") }
-        guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), fix: fix) }
+        guard let lag else { return .warn(.replica, Reasons.checks.listDiverged(), fix: fix) }
         return lag > MemberSnapshot.lagLimit
             ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), fix: fix)
             : .ok(.replica, "its list is up to date")
     }
 
-    private static func clock(_ offset: Duration) -> Finding {
+    private static func clock(_ offset: Duration) -> CheckResult {
         guard offset.magnitude > MemberSnapshot.clockWarning else {
             return .ok(.clock, "its clock agrees with the others")
         }
@@ -110,7 +110,7 @@ enum FleetChecks {
 
 extension FleetChecks {
     /// Compares the connections that a busy cluster takes with what the store's server allows.
-    static func connections(_ budget: ConnectionBudget, members: Int, nodes: Int) -> Finding {
+    static func connections(_ budget: ConnectionBudget, members: Int, nodes: Int) -> CheckResult {
         guard case .direct(let available, let perMember, let hasLogs) = budget else {
             return .ok(
                 .store,

@@ -28,7 +28,7 @@ struct JobRoutes: Sendable {
             if let name = request.query.search.query.first?.name {
                 throw Refusals.routes.invalidWithWatch(name)
             }
-            return .other(try await FeedAnswer.make(for: call, feed: master.feed, kinds: [.job]))
+            return .other(try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job]))
         }
         try await ReadYourWrites.wait(for: call, feed: master.feed)
         return .other(try await JobPage(master: master, call: call, query: request.query).response())

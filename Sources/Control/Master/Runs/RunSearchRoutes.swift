@@ -25,7 +25,7 @@ struct RunSearchRoutes: Sendable {
         logQuery.text = query.text
         logQuery.caseMode = query.caseMode
         logQuery.limit = 3
-        let logSearch = try LogQuestion(logQuery)
+        let logSearch = try LogSearchOptions(logQuery)
         let finder = try await RunFinder(query.runs, request.call, master)
         let (runs, next) = try await finder.runs(limit: Self.runLimit)
         var tally = SearchTally(limit: query.runs.filter.page.limit ?? 50)
@@ -54,7 +54,7 @@ struct RunSearchRoutes: Sendable {
     }
 
     private func hits(
-        of logSearch: LogQuestion,
+        of logSearch: LogSearchOptions,
         in runs: ArraySlice<RunRecord>
     ) async -> [RunID: LogHitsView] {
         await withTaskGroup(of: (RunID, LogHitsView?).self) { group in

@@ -9,7 +9,7 @@ import Testing
     private let running = Mutex(0)
 
     @Test func `runs one piece of a tenant at a time, beside those of others`() async {
-        let turns = TenantTurns()
+        let turns = TenantSerialQueue()
         await withDiscardingTaskGroup { group in
             for _ in 0..<100 {
                 group.addTask { await turns.run(for: "busy") { await self.work(turns) } }
@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    private func work(_ turns: TenantTurns) async {
+    private func work(_ turns: TenantSerialQueue) async {
         running.withLock { $0 += 1 }
         let seen = await turns.run(for: "other") { running.withLock { $0 } }
         #expect(seen == 1)

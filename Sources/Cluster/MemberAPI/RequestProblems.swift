@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let requests = RequestRefusals()
+    package static let requests = RequestProblems()
 }
 
 /// The refusals of requests that cannot be read or routed.
-package final class RequestRefusals: Catalogue {
+package final class RequestProblems: Catalogue {
     package let bodyNotJSON = Refusal<String>(
         "body-not-json",
         .badRequest,

@@ -23,7 +23,7 @@ import Vocabulary
         )
     }
 
-    private func troubles(_ findings: [Finding]) -> [String] {
+    private func troubles(_ findings: [CheckResult]) -> [String] {
         findings.filter { $0.status != .ok }.map { "\($0.status.rawValue) \($0.check)" }
     }
 
@@ -77,14 +77,14 @@ import Vocabulary
     @Test func `judges a host's disk and time zone data`() {
         let free: [Int64] = [6 << 30, 4 << 30, 60 << 20]
         #expect(
-            free.map { Finding.disk("/", free: $0, of: 1 << 40).status } == [.ok, .warn, .fail]
+            free.map { CheckResult.disk("/", free: $0, of: 1 << 40).status } == [.ok, .warn, .fail]
         )
         let in2027 = Instant(unixSeconds: 1_800_000_000)
         #expect(
-            ["2026a", "2025c"].map { Finding.zoneData($0, lacking: nil, at: in2027).status } == [
+            ["2026a", "2025c"].map { CheckResult.zoneData($0, lacking: nil, at: in2027).status } == [
                 .ok, .warn,
             ]
         )
-        #expect(Finding.zoneData("2027a", lacking: "Asia/Shanghai", at: in2027).status == .fail)
+        #expect(CheckResult.zoneData("2027a", lacking: "Asia/Shanghai", at: in2027).status == .fail)
     }
 }

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// that is safe.
 ///
 /// The members of a canonical JSON body are copied; any other body is parsed and re-encoded.
-struct FeedEventForm {
+struct FeedEventEncoder {
     /// The cached date string of the last timestamp written.
     private var day: (number: Int64, text: [UInt8]) = (.min, [])
     private let watcher: Principal
@@ -26,7 +26,7 @@ struct FeedEventForm {
         let record =
             watcher.seesPingUUIDs(in: record.key.tenant) ? record : PingUUID.hidden(in: record)
         let body = record.isDeleted ? nil : BodyMembers(record.body)
-        guard record.isDeleted || body?.isPlain == true else {
+        guard record.isDeleted || body?.hasUniqueNames == true else {
             bytes += JSON.bytes(
                 .object([
                     "type": .string(type),
@@ -116,11 +116,11 @@ extension [UInt8] {
         append(UInt8(ascii: "\""))
     }
 
-    /// Appends the separator `mark`, then `part` as two digits.
-    fileprivate mutating func append(_ mark: UInt8, _ part: Int64) {
-        append(mark)
-        append(UInt8(0x30 + part / 10))
-        append(UInt8(0x30 + part % 10))
+    /// Appends the separator `separator`, then `number` as two digits.
+    fileprivate mutating func append(_ separator: UInt8, _ number: Int64) {
+        append(separator)
+        append(UInt8(0x30 + number / 10))
+        append(UInt8(0x30 + number % 10))
     }
 
     fileprivate mutating func append(_ revision: Revision) {

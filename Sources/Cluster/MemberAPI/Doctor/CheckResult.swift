@@ -6,20 +6,20 @@ internal import Platform
 package import Vocabulary
 
 /// A `Reason` or a plain string: a command, another program's message, or terminal-only text.
-package protocol FindingWords {
+package protocol ReasonConvertible {
     var asReason: Reason { get }
 }
 
-extension Reason: FindingWords {
+extension Reason: ReasonConvertible {
     package var asReason: Reason { self }
 }
 
-extension String: FindingWords {
+extension String: ReasonConvertible {
     package var asReason: Reason { .relaying(self) }
 }
 
 /// The result of one check, with a suggested fix.
-package struct Finding: Equatable, Sendable {
+package struct CheckResult: Equatable, Sendable {
     package typealias Check = FindingView.Check
 
     package let check: Check
@@ -39,24 +39,24 @@ package struct Finding: Equatable, Sendable {
 
     package static func warn(
         _ check: Check,
-        _ detail: some FindingWords,
-        fix: some FindingWords
+        _ detail: some ReasonConvertible,
+        fix: some ReasonConvertible
     ) -> Self {
         Self(check: check, status: .warn, reason: detail.asReason, remedy: fix.asReason)
     }
 
     package static func fail(
         _ check: Check,
-        _ detail: some FindingWords,
-        fix: some FindingWords
+        _ detail: some ReasonConvertible,
+        fix: some ReasonConvertible
     ) -> Self {
         Self(check: check, status: .fail, reason: detail.asReason, remedy: fix.asReason)
     }
 
     package func about(_ member: NodeName) -> Self {
-        var finding = self
-        finding.subject = member
-        return finding
+        var result = self
+        result.subject = member
+        return result
     }
 
     /// Converts a failure found by member `me` for the list of problems; otherwise `nil`.
@@ -90,28 +90,28 @@ package struct Finding: Equatable, Sendable {
         return Self(check: check, status: status, reason: reason, remedy: advice)
     }
 
-    /// Returns a failure if `trouble` blocks all messages, or a warning if it affects one tenant.
-    package static func of(_ trouble: NotifierTrouble) -> Self {
-        guard let tenant = trouble.tenant else {
-            return .fail(.notifier, trouble.what, fix: trouble.hint)
+    /// Returns a failure if `failure` blocks all messages, or a warning if it affects one tenant.
+    package static func of(_ failure: NotifierTrouble) -> Self {
+        guard let tenant = failure.tenant else {
+            return .fail(.notifier, failure.what, fix: failure.hint)
         }
-        return .warn(.notifier, Reasons.checks.ofTenant(tenant, trouble.what), fix: trouble.hint)
+        return .warn(.notifier, Reasons.checks.ofTenant(tenant, failure.what), fix: failure.hint)
     }
 }
 
-extension [Finding] {
+extension [CheckResult] {
     /// Converts the findings to API views; `member` is empty for the cluster as a whole.
     package func views(of member: String) -> [Encoded<FindingView>] {
-        (Finding.isInImage ? map(\.forImage) : self).map { finding in
+        (CheckResult.isInImage ? map(\.forImage) : self).map { result in
             var view = FindingView()
             view.member = member
-            view.check = OpenEnum(finding.check)
-            view.status = OpenEnum(finding.status)
-            view.detail = finding.detail
-            view.fix = finding.fix
-            if finding.status != .ok {
-                view.reason = finding.reason
-                view.remedy = finding.remedy
+            view.check = OpenEnum(result.check)
+            view.status = OpenEnum(result.status)
+            view.detail = result.detail
+            view.fix = result.fix
+            if result.status != .ok {
+                view.reason = result.reason
+                view.remedy = result.remedy
             }
             return Encoded(view)
         }

@@ -6,7 +6,7 @@ internal import Vocabulary
 package import LogSink
 
 /// A search in a log.
-package struct LogQuestion: Equatable, Sendable {
+package struct LogSearchOptions: Equatable, Sendable {
     package static let limits = LogSearchQuery.limits
     /// The maximum length of the search string, in bytes.
     package static let textLimit = 4_096

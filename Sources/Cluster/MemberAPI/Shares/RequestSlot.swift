@@ -6,20 +6,20 @@ package import Vocabulary
 /// Counts a request to a compatibility endpoint, which authenticates its caller itself.
 ///
 /// The router releases the slot once the endpoint has responded.
-package final class RequestPlace: Sendable {
+package final class RequestSlot: Sendable {
     private let shares: ConnectionShares
-    private let place = Mutex<ConnectionShares.Place?>(nil)
+    private let slot = Mutex<ConnectionShares.Place?>(nil)
 
     init(among shares: ConnectionShares) { self.shares = shares }
 
     /// Counts the request in the share of `party` from now on, and in no other.
     ///
     /// - Throws: ``Problem`` if that share is used up.
-    package func take(for party: ShareParty) throws(Problem) {
+    package func acquire(for party: ShareParty) throws(Problem) {
         release()
-        let taken = try shares.take(.request, for: party)
-        place.withLock { $0 = taken }
+        let taken = try shares.acquire(.request, for: party)
+        slot.withLock { $0 = taken }
     }
 
-    func release() { place.withLock { $0.take() }?.release() }
+    func release() { slot.withLock { $0.take() }?.release() }
 }

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let callers = CallerRefusals()
+    package static let callers = CallerProblems()
 }
 
 /// The refusals of tokens, and of callers who have used up their share.
-package final class CallerRefusals: Catalogue {
+package final class CallerProblems: Catalogue {
     package let membersOnly = Refusal<String, String>(
         "members-only",
         .notAllowed,
@@ -61,14 +61,14 @@ package final class CallerRefusals: Catalogue {
         "This token is for the app {app}: it reaches the jobs {app}/… and their runs.",
         hint: "Name one of them; such a token cannot list, apply, or plan windows"
     )
-    package let shareUsedUp = Refusal<Reason, Int, Reason>(
+    package let quotaExceeded = Refusal<Reason, Int, Reason>(
         "share-used-up",
         .rateLimited,
         "{who} has {count} {use} at this member, which is its share.",
         hint: "Close some, or ask another member"
     )
     package let streamsOpen = PlainSentence("streams-open", "feeds, logs, polls or waits open")
-    package let requestsUnderWay = PlainSentence("requests-under-way", "requests under way")
+    package let requestsInProgress = PlainSentence("requests-under-way", "requests under way")
     package let followers = PlainSentence("followers", "followers")
     package let partyCaller = Sentence<String>("party-caller", "{caller}")
     package let partyTenant = Sentence<String>("party-tenant", "Tenant {tenant}")

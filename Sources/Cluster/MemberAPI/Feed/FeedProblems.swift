@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let feeds = FeedRefusals()
+    package static let feeds = FeedProblems()
 }
 
 /// The refusals of watches and events.
-package final class FeedRefusals: Catalogue {
+package final class FeedProblems: Catalogue {
     package let sinceInvalid = Refusal<String>(
         "since-invalid",
         .badRequest,

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let logs = LogRefusals()
+    package static let logs = LogProblems()
 }
 
 /// The refusals of logs.
-package final class LogRefusals: Catalogue {
+package final class LogProblems: Catalogue {
     package let logNodeDown = Refusal<RunID, NodeName>(
         "log-node-down",
         .nodeDown,

@@ -7,7 +7,7 @@ internal import Operations
 package import Vocabulary
 
 /// Serves `?watch=1&since=REV&mode=every|latest` and `/v1/events`.
-package enum FeedAnswer {
+package enum FeedResponse {
     /// The kinds that users may watch, which excludes tokens and the desired state of nodes.
     private static let watchable = Set(ManifestKind.allCases.map(\.objectKind))
 
@@ -29,7 +29,7 @@ package enum FeedAnswer {
                 since: since,
                 filter: FeedFilter(tenants: tenants, kinds: kinds ?? watchable),
                 mode: mode,
-                form: FeedForm(accept: call.request.header("accept")),
+                form: FeedFormat(accept: call.request.header("accept")),
                 for: call.principal
             ).response
         } catch {
@@ -39,10 +39,10 @@ package enum FeedAnswer {
 
     /// The tenants whose events the caller receives, or `nil` for all.
     static func tenants(of call: Call, kinds: Set<ObjectKind>?) -> Set<String>? {
-        let isOfAll =
+        let isForAllTenants =
             kinds == nil && call.principal.clusterRole != nil
             && call.request.parameter("tenant") == nil
-        return isOfAll ? nil : call.listedTenant.map { Set([$0]) }
+        return isForAllTenants ? nil : call.listedTenant.map { Set([$0]) }
     }
 
     /// The position to resume from: `Last-Event-ID` if valid, otherwise `since`.

@@ -16,7 +16,7 @@ internal import Workers
 /// list.
 ///
 /// Each amount is the constant that enforces it.
-package struct StatedLimit: Equatable, Sendable {
+package struct PublishedLimit: Equatable, Sendable {
     /// The limit's name, which ends in `_bytes` for a size.
     package let name: String
     package let amount: Int
@@ -33,7 +33,7 @@ package struct StatedLimit: Equatable, Sendable {
             Self("burst_seconds", Int(burst.components.seconds)),
         ]
         return [
-            rates, ofRequests, ofAnswers, ofEdits, ofJobs, ofRuns, ofTimers, ofMessages, ofWorkers,
+            rates, ofRequests, ofResponses, ofEdits, ofJobs, ofRuns, ofTimers, ofMessages, ofWorkers,
         ]
         .flatMap(\.self)
     }
@@ -59,7 +59,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("document_values", DocumentLimits.values),
     ]
 
-    private static let ofAnswers = [
+    private static let ofResponses = [
         Self("page", PageLimits.items),
         Self("page_bytes", PageLimits.bytes),
         Self("unpaged_jobs_bytes", Limits.unpagedJobsBytes),

@@ -1,7 +1,7 @@
 // Keeps the feeds of one tenant from taking all of a member's processors.
 
 /// Lets one piece of work of each tenant run at a time, in the order of arrival.
-actor TenantTurns {
+actor TenantSerialQueue {
     /// The queued work of each tenant; a tenant has an entry only while its work is running.
     private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
 

@@ -9,7 +9,7 @@ internal import Vocabulary
 ///
 /// The router creates one per request and passes every response through it, so routes need do
 /// nothing. A running handler is never cancelled: half an edit would be worse than a whole one.
-package final class OpenAnswer: Sendable {
+package final class OpenResponse: Sendable {
     /// The original caller, and a function that authenticates them again.
     private struct Grant {
         let principal: Principal
@@ -20,36 +20,36 @@ package final class OpenAnswer: Sendable {
     private struct State {
         var grant: Grant?
         var stream: (any HTTPBodyStream)?
-        /// Resumes the task waiting in ``OpenAnswer/unlessRevoked(_:discarding:)``.
+        /// Resumes the task waiting in ``OpenResponse/unlessRevoked(_:discarding:)``.
         var interrupt: (@Sendable () -> Void)?
         var isRevoked = false
     }
 
     /// The result of authenticating the caller again.
-    enum Standing {
+    enum AuthState {
         case signedIn(Principal)
         case signedOut
         /// The store did not respond, which revokes no rights.
         case unknown
     }
 
-    private static let refusal = Refusals.callers.rightsEnded()
+    private static let revokedProblem = Refusals.callers.rightsEnded()
 
     /// The connection slot used by endpoints outside the route table.
-    package let place: RequestPlace
+    package let slot: RequestSlot
     private let watch: AccessWatch
     private let opened = SystemClock.monotonic
     private let state = Mutex(State())
 
-    init(watchedBy watch: AccessWatch, place: RequestPlace) {
+    init(watchedBy watch: AccessWatch, slot: RequestSlot) {
         self.watch = watch
-        self.place = place
+        self.slot = slot
     }
 
     /// Ties the response to the rights of `principal`; only the first call counts.
     ///
     /// Responses with the same `credential` share one call of `identify` per second.
-    package func tie(
+    package func bind(
         to principal: Principal,
         credential: String,
         identify: @escaping @Sendable () async throws(Problem) -> Principal
@@ -65,12 +65,12 @@ package final class OpenAnswer: Sendable {
 
     /// Returns the response of `route` with its stream guarded, or 401 if rights are revoked first.
     func response(of route: @escaping @Sendable () async -> HTTPResponse) async -> HTTPResponse {
-        let answered = await unlessRevoked(route) { late in
+        let result = await unlessRevoked(route) { late in
             if case .stream(let stream) = late.body { stream.cancel() }
         }
-        guard var response = answered, case .stream(let stream) = response.body else {
+        guard var response = result, case .stream(let stream) = response.body else {
             close()
-            return answered ?? Self.refusal.response
+            return result ?? Self.revokedProblem.response
         }
         let isRevoked = state.withLock { state in
             state.stream = stream
@@ -108,7 +108,7 @@ package final class OpenAnswer: Sendable {
     ///
     /// A quick request may revoke its own token and still get its response. Members wait for each
     /// other for seconds at most, even while the cluster's key changes.
-    var isLasting: Bool {
+    var isLongLived: Bool {
         state.withLock { state in
             state.stream != nil
                 || state.grant?.principal.isMember == false
@@ -117,7 +117,7 @@ package final class OpenAnswer: Sendable {
     }
 
     /// Authenticates the caller again.
-    func standing() async -> Standing {
+    func authState() async -> AuthState {
         guard let grant = state.withLock({ $0.grant }) else { return .unknown }
         do throws(Problem) {
             return .signedIn(try await grant.identify())
@@ -126,10 +126,10 @@ package final class OpenAnswer: Sendable {
         }
     }
 
-    /// Ends the response unless `standing` has every right that the caller originally had.
-    func review(by standing: Standing) {
+    /// Ends the response unless `authState` has every right that the caller originally had.
+    func review(by authState: AuthState) {
         guard let former = state.withLock({ $0.grant?.principal }) else { return }
-        switch standing {
+        switch authState {
         case .signedIn(let present): if !present.hasRights(of: former) { revoke() }
         case .signedOut: revoke()
         case .unknown: break

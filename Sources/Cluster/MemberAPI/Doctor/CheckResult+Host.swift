@@ -7,7 +7,7 @@ internal import Membership
 internal import Platform
 package import Vocabulary
 
-extension Finding {
+extension CheckResult {
     private static let day = Duration.seconds(86_400)
 
     /// Checks this host's clock, its time zone data and the disk that holds `folder`.
@@ -44,14 +44,14 @@ extension Finding {
 
     /// Fails if the disk is too full to keep output; warns below both 10% and 5 GiB free.
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
-        let room = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
-        let fix = Reasons.checks.makeRoom(folder.shellQuoted)
+        let freeSpace = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
+        let fix = Reasons.checks.freeDiskSpace(folder.shellQuoted)
         if DiskSpace.isScarce(free: free, of: total) {
-            return .fail(.disk, Reasons.checks.diskScarce(room, folder), fix: fix)
+            return .fail(.disk, Reasons.checks.diskLow(freeSpace, folder), fix: fix)
         }
         return free < min(total / 10, 5 << 30)
-            ? .warn(.disk, Reasons.checks.diskScarce(room, folder), fix: fix)
-            : .ok(.disk, room + " free")
+            ? .warn(.disk, Reasons.checks.diskLow(freeSpace, folder), fix: fix)
+            : .ok(.disk, freeSpace + " free")
     }
 
     /// Checks the member's certificate and the authority that issued it.
@@ -72,7 +72,7 @@ extension Finding {
             return [.fail(.certificate, Reasons.checks.noCertificate(), fix: fix)]
         }
         // Rota renews its certificates with two thirds of their life left; other tools act later.
-        let margin = manager.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
+        let margin = manager.settings.ownFiles == nil ? own.lifetime / 2 : min(day * 14, own.lifetime / 4)
         let authorities = manager.trusted.filter(own.isIssued).map {
             validity(
                 of: $0,
@@ -91,14 +91,14 @@ extension Finding {
         called name: String,
         margin: Duration,
         at now: Instant,
-        fix: some FindingWords
+        fix: some ReasonConvertible
     ) -> Self {
         let end = certificate.notAfter
         guard now < end else {
-            return .fail(.certificate, Reasons.checks.ranOut(name, end), fix: fix)
+            return .fail(.certificate, Reasons.checks.expired(name, end), fix: fix)
         }
         guard now.duration(to: end) >= margin else {
-            return .warn(.certificate, Reasons.checks.runsOut(name, end), fix: fix)
+            return .warn(.certificate, Reasons.checks.expiresSoon(name, end), fix: fix)
         }
         return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
     }
