@@ -22,15 +22,15 @@ private let key: SecretKey = {
     return key
 }()
 
-private func seal(_ session: UInt64) -> PacketSeal {
-    PacketSeal(keys: GossipKeys(key: key, clusterID: "fuzz"), session: session)
+private func seal(_ session: UInt64) -> PacketCipher {
+    PacketCipher(keys: GossipKeys(key: key, clusterID: "fuzz"), session: session)
 }
 
 private func openForeign(_ bytes: [UInt8]) {
     var receiver = seal(1)
     // Also behind a header that is right, so that what follows it is reached.
     for packet in [bytes, [0x53, 0x47, 1, 1] + bytes] {
-        check(isRefused(receiver.open(packet)), "a stranger was believed")
+        check(isRefused(receiver.decrypt(packet)), "a stranger was believed")
     }
 }
 
@@ -40,20 +40,20 @@ private func openDamaged(_ bytes: [UInt8]) {
     let plain = Array(bytes.dropFirst(3))
     var sender = seal(1)
     var receiver = seal(2)
-    let packet = sender.seal(plain)
+    let packet = sender.encrypt(plain)
     var damaged = packet
     damaged[(Int(bytes[0]) << 8 | Int(bytes[1])) % packet.count] ^= bytes[2]
-    let opening = receiver.open(damaged)
+    let opening = receiver.decrypt(damaged)
     guard bytes[2] != 0 else {
         check(opening == .packet(plain, under: .first), "a packet was lost")
-        return check(receiver.open(packet) == .refused(.replayed), "a packet came twice")
+        return check(receiver.decrypt(packet) == .refused(.replayed), "a packet came twice")
     }
     check(isRefused(opening), "a changed packet was believed")
     // And it did not stand in the way of the true one.
-    check(receiver.open(packet) == .packet(plain, under: .first), "the true packet was lost")
+    check(receiver.decrypt(packet) == .packet(plain, under: .first), "the true packet was lost")
 }
 
-private func isRefused(_ opening: PacketSeal.Opening) -> Bool {
+private func isRefused(_ opening: PacketCipher.Decryption) -> Bool {
     guard case .refused = opening else { return false }
     return true
 }

@@ -100,8 +100,8 @@ extension NodeParts {
         let others = members.filter { $0.state == .alive && $0.name != settings.member.name }
         let offsets = others.compactMap(\.certainClockOffset)
         let offset = ClockWatch.offset(among: offsets)
-        let news = clock.look(among: offsets)
-        let (isOut, isSplit) = (clock.isOut, clock.isSplit)
+        let news = clock.update(among: offsets)
+        let (isOut, isSplit) = (clock.isExcluded, clock.isSplit)
         health.change {
             $0.isClockOff = isOut
             $0.clockOffSince = isOut ? $0.clockOffSince ?? SystemClock.monotonic : nil

@@ -58,7 +58,7 @@ package struct Node: Sendable {
                 return true
             }
             if await parts.runner.open() {
-                await parts.keys.lookAtStart()
+                await parts.keys.syncAtStart()
                 await parts.gossip.start()
                 group.addTask {
                     await parts.keys.run(under: parts.monitor)

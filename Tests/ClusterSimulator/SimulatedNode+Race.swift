@@ -88,9 +88,9 @@ extension SimulatedNode {
         clockVerdict.judge(among: offsets)
         world.evidence.doubt(index, clockVerdict.isDoubtful, at: world.now)
         let wasSplit = clockWatch.isSplit
-        _ = clockWatch.look(among: offsets.map { Duration.milliseconds($0) })
-        let isNews = clockWatch.isOut != isClockOff
-        isClockOff = clockWatch.isOut
+        _ = clockWatch.update(among: offsets.map { Duration.milliseconds($0) })
+        let isNews = clockWatch.isExcluded != isClockOff
+        isClockOff = clockWatch.isExcluded
         if isNews || clockWatch.isSplit != wasSplit { enter() }
         guard isNews else { return }
         world.say("\(name) \(isClockOff ? "keeps out for its clock" : "trusts its clock again")")

@@ -82,12 +82,12 @@ struct `Members as a master tells of them` {
     @Test func `are forgotten by a new key only when they are gone`() async throws {
         let yard = try await ClusterYard()
         let thief = try await yard.open("n1")
-        await thief.keys.look()
+        await thief.keys.sync()
         await thief.gossip.start()
         try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         func recipients() async throws -> [String] {
-            guard let record = try await yard.store.object(SealedRing.key) else { return [] }
-            return try SealedRing(body: record.body).recipients.keys.map(\.text).sorted()
+            guard let record = try await yard.store.object(EncryptedRing.key) else { return [] }
+            return try EncryptedRing(body: record.body).recipients.keys.map(\.text).sorted()
         }
         func add(_ forget: [Value]) async throws -> (status: Int, document: Value) {
             let body: Value = forget.isEmpty ? [:] : ["forget": .array(forget)]

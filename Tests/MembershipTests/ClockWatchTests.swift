@@ -20,14 +20,14 @@ import Vocabulary
     @Test func `people hear at 250 ms, the race is left beyond 500 and joined again at 400`() {
         var watch = ClockWatch()
         func look(_ number: Int64?) -> ClockWatch.Update? {
-            watch.look(among: number.map { ms($0, $0) } ?? [])
+            watch.update(among: number.map { ms($0, $0) } ?? [])
         }
         #expect(look(nil) == nil && look(250) == nil)
         #expect(look(-300) == .off(.milliseconds(-300)))
-        #expect(look(-400) == nil && look(500) == nil && !watch.isOut)
-        #expect(look(501) == .out(.milliseconds(501)) && watch.isOut)
-        #expect(look(401) == nil && watch.isOut)
-        #expect(look(400) == .back(.milliseconds(400)) && !watch.isOut)
+        #expect(look(-400) == nil && look(500) == nil && !watch.isExcluded)
+        #expect(look(501) == .out(.milliseconds(501)) && watch.isExcluded)
+        #expect(look(401) == nil && watch.isExcluded)
+        #expect(look(400) == .back(.milliseconds(400)) && !watch.isExcluded)
         #expect(look(0) == nil)
         #expect(look(-2_000) == .out(.milliseconds(-2_000)))
         // Alone, it is as right as can be.
@@ -37,7 +37,7 @@ import Vocabulary
     @Test func `where no majority of the clocks agrees, the middle one is doubted as well`() {
         func news(_ others: [Duration]) -> ClockWatch.Update? {
             var watch = ClockWatch()
-            return watch.look(among: others)
+            return watch.update(among: others)
         }
         // An hour behind, between one that is right and one that is a day behind.
         #expect(news(ms(3_600_000, -86_400_000)) == .split(.zero))
@@ -46,9 +46,9 @@ import Vocabulary
         #expect(news(ms(-5_000, 5_000, 20)) == .split(.milliseconds(10)))
         #expect(news(ms(900)) == .off(.milliseconds(450)))
         var watch = ClockWatch()
-        #expect(watch.look(among: ms(3_600_000, -86_400_000)) != nil && watch.isOut)
+        #expect(watch.update(among: ms(3_600_000, -86_400_000)) != nil && watch.isExcluded)
         #expect(watch.isSplit)
-        #expect(watch.look(among: ms(20, -86_400_000)) == .back(.zero) && !watch.isOut)
+        #expect(watch.update(among: ms(20, -86_400_000)) == .back(.zero) && !watch.isExcluded)
         #expect(!watch.isSplit)
     }
 }

@@ -124,7 +124,7 @@ package struct Master: Sendable {
 
     /// Serves until `stopping` yields, or this master was removed from the cluster.
     package func run(until stopping: AsyncStream<Void>) async {
-        await context.keys.lookAtStart()
+        await context.keys.syncAtStart()
         await context.gossip.start()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await runBackgroundLoops() }

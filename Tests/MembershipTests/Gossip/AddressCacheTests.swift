@@ -102,12 +102,12 @@ private final class Mutexed: Sendable {
         let from = try #require(SocketAddress(speaker))
         let told = statement("n1", at: advertised)
         let other = Frame.statement(statement("n2", at: "10.0.0.2:7946"))
-        let packet = PacketFilter.believable([.statement(told), other], from: from)
+        let packet = PacketFilter.sanitized([.statement(told), other], from: from)
         #expect(packet.frames.count == (isBelieved ? 2 : 1))
         #expect(packet.frames.last == other)
         #expect(packet.unreachable?.name == (isBelieved ? nil : NodeName("n1")))
         let sender = Sender(name: NodeName("n1"), bootEpoch: 1, position: .start)
-        let sheet = PacketFilter.believable(
+        let sheet = PacketFilter.sanitized(
             RosterSnapshot(sender: sender, statements: [told]),
             from: from
         )
@@ -141,7 +141,7 @@ private final class Mutexed: Sendable {
         settings.bindAddress = bind
         settings.advertise = advertise
         settings.seeds = seeds
-        #expect(settings.faults.count == count, "\(settings.faults)")
+        #expect(settings.errors.count == count, "\(settings.errors)")
     }
 
     @Test func `are complained of once a minute, and strangers cannot fill the log`() {
@@ -150,14 +150,14 @@ private final class Mutexed: Sendable {
         var told = 0
         for second in 0..<59 {
             let now = start.advanced(by: .seconds(second))
-            if book.mayComplain("key 3", of: "10.0.0.1:1", at: now) { told += 1 }
+            if book.shouldWarn("key 3", of: "10.0.0.1:1", at: now) { told += 1 }
             for port in 0..<10 {
-                _ = book.mayComplain("key 3", of: "10.0.\(second).2:\(port)", at: now)
+                _ = book.shouldWarn("key 3", of: "10.0.\(second).2:\(port)", at: now)
             }
         }
         #expect(told == 1)
         let later = start.advanced(by: .seconds(130))
-        let all = (0..<100).count { book.mayComplain("x", of: "\($0)", at: later) }
+        let all = (0..<100).count { book.shouldWarn("x", of: "\($0)", at: later) }
         #expect(all == WarningLimiter.limit)
     }
 }

@@ -270,7 +270,7 @@ struct `Gossip on loopback` {
         settings.key = nil
         settings.clusterID = ""
         #expect(
-            settings.faults == [
+            settings.errors == [
                 "cluster: it has no name. Write one",
                 "gossip key: there is none, and 0.0.0.0:0 can be reached from other machines. "
                     + "Give the cluster's key, or listen at 127.0.0.1",
@@ -278,7 +278,7 @@ struct `Gossip on loopback` {
                 "seed: 'nowhere' is not host:port",
             ]
         )
-        #expect(throws: GossipError.settings(settings.faults)) {
+        #expect(throws: GossipError.settings(settings.errors)) {
             try GossipDriver(
                 settings: settings,
                 list: MemoryList(),

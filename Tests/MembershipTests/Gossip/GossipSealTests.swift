@@ -12,78 +12,78 @@ import Vocabulary
         let ring = keys.ring
         let (wider, id) = try ring.adding(.random(), at: .epoch, by: "li")
         let both = GossipKeys(wider)
-        var old = PacketSeal(keys: keys)
-        var new = PacketSeal(keys: GossipKeys(try wider.using(id)))
-        var open = PacketSeal(keys: both)
-        #expect(open.open(old.seal([1])) == .packet([1], under: .first))
-        #expect(open.open(new.seal([2])) == .packet([2], under: id))
-        #expect(old.open(new.seal([3])) == .refused(.unknownKey(id)))
+        var old = PacketCipher(keys: keys)
+        var new = PacketCipher(keys: GossipKeys(try wider.using(id)))
+        var open = PacketCipher(keys: both)
+        #expect(open.decrypt(old.encrypt([1])) == .packet([1], under: .first))
+        #expect(open.decrypt(new.encrypt([2])) == .packet([2], under: id))
+        #expect(old.decrypt(new.encrypt([3])) == .refused(.unknownKey(id)))
         // A packet that names another key than it was sealed with is nobody's.
-        var lying = new.seal([4])
+        var lying = new.encrypt([4])
         lying[3] = KeyID.first.rawValue
-        #expect(open.open(lying) == .refused(.foreign))
+        #expect(open.decrypt(lying) == .refused(.foreign))
     }
 
     @Test func `follow the ring while they fly`() throws {
-        var sender = PacketSeal(keys: keys)
-        var receiver = PacketSeal(keys: GossipKeys(keys.ring))
+        var sender = PacketCipher(keys: keys)
+        var receiver = PacketCipher(keys: GossipKeys(keys.ring))
         let (wider, id) = try keys.ring.adding(.random(), at: .epoch, by: "li")
         #expect(keys.install(wider))
-        #expect(receiver.open(sender.seal([1])) == .packet([1], under: .first))
+        #expect(receiver.decrypt(sender.encrypt([1])) == .packet([1], under: .first))
         #expect(keys.install(try wider.using(id)))
-        #expect(receiver.open(sender.seal([2])) == .refused(.unknownKey(id)))
+        #expect(receiver.decrypt(sender.encrypt([2])) == .refused(.unknownKey(id)))
     }
 
     @Test func `never use a nonce twice, also across keys`() throws {
-        var seal = PacketSeal(keys: keys, session: 7)
-        let packets = (0..<100).map { _ in seal.seal([]) }
+        var seal = PacketCipher(keys: keys, session: 7)
+        let packets = (0..<100).map { _ in seal.encrypt([]) }
         #expect(Set(packets.map { Array($0[4..<20]) }).count == 100)
     }
 
     @Test func `are refused when any bit of header or contents is another`() {
-        var sender = PacketSeal(keys: keys)
-        let packet = sender.seal([1, 2, 3])
+        var sender = PacketCipher(keys: keys)
+        let packet = sender.encrypt([1, 2, 3])
         for place in packet.indices {
-            var receiver = PacketSeal(keys: keys)
+            var receiver = PacketCipher(keys: keys)
             var damaged = packet
             damaged[place] ^= 1
-            guard case .refused = receiver.open(damaged) else {
+            guard case .refused = receiver.decrypt(damaged) else {
                 Issue.record("byte \(place) may be changed")
                 continue
             }
-            #expect(receiver.open(packet) == .packet([1, 2, 3], under: .first))
+            #expect(receiver.decrypt(packet) == .packet([1, 2, 3], under: .first))
         }
         for count in 0..<packet.count {
-            var receiver = PacketSeal(keys: keys)
-            #expect(receiver.open(Array(packet[..<count])) == .refused(.foreign))
+            var receiver = PacketCipher(keys: keys)
+            #expect(receiver.decrypt(Array(packet[..<count])) == .refused(.foreign))
         }
     }
 
     @Test func `come from another cluster in vain, with the same key`() {
         let key = SecretKey.random()
-        var here = PacketSeal(keys: GossipKeys(key: key, clusterID: "here"))
-        var there = PacketSeal(keys: GossipKeys(key: key, clusterID: "there"))
-        #expect(there.open(here.seal([1])) == .refused(.foreign))
+        var here = PacketCipher(keys: GossipKeys(key: key, clusterID: "here"))
+        var there = PacketCipher(keys: GossipKeys(key: key, clusterID: "there"))
+        #expect(there.decrypt(here.encrypt([1])) == .refused(.foreign))
     }
 
     @Test func `without a key belong to a cluster by its name`() {
-        var here = PacketSeal(keys: GossipKeys(key: nil, clusterID: "here"))
-        var same = PacketSeal(keys: GossipKeys(key: nil, clusterID: "here"))
-        var keyed = PacketSeal(keys: GossipKeys(key: .random(), clusterID: "here"))
-        #expect(same.open(here.seal([1])) == .packet([1], under: .unkeyed))
-        #expect(keyed.open(here.seal([1])) == .refused(.unknownKey(.unkeyed)))
+        var here = PacketCipher(keys: GossipKeys(key: nil, clusterID: "here"))
+        var same = PacketCipher(keys: GossipKeys(key: nil, clusterID: "here"))
+        var keyed = PacketCipher(keys: GossipKeys(key: .random(), clusterID: "here"))
+        #expect(same.decrypt(here.encrypt([1])) == .packet([1], under: .unkeyed))
+        #expect(keyed.decrypt(here.encrypt([1])) == .refused(.unknownKey(.unkeyed)))
     }
 
     @Test func `count once, a late one too, and an old one not at all`() {
-        var sender = PacketSeal(keys: keys)
-        var receiver = PacketSeal(keys: keys)
-        let packets = (0..<1_100).map { sender.seal([UInt8($0 % 256)]) }
-        #expect(receiver.open(packets[1_099]) != .refused(.replayed))
-        #expect(receiver.open(packets[76]) != .refused(.replayed))
-        #expect(receiver.open(packets[75]) == .refused(.replayed))
-        for place in [76, 1_099] { #expect(receiver.open(packets[place]) == .refused(.replayed)) }
+        var sender = PacketCipher(keys: keys)
+        var receiver = PacketCipher(keys: keys)
+        let packets = (0..<1_100).map { sender.encrypt([UInt8($0 % 256)]) }
+        #expect(receiver.decrypt(packets[1_099]) != .refused(.replayed))
+        #expect(receiver.decrypt(packets[76]) != .refused(.replayed))
+        #expect(receiver.decrypt(packets[75]) == .refused(.replayed))
+        for place in [76, 1_099] { #expect(receiver.decrypt(packets[place]) == .refused(.replayed)) }
         // One's own, sent back.
-        #expect(sender.open(packets[5]) == .refused(.replayed))
+        #expect(sender.decrypt(packets[5]) == .refused(.replayed))
     }
 
     @Test func `of ever more sessions cost no more memory`() {
@@ -112,7 +112,7 @@ import Vocabulary
         )
         let answerer = Sender(name: longest, bootEpoch: 1 << 61, position: far, health: vitals)
         let answer = PacketCodec.encode([.ack(.max, from: answerer)])
-        #expect(answer.count <= PacketFilter.questionLength)
+        #expect(answer.count <= PacketFilter.pingLength)
 
         let asker = Sender(name: NodeName("a"), bootEpoch: 1, position: .start)
         let ping = Frame.ping(1, target: nil, from: asker)
@@ -122,7 +122,7 @@ import Vocabulary
                 let asked = PacketFilter.paddedIfPing(plain, of: frames, upTo: limit)
                 #expect(try PacketCodec.decode(asked) == frames)
                 #expect(asked.count <= max(plain.count, min(limit, 256)))
-                if limit >= 256 { #expect(asked.count == PacketFilter.questionLength) }
+                if limit >= 256 { #expect(asked.count == PacketFilter.pingLength) }
             }
         }
         let told = PacketCodec.encode([.signalAck(7)])
@@ -143,13 +143,13 @@ import Vocabulary
             )
         )
         let asked = [Frame.ping(1, target: nil, from: sender), statement]
-        var seal = PacketSeal(keys: keys)
-        let received = seal.seal(PacketCodec.encode(asked)).count
+        var seal = PacketCipher(keys: keys)
+        let received = seal.encrypt(PacketCodec.encode(asked)).count
         let answer = [.ack(1, from: sender)] + [Frame](repeating: statement, count: 20)
-        let told = PacketFilter.answer(answer, toStrangerWho: received)
+        let told = PacketFilter.limitedReply(answer, fitting: received)
         #expect(told.first == .ack(1, from: sender))
         #expect(told.count < answer.count)
-        #expect(seal.seal(PacketCodec.encode(told)).count <= received)
-        #expect(PacketFilter.answer(answer, toStrangerWho: 10).isEmpty)
+        #expect(seal.encrypt(PacketCodec.encode(told)).count <= received)
+        #expect(PacketFilter.limitedReply(answer, fitting: 10).isEmpty)
     }
 }

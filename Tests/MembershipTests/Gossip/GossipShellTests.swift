@@ -52,10 +52,10 @@ struct `A gossip shell` {
             name: NodeName("guest")
         )
         func ask() async -> StreamReply? {
-            try? await guest.ask(
+            try? await guest.send(
                 .snapshot(after: nil, base: nil),
                 at: address,
-                patience: .seconds(30)
+                timeout: .seconds(30)
             )
         }
         full.list.pages.close()

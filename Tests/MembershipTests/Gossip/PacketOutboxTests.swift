@@ -70,7 +70,7 @@ import Vocabulary
         var outbox = PacketOutbox()
         var sealer = Sealer()
         outbox.add(one, to: addresses[0]) { sealer.seal($0) }
-        outbox.add(sealed: [99], to: addresses[1])
+        outbox.add(encrypted: [99], to: addresses[1])
         // Not with the stranger's, which may be cut short, nor past it with the first.
         outbox.add(one, to: addresses[2]) { sealer.seal($0) }
         let packets = outbox.flush()

@@ -94,10 +94,10 @@ struct `Stream greetings` {
     private func meet(
         _ guest: GossipKeys,
         _ host: GossipKeys
-    ) async throws -> (guest: StreamFault?, host: StreamFault?) {
+    ) async throws -> (guest: GossipStreamError?, host: GossipStreamError?) {
         let line = try Line()
-        async let dialled: StreamFault? = {
-            do throws(StreamFault) {
+        async let dialled: GossipStreamError? = {
+            do throws(GossipStreamError) {
                 var pipe = try await StreamPipe.dial(
                     line.address,
                     keys: guest,
@@ -111,8 +111,8 @@ struct `Stream greetings` {
             } catch { return error }
         }()
         let socket = try #require(await line.accepted())
-        var taken: StreamFault?
-        do throws(StreamFault) {
+        var taken: GossipStreamError?
+        do throws(GossipStreamError) {
             var pipe = try await StreamPipe.accept(socket, keys: host, readiness: line.readiness)
             let said = try await pipe.receive(limit: 5)
             taken = said == Array("hello".utf8) ? nil : .malformed
@@ -153,13 +153,13 @@ struct `Stream greetings` {
         let socket = try #require(await line.accepted())
         let greeting = StreamHandshake(
             key: .first,
-            cluster: keys.clusterMark,
+            cluster: keys.clusterHash,
             ephemeral: EphemeralKey().publicBytes
         )
         let header = [UInt8](repeating: 1, count: FrameSealer.headerLength)
         #expect(guest.write((greeting.bytes + header + [0, 0, 0, 18])[...]) == 76)
-        var fault: StreamFault?
-        do throws(StreamFault) {
+        var fault: GossipStreamError?
+        do throws(GossipStreamError) {
             _ = try await StreamPipe.accept(socket, keys: keys, readiness: line.readiness)
         } catch { fault = error }
         #expect(fault == .foreign)
@@ -172,12 +172,12 @@ struct `Stream greetings` {
         let keys = GossipKeys(ring)
         let greeting = StreamHandshake(
             key: KeyID(9),
-            cluster: keys.clusterMark,
+            cluster: keys.clusterHash,
             ephemeral: EphemeralKey().publicBytes
         )
         _ = guest.write(greeting.bytes[...])
-        var fault: StreamFault?
-        do throws(StreamFault) {
+        var fault: GossipStreamError?
+        do throws(GossipStreamError) {
             _ = try await StreamPipe.accept(socket, keys: keys, readiness: line.readiness)
         } catch { fault = error }
         #expect(fault == .unknownKey(KeyID(9)))

@@ -20,7 +20,7 @@ import Vocabulary
         await driver.start()
         _ = try await replica.beginInstallation()
         let own = try #require(SocketAddress("127.0.0.1:\(driver.boundPort)"))
-        await #expect(throws: FetchFault.busy) {
+        await #expect(throws: SnapshotFetchError.busy) {
             try await driver.fetchList(from: own, above: .zero)
         }
         await driver.stop()

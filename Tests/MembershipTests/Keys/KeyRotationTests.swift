@@ -60,7 +60,7 @@ private final class KeyYard {
         let log = DaemonLog(name: name, lowest: .error)
         let driver = try GossipDriver(settings: settings, list: replica, log: log) { _ in }
         let manager = KeyManager(
-            place: KeyManager.Place(
+            local: KeyManager.Place(
                 name: NodeName(name),
                 folder: folder,
                 identity: try KeyFiles.identity(in: folder)
@@ -76,7 +76,7 @@ private final class KeyYard {
             Task { await driver.listAdvanced(to: position) }
         }
         _ = await StoreTailer(store: store, list: replica).catchUp()
-        if looks { await manager.look() }
+        if looks { await manager.sync() }
         await driver.start()
         let keyed = Keyed(
             name: NodeName(name),
@@ -97,7 +97,7 @@ private final class KeyYard {
 
     /// What the list's news would make every member do.
     func lookAll() async {
-        for name in members.keys.sorted() { await members[name]?.manager.look() }
+        for name in members.keys.sorted() { await members[name]?.manager.sync() }
     }
 
     func stopAll() async {
@@ -168,7 +168,7 @@ struct `Changing keys` {
         let commits = try await yard.store.changes(after: written.position.revision, limit: 100)
         #expect(commits.allSatisfy { $0.records.map(\.body.count).reduce(0, +) <= 256 << 10 })
         // A master that dies on the way has dropped no key yet.
-        #expect(commits.last?.records.map(\.key) == [SealedRing.key])
+        #expect(commits.last?.records.map(\.key) == [EncryptedRing.key])
         await yard.stopAll()
     }
 
@@ -199,14 +199,14 @@ struct `Changing keys` {
             #expect(await yard.eachIsCurrent())
             // In between, some have the new key and some have not.
             for name in names {
-                await yard.members[name]?.manager.look()
+                await yard.members[name]?.manager.sync()
                 try await tellOne(by: yard.running[round % 4])
             }
             _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
             #expect(await yard.eachIsCurrent())
             // Now some seal with the new key and some with the old one.
             for name in names {
-                await yard.members[name]?.manager.look()
+                await yard.members[name]?.manager.sync()
                 try await tellOne(by: yard.running[(round + 1) % 4])
             }
             let seen = await eventually {
@@ -274,9 +274,9 @@ struct `Changing keys` {
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })
         #expect(late.alive == ["late"] && master.alive == ["m"])
         // It registers, a master seals the ring to it, and it is one of them.
-        await late.manager.look()
-        await master.manager.look()
-        await late.manager.look()
+        await late.manager.sync()
+        await master.manager.sync()
+        await late.manager.sync()
         #expect(late.ids == [2])
         #expect(await eventually { late.alive == ["late", "m"] })
         await yard.stopAll()
@@ -292,8 +292,8 @@ struct `Changing keys` {
         // It was not there when the ring was sealed, and comes with the first key only.
         let late = try await yard.start("late")
         #expect(late.ids == [1])
-        await master.manager.look()
-        await late.manager.look()
+        await master.manager.sync()
+        await late.manager.sync()
         #expect(late.ids == [1, 2])
 
         await yard.stop("a")
@@ -307,12 +307,12 @@ struct `Changing keys` {
             by: "li"
         )
         #expect(ring.entries.map(\.id.rawValue) == [1, 2, 3])
-        let record = try #require(await yard.store.object(SealedRing.key))
-        let sealed = try SealedRing(body: record.body)
+        let record = try #require(await yard.store.object(EncryptedRing.key))
+        let sealed = try EncryptedRing(body: record.body)
         #expect(sealed.recipients.keys.sorted() == [NodeName("late"), NodeName("m")])
         let thief = try KeyFiles.identity(in: yard.folder("a"))
-        #expect(try sealed.opened(by: thief, of: NodeName("a")) == nil)
-        #expect(try sealed.opened(by: thief, of: NodeName("late")) == nil)
+        #expect(try sealed.decrypted(by: thief, of: NodeName("a")) == nil)
+        #expect(try sealed.decrypted(by: thief, of: NodeName("late")) == nil)
         await yard.stopAll()
     }
 
@@ -321,7 +321,7 @@ struct `Changing keys` {
         let master = try await yard.start("m", .master)
         try await yard.start("a")
         _ = try await added(master)
-        await yard.members["a"]?.manager.look()
+        await yard.members["a"]?.manager.sync()
         #expect(yard.members["a"]?.ids == [1, 2])
         await yard.stop("a")
         // Key 2 waits, and the one that is gone for good has it.
@@ -338,10 +338,10 @@ struct `Changing keys` {
         #expect(master.keys.ring == ring)
         // Doing it twice adds one key.
         #expect(try await forget().entries == ring.entries)
-        let record = try #require(await yard.store.object(SealedRing.key))
-        let sealed = try SealedRing(body: record.body)
+        let record = try #require(await yard.store.object(EncryptedRing.key))
+        let sealed = try EncryptedRing(body: record.body)
         let thief = try KeyFiles.identity(in: yard.folder("a"))
-        #expect(try sealed.opened(by: thief, of: NodeName("a")) == nil)
+        #expect(try sealed.decrypted(by: thief, of: NodeName("a")) == nil)
         await yard.stopAll()
     }
 
@@ -357,8 +357,8 @@ struct `Changing keys` {
             #expect(texts.allSatisfy { !$0.contains(entry.key.base64) })
             #expect(texts.contains { $0.contains(entry.key.fingerprint) })
         }
-        let sealed = try SealedRing(body: records.first { $0.key == SealedRing.key }?.body ?? [])
-        #expect(try SealedRing(body: sealed.body) == sealed)
+        let sealed = try EncryptedRing(body: records.first { $0.key == EncryptedRing.key }?.body ?? [])
+        #expect(try EncryptedRing(body: sealed.body) == sealed)
         await yard.stopAll()
     }
 
@@ -407,12 +407,12 @@ struct `Changing keys` {
         let yard = try KeyYard()
         let master = try await yard.start("m", .master)
         let id = try await added(master)
-        let record = try #require(await yard.store.object(SealedRing.key))
+        let record = try #require(await yard.store.object(EncryptedRing.key))
         _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         _ = try await yard.store.commit(
             [
                 ObjectEdit(
-                    key: SealedRing.key,
+                    key: EncryptedRing.key,
                     expecting: .any,
                     uid: KeyManager.newUID(),
                     change: .put(body: record.body, gate: nil)
@@ -421,7 +421,7 @@ struct `Changing keys` {
             id: RequestID("restore"),
             author: "backup"
         )
-        await master.manager.look()
+        await master.manager.sync()
         #expect(master.keys.ring.used == id)
         let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.removing(.first)

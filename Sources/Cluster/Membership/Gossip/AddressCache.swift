@@ -12,7 +12,7 @@ internal import Vocabulary
 final class AddressCache: Sendable {
     typealias LookUp = @Sendable (_ host: String, _ port: UInt16) async -> [SocketAddress]
 
-    private struct Answer {
+    private struct Resolution {
         var addresses: [SocketAddress]
         var at: MonotonicInstant
     }
@@ -20,8 +20,8 @@ final class AddressCache: Sendable {
     private struct State {
         var numeric: [PeerAddress: SocketAddress] = [:]
         var texts: [SocketAddress: PeerAddress] = [:]
-        var answers: [PeerAddress: Answer] = [:]
-        var asking: Set<PeerAddress> = []
+        var resolutions: [PeerAddress: Resolution] = [:]
+        var resolving: Set<PeerAddress> = []
         var resolver: Resolver?
     }
 
@@ -63,17 +63,17 @@ final class AddressCache: Sendable {
     ///
     /// A host name without a recent result is resolved in the background for next time.
     func addresses(of peer: PeerAddress) -> [SocketAddress] {
-        let (known, isOld) = state.withLock { state in
+        let (known, isStale) = state.withLock { state in
             if let known = state.numeric[peer] { return ([known], false) }
             guard let address = SocketAddress(peer.text) else {
-                let answer = state.answers[peer]
-                return (answer?.addresses ?? [], Self.isOld(answer))
+                let resolution = state.resolutions[peer]
+                return (resolution?.addresses ?? [], Self.isStale(resolution))
             }
             if state.numeric.count >= Self.limit { state.numeric = [:] }
             state.numeric[peer] = address
             return ([address], false)
         }
-        if isOld { Task { _ = await self.resolved(peer) } }
+        if isStale { Task { _ = await self.resolved(peer) } }
         return known
     }
 
@@ -81,35 +81,35 @@ final class AddressCache: Sendable {
     func resolved(_ peer: PeerAddress) async -> [SocketAddress] {
         if let address = SocketAddress(peer.text) { return [address] }
         guard let (host, port) = SocketAddress.split(peer.text) else { return [] }
-        let (known, isOld) = state.withLock { state in
-            let answer = state.answers[peer]
-            guard Self.isOld(answer), state.asking.insert(peer).inserted else {
-                return (answer?.addresses ?? [], false)
+        let (known, isStale) = state.withLock { state in
+            let resolution = state.resolutions[peer]
+            guard Self.isStale(resolution), state.resolving.insert(peer).inserted else {
+                return (resolution?.addresses ?? [], false)
             }
-            return (answer?.addresses ?? [], true)
+            return (resolution?.addresses ?? [], true)
         }
-        guard isOld else { return known }
+        guard isStale else { return known }
         var found: [SocketAddress] = []
-        for address in await ask(host, port) where address != own && !found.contains(address) {
+        for address in await queryResolver(host, port) where address != own && !found.contains(address) {
             found.append(address)
         }
         return state.withLock { state in
-            state.asking.remove(peer)
+            state.resolving.remove(peer)
             // If the resolver is unreachable, keep using the last result.
             guard !found.isEmpty else { return known }
-            if state.answers.count >= Self.nameLimit { state.answers = [:] }
+            if state.resolutions.count >= Self.nameLimit { state.resolutions = [:] }
             let addresses = Array(found.prefix(Self.addressLimit))
-            state.answers[peer] = Answer(addresses: addresses, at: SystemClock.monotonic)
+            state.resolutions[peer] = Resolution(addresses: addresses, at: SystemClock.monotonic)
             return addresses
         }
     }
 
-    private static func isOld(_ answer: Answer?) -> Bool {
-        guard let answer else { return true }
-        return answer.at.duration(to: SystemClock.monotonic) >= lifetime
+    private static func isStale(_ resolution: Resolution?) -> Bool {
+        guard let resolution else { return true }
+        return resolution.at.duration(to: SystemClock.monotonic) >= lifetime
     }
 
-    private func ask(_ host: String, _ port: UInt16) async -> [SocketAddress] {
+    private func queryResolver(_ host: String, _ port: UInt16) async -> [SocketAddress] {
         if let lookUp { return await lookUp(host, port) }
         let resolver = state.withLock { state in
             let resolver = state.resolver ?? Resolver()

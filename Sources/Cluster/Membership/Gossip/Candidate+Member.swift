@@ -22,8 +22,8 @@ extension Member {
     /// How far the member's clock is certainly ahead of ours, allowing for half the round trip.
     package var certainClockOffset: Duration? {
         guard let clockOffset, let roundTrip else { return nil }
-        let doubt = roundTrip / 2
-        if clockOffset < .zero { return min(.zero, clockOffset + doubt) }
-        return max(.zero, clockOffset - doubt)
+        let uncertainty = roundTrip / 2
+        if clockOffset < .zero { return min(.zero, clockOffset + uncertainty) }
+        return max(.zero, clockOffset - uncertainty)
     }
 }

@@ -27,7 +27,7 @@ package struct ClockWatch: Sendable {
     package static let returnBound = Duration.milliseconds(400)
 
     /// Whether the node should not compete for runs.
-    package private(set) var isOut = false
+    package private(set) var isExcluded = false
     /// Whether no majority of clocks agrees, so that none can be trusted.
     package private(set) var isSplit = false
     private var isOff = false
@@ -62,14 +62,14 @@ package struct ClockWatch: Sendable {
     }
 
     /// Updates the status from how far each other clock is ahead; a lone node counts as correct.
-    package mutating func look(among others: [Duration]) -> Update? {
+    package mutating func update(among others: [Duration]) -> Update? {
         let offset = Self.offset(among: others) ?? .zero
-        let (wasOff, wasOut) = (isOff, isOut)
+        let (wasOff, wasOut) = (isOff, isExcluded)
         let bound = wasOut ? Self.returnBound : Self.bound
         isOff = offset.magnitude > Self.limit
         isSplit = !Self.agree(others, within: bound)
-        isOut = isSplit || offset.magnitude > bound
-        switch (wasOut, isOut) {
+        isExcluded = isSplit || offset.magnitude > bound
+        switch (wasOut, isExcluded) {
         case (false, true): return isSplit ? .split(offset) : .out(offset)
         case (true, false): return .back(offset)
         case (false, false), (true, true): return isOff && !wasOff ? .off(offset) : nil

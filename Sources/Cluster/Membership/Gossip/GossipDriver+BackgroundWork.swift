@@ -8,15 +8,15 @@ internal import Vocabulary
 extension GossipDriver {
     func perform(_ backgroundWork: BackgroundWork) async {
         switch backgroundWork {
-        case .passOn(let position):
+        case .relay(let position):
             // If this read fails, peers still receive the position and pull the changes.
             let new = await ifAvailable {
                 try await list.changes(
                     after: machine.position.revision,
-                    limit: Self.passedOnCount + 1
+                    limit: Self.relayLimit + 1
                 )
             }
-            passOn(new ?? [], to: position)
+            relay(new ?? [], to: position)
         case .exchange(let number, let request, let peer):
             if case .pull = request, await list.isInstalling {
                 // The changes would go into a copy that is about to be replaced.
@@ -24,42 +24,42 @@ extension GossipDriver {
             } else {
                 await exchange(number, request, with: peer)
             }
-            sharedState.endAsking()
+            sharedState.endOutgoing()
         case .install(let number, let peer, let above):
             await install(number, from: peer, above: above)
-            sharedState.endAsking()
+            sharedState.endOutgoing()
         case .catchUp: await catchUp()
-        case .tend: await tend()
+        case .upkeep: await runUpkeep()
         case .serve(let socket):
             await serve(socket)
             sharedState.endServing()
-        case .keepMembers(let members):
-            guard let error = await streamService.keep(members: members, at: settings.membersFile)
+        case .saveMembers(let members):
+            guard let error = await streamService.save(members: members, at: settings.membersFile)
             else {
                 return
             }
             log.warning("gossip.members-not-kept", ["why": "\(error)"])
-        case .keepBootEpoch(let epoch):
-            guard let error = await streamService.keep(bootEpoch: epoch, at: settings.bootEpochFile)
+        case .saveBootEpoch(let epoch):
+            guard let error = await streamService.save(bootEpoch: epoch, at: settings.bootEpochFile)
             else { return }
             log.warning("gossip.boot-epoch-not-kept", ["why": "\(error)"])
         }
     }
 
     /// Gossips the replica's changes that the gossip machine has not seen yet.
-    func passOn(_ position: Position) {
+    func relay(_ position: Position) {
         let have = machine.position.revision
         guard position.revision > have else { return }
-        guard hasStarted, let new = list.recent(after: have, limit: Self.passedOnCount + 1) else {
-            backgroundQueue.post(.passOn(position))
+        guard hasStarted, let new = list.recent(after: have, limit: Self.relayLimit + 1) else {
+            backgroundQueue.post(.relay(position))
             return
         }
-        passOn(new, to: position)
+        relay(new, to: position)
     }
 
     /// Gossips the `new` batches if there are few; otherwise only announces `position`.
-    private func passOn(_ new: [ChangeBatch], to position: Position) {
-        if new.count <= Self.passedOnCount {
+    private func relay(_ new: [ChangeBatch], to position: Position) {
+        if new.count <= Self.relayLimit {
             for batch in new { handle(.published(batch)) }
         }
         handle(.advanced(position))
@@ -107,15 +107,15 @@ extension GossipDriver {
         with peer: PeerAddress
     ) async {
         for address in await addressCache.resolved(peer) {
-            do throws(StreamFault) {
-                let reply = try await streamService.ask(request, at: address) {
-                    noteConnection(number)
+            do throws(GossipStreamError) {
+                let reply = try await streamService.send(request, at: address) {
+                    recordConnection(number)
                 }
                 // One of a name's addresses may be our own.
                 guard !isOwn(reply) else { continue }
-                return handle(.responded(number, believable(reply, from: address)))
+                return handle(.responded(number, sanitized(reply, from: address)))
             } catch {
-                countFault(error, with: peer.text)
+                recordFailure(error, with: peer.text)
             }
         }
         handle(.exchangeFailed(number))
@@ -124,27 +124,27 @@ extension GossipDriver {
     private func isOwn(_ reply: StreamReply) -> Bool {
         let theirs: Sender
         switch reply {
-        case .roster(let sheet), .difference(let sheet, wanted: _): theirs = sheet.sender
+        case .roster(let roster), .difference(let roster, wanted: _): theirs = roster.sender
         case _: return false
         }
         return theirs.name == settings.name && theirs.bootEpoch == sender.bootEpoch
     }
 
-    private func believable(_ reply: StreamReply, from address: SocketAddress) -> StreamReply {
+    private func sanitized(_ reply: StreamReply, from address: SocketAddress) -> StreamReply {
         switch reply {
-        case .roster(let sheet): .roster(believable(sheet, from: address))
-        case .difference(let sheet, let wanted):
-            .difference(believable(sheet, from: address), wanted: wanted)
+        case .roster(let roster): .roster(sanitized(roster, from: address))
+        case .difference(let roster, let wanted):
+            .difference(sanitized(roster, from: address), wanted: wanted)
         case _: reply
         }
     }
 
     /// Returns `roster` without members whose addresses cannot be reached from other hosts.
-    func believable(_ sheet: RosterSnapshot, from address: SocketAddress?) -> RosterSnapshot {
-        guard let address else { return sheet }
-        let said = PacketFilter.believable(sheet, from: address)
-        complain(ofUnreachable: said.unreachable, from: address.description)
-        return said.sheet
+    func sanitized(_ roster: RosterSnapshot, from address: SocketAddress?) -> RosterSnapshot {
+        guard let address else { return roster }
+        let filtered = PacketFilter.sanitized(roster, from: address)
+        warn(ofUnreachable: filtered.unreachable, from: address.description)
+        return filtered.sheet
     }
 
     /// Fetches and installs a peer's snapshot if it is ahead of our replica.
@@ -154,12 +154,12 @@ extension GossipDriver {
         guard let address = await addressCache.resolved(peer).first else {
             return handle(.exchangeFailed(number))
         }
-        do throws(FetchFault) {
+        do throws(SnapshotFetchError) {
             let position = try await fetchList(from: address, above: above)
             handle(.installed(number, position))
         } catch {
             switch error {
-            case .stream(let fault): countFault(fault, with: peer.text)
+            case .stream(let cause): recordFailure(cause, with: peer.text)
             case .busy: log.debug("gossip.snapshot-busy", ["peer": peer.text])
             case .gone(let why):
                 log.info("gossip.snapshot-useless", ["peer": peer.text, "why": why])
@@ -173,12 +173,12 @@ extension GossipDriver {
     func fetchList(
         from address: SocketAddress,
         above: Revision
-    ) async throws(FetchFault) -> Position {
+    ) async throws(SnapshotFetchError) -> Position {
         let installation: any ListInstallation
         do throws(ReplicaError) { installation = try await list.beginInstallation() } catch {
             throw error == .installing ? .busy : .list(error)
         }
-        do throws(FetchFault) {
+        do throws(SnapshotFetchError) {
             try await streamService.fetch(into: installation, from: address, above: above)
         } catch {
             switch error {
@@ -201,16 +201,16 @@ extension GossipDriver {
     }
 
     private func serve(_ socket: Socket) async {
-        let guest = socket.remoteAddress
-        do throws(StreamFault) {
+        let client = socket.remoteAddress
+        do throws(GossipStreamError) {
             try await streamService.serve(
                 socket,
-                comparing: { await self.compare($0, from: guest) },
+                comparing: { await self.compare($0, from: client) },
                 me: { await self.sender }
             )
             sharedState.count { $0.streamsServed += 1 }
         } catch {
-            countFault(error, with: guest?.description ?? "guest")
+            recordFailure(error, with: client?.description ?? "guest")
         }
     }
 }

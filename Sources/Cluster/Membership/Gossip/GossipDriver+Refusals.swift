@@ -6,12 +6,12 @@ internal import Vocabulary
 
 extension GossipDriver {
     /// Counts a rejected packet, and logs a rate-limited warning unless it was a replay.
-    func countRefusal(_ refusal: PacketSeal.Refusal, from address: SocketAddress) {
+    func recordRejection(_ refusal: PacketCipher.Refusal, from address: SocketAddress) {
         switch refusal {
         case .replayed: sharedState.count { $0.replayed += 1 }
         case .foreign:
             sharedState.count { $0.refused += 1 }
-            guard mayComplain("foreign", of: address.description) else { return }
+            guard shouldWarn("foreign", of: address.description) else { return }
             log.warning(
                 "gossip.refused",
                 [
@@ -25,15 +25,15 @@ extension GossipDriver {
                 counters.refused += 1
                 counters.unknownKeys += 1
             }
-            complain(ofKey: id, from: address.description)
+            warn(ofKey: id, from: address.description)
         }
     }
 
     /// Counts a failed stream, and logs a warning if an operator can fix the cause.
-    func countFault(_ fault: StreamFault, with peer: String) {
+    func recordFailure(_ cause: GossipStreamError, with peer: String) {
         sharedState.count { counters in
             counters.streamsFailed += 1
-            switch fault {
+            switch cause {
             case .foreign, .otherCluster: counters.refused += 1
             case .unknownKey, .keyRefused:
                 counters.refused += 1
@@ -42,10 +42,10 @@ extension GossipDriver {
             case .closed, .timedOut, .system: break
             }
         }
-        log.debug("gossip.stream-failed", ["peer": peer, "why": "\(fault)"])
-        switch fault {
+        log.debug("gossip.stream-failed", ["peer": peer, "why": "\(cause)"])
+        switch cause {
         case .otherCluster(let theirs):
-            guard mayComplain("cluster", of: peer) else { return }
+            guard shouldWarn("cluster", of: peer) else { return }
             log.warning(
                 "gossip.other-cluster",
                 [
@@ -54,10 +54,10 @@ extension GossipDriver {
                         + "--join",
                 ]
             )
-        case .unknownKey(let id): complain(ofKey: id, from: peer)
+        case .unknownKey(let id): warn(ofKey: id, from: peer)
         case .keyRefused(let ours, let theirs):
-            if keys.ring[theirs] == nil { return complain(ofKey: theirs, from: peer) }
-            guard mayComplain("key-refused", of: peer) else { return }
+            if keys.ring[theirs] == nil { return warn(ofKey: theirs, from: peer) }
+            guard shouldWarn("key-refused", of: peer) else { return }
             log.warning(
                 "gossip.key-refused",
                 [
@@ -69,8 +69,8 @@ extension GossipDriver {
         }
     }
 
-    private func complain(ofKey id: KeyID, from peer: String) {
-        guard mayComplain("key \(id)", of: peer) else { return }
+    private func warn(ofKey id: KeyID, from peer: String) {
+        guard shouldWarn("key \(id)", of: peer) else { return }
         let have = keys.ring.entries.map(\.id.description).joined(separator: ",")
         log.warning(
             "gossip.key-unknown",
@@ -84,13 +84,13 @@ extension GossipDriver {
     }
 
     /// Warns that `member` advertises an address that others cannot reach.
-    func complain(ofUnreachable member: Member?, from speaker: String) {
-        guard let member, mayComplain("unreachable", of: speaker) else { return }
+    func warn(ofUnreachable member: Member?, from sender: String) {
+        guard let member, shouldWarn("unreachable", of: sender) else { return }
         log.warning(
             "gossip.address-refused",
             [
                 "member": member.name.text, "advertised": member.address.text,
-                "heard-from": speaker,
+                "heard-from": sender,
                 "mend": "that address means another machine to everybody: start the member with "
                     + "--gossip or --advertise and an address that others can dial",
             ]

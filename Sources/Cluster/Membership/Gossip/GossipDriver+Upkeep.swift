@@ -27,10 +27,10 @@ struct UpkeepSchedule {
 
 extension GossipDriver {
     /// The number of buckets per audit request; all differ only between unrelated replicas.
-    private static let bucketsPerQuestion = 64
-    private static let questionsPerAudit = 64
+    private static let bucketsPerRequest = 64
+    private static let requestsPerAudit = 64
 
-    func planUpkeep() {
+    func scheduleUpkeep() {
         let interval = settings.upkeep.scrubInterval
         guard interval > .zero else { return }
         loop.call(at: SystemClock.monotonic.advanced(by: interval)) { [weak self] in
@@ -39,7 +39,7 @@ extension GossipDriver {
     }
 
     private func startUpkeep() {
-        backgroundQueue.post(.tend)
+        backgroundQueue.post(.upkeep)
     }
 
     /// Fetches from the store what no member could give.
@@ -55,8 +55,8 @@ extension GossipDriver {
         }
     }
 
-    func tend() async {
-        defer { planUpkeep() }
+    func runUpkeep() async {
+        defer { scheduleUpkeep() }
         guard let list = list as? any AuditedList else { return }
         let now = SystemClock.monotonic
         if upkeep.nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
@@ -67,7 +67,7 @@ extension GossipDriver {
         }
         guard due <= now else { return }
         upkeep.nextAudit = now.advanced(by: settings.upkeep.auditInterval)
-        await keepFloors(of: list)
+        await updateRetention(of: list)
         let peers = members.filter { $0.isPresent && $0.name != settings.name }
         if let peer = peers.randomElement() { _ = await audit(with: peer.name) }
     }
@@ -77,7 +77,7 @@ extension GossipDriver {
     /// Makes the replica retain the changes still needed by members seen within the hour.
     ///
     /// A member at revision zero needs a snapshot rather than changes.
-    private func keepFloors(of list: any AuditedList) async {
+    private func updateRetention(of list: any AuditedList) async {
         let seen = machine.positionsSeen(within: .seconds(3_600), at: SystemClock.monotonic)
         let needs = seen.map(\.revision).filter { $0 > .zero }
         do throws(ReplicaError) { try await list.keep(neededAfter: needs.min()) } catch {
@@ -101,7 +101,7 @@ extension GossipDriver {
                     "buckets": "\(report.changedBuckets.count)",
                 ]
             )
-            if !report.damaged.isEmpty { await fix(report.damaged, of: list, isOurFault: true) }
+            if !report.damaged.isEmpty { await fix(report.damaged, of: list, isLocalDamage: true) }
             // Only a comparison with another replica shows which rows changed.
             if !report.changedBuckets.isEmpty { upkeep.nextAudit = SystemClock.monotonic }
         } catch {
@@ -121,9 +121,9 @@ extension GossipDriver {
             let address = await addressCache.resolved(peer.address).first
         else { return nil }
         var fixed = 0
-        for _ in 0..<Self.questionsPerAudit {
+        for _ in 0..<Self.requestsPerAudit {
             let mine = await list.audit()
-            do throws(AuditFault) {
+            do throws(AuditError) {
                 guard
                     let buckets = try await differingBuckets(from: address, mine),
                     !buckets.isEmpty
@@ -135,9 +135,9 @@ extension GossipDriver {
                         "buckets": "\(buckets.count)",
                     ]
                 )
-                let some = Array(buckets.prefix(Self.bucketsPerQuestion))
+                let some = Array(buckets.prefix(Self.bucketsPerRequest))
                 let keys = try await differingKeys(in: some, address, list, at: mine.position)
-                let count = await fix(keys, of: list, isOurFault: false)
+                let count = await fix(keys, of: list, isLocalDamage: false)
                 fixed += count ?? 0
                 // The other replica is the wrong one; its own audit will find that.
                 guard let count, count > 0 else { return fixed }
@@ -149,24 +149,24 @@ extension GossipDriver {
         return fixed
     }
 
-    private enum AuditFault: Error {
+    private enum AuditError: Error {
         case moved
-        case stream(StreamFault)
+        case stream(GossipStreamError)
         case list(ReplicaError)
         case nonsense
     }
 
-    private func ask(
-        _ question: ReplicaAuditRequest,
+    private func sendAudit(
+        _ request: ReplicaAuditRequest,
         _ address: SocketAddress
-    ) async throws(AuditFault) -> ReplicaAuditResponse {
-        do throws(StreamFault) {
-            let reply = try await streamService.ask(
-                .audit(question),
+    ) async throws(AuditError) -> ReplicaAuditResponse {
+        do throws(GossipStreamError) {
+            let reply = try await streamService.send(
+                .audit(request),
                 at: address,
-                patience: StreamService.auditPatience
+                timeout: StreamService.auditTimeout
             )
-            if case .audit(let answer) = reply { return answer }
+            if case .audit(let response) = reply { return response }
         } catch {
             throw .stream(error)
         }
@@ -177,8 +177,8 @@ extension GossipDriver {
     private func differingBuckets(
         from address: SocketAddress,
         _ mine: (position: Position, sums: BucketSums)
-    ) async throws(AuditFault) -> [Int]? {
-        switch try await ask(.root(mine.sums.root, at: mine.position), address) {
+    ) async throws(AuditError) -> [Int]? {
+        switch try await sendAudit(.root(mine.sums.root, at: mine.position), address) {
         case .same: return []
         case .otherPosition: return nil
         case .checksums(let bytes):
@@ -193,12 +193,12 @@ extension GossipDriver {
         _ address: SocketAddress,
         _ list: any AuditedList,
         at position: Position
-    ) async throws(AuditFault) -> [ObjectKey] {
+    ) async throws(AuditError) -> [ObjectKey] {
         let mine: (marks: [RowDigest], position: Position)
         do throws(ReplicaError) { mine = try await list.rowDigests(in: buckets) } catch {
             throw .list(error)
         }
-        guard case .rowDigests(let theirs, let at) = try await ask(.rowDigests(buckets), address) else {
+        guard case .rowDigests(let theirs, let at) = try await sendAudit(.rowDigests(buckets), address) else {
             throw .nonsense
         }
         guard mine.position == position, at == position else { throw .moved }
@@ -207,7 +207,7 @@ extension GossipDriver {
 
     /// Replaces our rows with the store's.
     ///
-    /// `isOurFault` means that our disk is certainly at fault, so another member's replica is
+    /// `isLocalDamage` means that our disk is certainly at fault, so another member's replica is
     /// fetched if the store is unavailable.
     ///
     /// - Returns: How many of our rows differed; `nil` if the store is unavailable.
@@ -215,19 +215,19 @@ extension GossipDriver {
     private func fix(
         _ keys: [ObjectKey],
         of list: any AuditedList,
-        isOurFault: Bool
+        isLocalDamage: Bool
     ) async -> Int? {
-        let truth: [(key: ObjectKey, record: ObjectRecord?)]
+        let stored: [(key: ObjectKey, record: ObjectRecord?)]
         do throws(StoreError) {
             guard let store else { throw .unavailable("there is none here") }
-            truth = try await store.fetchRecords(of: keys)
+            stored = try await store.fetchRecords(of: keys)
         } catch {
             log.error("gossip.store-asked-in-vain", ["why": "\(error)"])
-            if isOurFault { await replaceList() }
+            if isLocalDamage { await replaceList() }
             return nil
         }
         do throws(ReplicaError) {
-            let fixed = try await list.fix(truth)
+            let fixed = try await list.fix(stored)
             guard !fixed.isEmpty else { return 0 }
             let rows = fixed.map(\.description).joined(separator: " ")
             log.error("gossip.list-mended", ["rows": rows])
@@ -241,13 +241,13 @@ extension GossipDriver {
     /// Replaces our damaged replica with that of a member that is at least as up to date.
     private func replaceList() async {
         let have = await list.position()
-        let able = members.filter {
+        let candidates = members.filter {
             $0.isPresent && $0.name != settings.name && $0.position.revision >= have.revision
         }
-        guard let peer = able.randomElement(),
+        guard let peer = candidates.randomElement(),
             let address = await addressCache.resolved(peer.address).first
         else { return }
-        do throws(FetchFault) {
+        do throws(SnapshotFetchError) {
             handle(.advanced(try await fetchList(from: address, above: .zero)))
             log.error("gossip.list-mended", ["from": peer.name.text])
         } catch {
@@ -260,10 +260,10 @@ extension RowDigest {
     /// The sorted keys of rows that differ between two replicas or exist in only one.
     static func differences(_ mine: [RowDigest], _ theirs: [RowDigest]) -> [ObjectKey] {
         var others: [ObjectKey: RowDigest] = [:]
-        for mark in theirs { others[mark.key] = mark }
+        for row in theirs { others[row.key] = row }
         var keys: [ObjectKey] = []
-        for mark in mine where others.removeValue(forKey: mark.key) != mark {
-            keys.append(mark.key)
+        for row in mine where others.removeValue(forKey: row.key) != row {
+            keys.append(row.key)
         }
         keys += others.keys
         return keys.sorted()

@@ -13,16 +13,16 @@ package import Vocabulary
 package actor GossipDriver {
     /// Work that may have to wait, and must not block the event loop.
     enum BackgroundWork: Sendable {
-        case passOn(Position)
+        case relay(Position)
         case exchange(UInt64, StreamRequest, with: PeerAddress)
         case install(UInt64, from: PeerAddress, above: Revision)
         case serve(Socket)
         /// Ask the store for what no member could give.
         case catchUp
         /// Run replica maintenance.
-        case tend
-        case keepMembers([String])
-        case keepBootEpoch(UInt64)
+        case upkeep
+        case saveMembers([String])
+        case saveBootEpoch(UInt64)
     }
 
     /// The state that other threads can read.
@@ -32,13 +32,13 @@ package actor GossipDriver {
         private let counters = Mutex(GossipCounters())
         private let keysSeen = Mutex<[NodeName: KeyID]>([:])
         private let expected = Mutex(Revision.zero)
-        private let asking = Mutex(0)
-        private let serving = Mutex(0)
+        private let outgoingStreams = Mutex(0)
+        private let incomingStreams = Mutex(0)
 
         var currentMembers: (all: [Member], reading: ClockReading) { members.withLock(\.self) }
         var currentCounters: GossipCounters { counters.withLock(\.self) }
 
-        func show(_ current: [Member], at reading: ClockReading) {
+        func publish(_ current: [Member], at reading: ClockReading) {
             members.withLock { $0 = (current, reading) }
         }
 
@@ -49,7 +49,7 @@ package actor GossipDriver {
         /// The key with which each member's last packet was encrypted.
         var currentKeys: [NodeName: KeyID] { keysSeen.withLock(\.self) }
 
-        func recordSpeaker(_ frames: [Frame], under key: KeyID) {
+        func recordSender(_ frames: [Frame], under key: KeyID) {
             guard let name = frames.lazy.compactMap(\.senderName).first else { return }
             keysSeen.withLock { seen in
                 if seen[name] != key, seen.count < RosterSnapshot.limit { seen[name] = key }
@@ -66,12 +66,12 @@ package actor GossipDriver {
         }
 
         /// Acquires a slot for an outgoing stream, if one is free.
-        func beginAsking() -> Bool { begin(asking) }
-        func endAsking() { asking.withLock { $0 -= 1 } }
+        func beginOutgoing() -> Bool { begin(outgoingStreams) }
+        func endOutgoing() { outgoingStreams.withLock { $0 -= 1 } }
 
         /// Acquires a slot for an incoming stream; these never use up the outgoing slots.
-        func beginServing() -> Bool { begin(serving) }
-        func endServing() { serving.withLock { $0 -= 1 } }
+        func beginServing() -> Bool { begin(incomingStreams) }
+        func endServing() { incomingStreams.withLock { $0 -= 1 } }
 
         private func begin(_ streams: borrowing Mutex<Int>) -> Bool {
             let isFree = streams.withLock { streams in
@@ -86,9 +86,9 @@ package actor GossipDriver {
 
     static let streamLimit = 64
     static let callsPerTurn = 4
-    static let passedOnCount = 16
+    static let relayLimit = 16
     static let savePeriod = Duration.seconds(5)
-    static let showPeriod = Duration.milliseconds(500)
+    static let publishPeriod = Duration.milliseconds(500)
 
     let settings: GossipSettings
     let list: any ReplicatedList
@@ -107,27 +107,27 @@ package actor GossipDriver {
     private let onChange: @Sendable (GossipUpdate) -> Void
     private let port: UInt16
     private(set) var machine: GossipMachine
-    private var seal: PacketSeal
-    private let buffer = DatagramBuffer(longest: PacketSeal.longest)
+    private var cipher: PacketCipher
+    private let buffer = DatagramBuffer(longest: PacketCipher.maxLength)
     private var outgoing = PacketOutbox()
     /// Counts that have not been added to `sharedState` yet.
     private var traffic = GossipCounters()
-    private var answers: [UInt64: StreamReply] = [:]
+    private var replies: [UInt64: StreamReply] = [:]
     private var requestCount: UInt64 = 0
     private var running: Task<Void, Never>?
-    private var farewells: [CheckedContinuation<Void, Never>] = []
+    private var leaveWaiters: [CheckedContinuation<Void, Never>] = []
     private var isStopped = false
-    private var isSavePlanned = false
-    private var shownAt: MonotonicInstant?
+    private var isSaveScheduled = false
+    private var publishedAt: MonotonicInstant?
     /// The last clock reading passed to the machine.
     private var reading = ClockReading.now
-    private var complaints = WarningLimiter()
+    private var warningLimiter = WarningLimiter()
     /// The numeric addresses of known members; replies to others are no larger than their requests.
-    private var familiar: Set<SocketAddress> = []
+    private var memberAddresses: Set<SocketAddress> = []
     /// The source and size of the packet being handled, if any.
-    private var speaker: (address: SocketAddress, bytes: Int)?
+    private var currentSource: (address: SocketAddress, bytes: Int)?
 
-    nonisolated let standing = Mutex(ReportedStatus())
+    nonisolated let reportedStatus = Mutex(ReportedStatus())
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -149,9 +149,9 @@ package actor GossipDriver {
         log: DaemonLog,
         onChange: @escaping @Sendable (GossipUpdate) -> Void
     ) throws(GossipError) {
-        let faults = settings.faults
-        guard faults.isEmpty, let bind = SocketAddress(settings.bindAddress) else {
-            throw .settings(faults)
+        let errors = settings.errors
+        guard errors.isEmpty, let bind = SocketAddress(settings.bindAddress) else {
+            throw .settings(errors)
         }
         let (datagrams, listener, bound) = try GossipSockets.open(at: bind)
         let epoch: UInt64
@@ -189,7 +189,7 @@ package actor GossipDriver {
         streamService = StreamService(loop: streamLoop, keys: keys, list: list, name: settings.name)
         sharedState = SharedState()
         addressCache = AddressCache(own: address)
-        seal = PacketSeal(keys: keys)
+        cipher = PacketCipher(keys: keys)
         machine = GossipMachine(
             me: me,
             contacts: contacts.map { PeerAddress($0) },
@@ -197,7 +197,7 @@ package actor GossipDriver {
             tuning: settings.tuning,
             seed: SecureRandom.seed()
         )
-        sharedState.show(machine.members, at: .now)
+        sharedState.publish(machine.members, at: .now)
     }
 
     deinit {
@@ -257,7 +257,7 @@ package actor GossipDriver {
     /// The new changes are gossiped like a published batch.
     package nonisolated func listMoved(to position: Position) {
         guard sharedState.expect(position.revision) else { return }
-        loop.call { [weak self] in self?.assumeIsolated { $0.passOn(position) } }
+        loop.call { [weak self] in self?.assumeIsolated { $0.relay(position) } }
     }
 
     /// Sends `signal` to one member, or to all present members if `name` is `nil`.
@@ -269,7 +269,7 @@ package actor GossipDriver {
     package var clockOffset: Duration? { machine.clockOffset }
 
     /// Adds addresses at which other members may be found, such as those in the store.
-    package func meet(_ addresses: [String]) {
+    package func addContacts(_ addresses: [String]) {
         let others = addresses.filter { SocketAddress.split($0) != nil }
         handle(.addContacts(others.map { PeerAddress($0) }))
     }
@@ -278,7 +278,7 @@ package actor GossipDriver {
     package func leave() async {
         guard running != nil, !isStopped else { return }
         await withCheckedContinuation { continuation in
-            farewells.append(continuation)
+            leaveWaiters.append(continuation)
             handle(.leave)
         }
         await stop()
@@ -297,8 +297,8 @@ package actor GossipDriver {
         running?.cancel()
         await running?.value
         running = nil
-        for farewell in farewells { farewell.resume() }
-        farewells = []
+        for waiter in leaveWaiters { waiter.resume() }
+        leaveWaiters = []
     }
 
     // The machine.
@@ -312,22 +312,22 @@ package actor GossipDriver {
         let actions = machine.handle(event, at: reading.monotonic, wallClock: reading.wall)
         for action in actions { perform(action) }
         sendPackets()
-        showMembersIfDue()
+        publishMembersIfDue()
     }
 
     private func perform(_ action: GossipAction) {
         switch action {
         case .send(let frames, let address): send(frames, to: address)
         case .exchange(let number, let request, let address):
-            guard sharedState.beginAsking() else { return failLater(number) }
+            guard sharedState.beginOutgoing() else { return failLater(number) }
             backgroundQueue.post(.exchange(number, request, with: address))
-        case .respond(let request, let reply): answers[request] = reply
+        case .respond(let request, let reply): replies[request] = reply
         case .apply(let batches):
             if let last = batches.last { sharedState.expect(last.position.revision) }
             apply(batches)
         case .supply(let revision, let addresses): supply(after: revision, to: addresses)
         case .install(let number, let address, let above):
-            guard sharedState.beginAsking() else { return failLater(number) }
+            guard sharedState.beginOutgoing() else { return failLater(number) }
             backgroundQueue.post(.install(number, from: address, above: above))
         case .queryStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
@@ -335,22 +335,22 @@ package actor GossipDriver {
         case .advanced: break
         case .membersChanged:
             let members = machine.members
-            familiar = Set(members.compactMap { SocketAddress($0.address.text) })
-            sharedState.show(members, at: reading)
+            memberAddresses = Set(members.compactMap { SocketAddress($0.address.text) })
+            sharedState.publish(members, at: reading)
             onChange(.members(members))
-            planSave()
-        case .adoptBootEpoch(let epoch): backgroundQueue.post(.keepBootEpoch(epoch))
-        case .report(let note): write(note)
+            scheduleSave()
+        case .adoptBootEpoch(let epoch): backgroundQueue.post(.saveBootEpoch(epoch))
+        case .report(let note): logNote(note)
         case .left:
-            for farewell in farewells { farewell.resume() }
-            farewells = []
+            for waiter in leaveWaiters { waiter.resume() }
+            leaveWaiters = []
         case .wake(let due):
             loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.handle(.wake) } }
         }
     }
 
     /// Records that the peer accepted our stream `number`; safe from any thread.
-    nonisolated func noteConnection(_ number: UInt64) {
+    nonisolated func recordConnection(_ number: UInt64) {
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.connected(number)) } }
     }
 
@@ -358,7 +358,7 @@ package actor GossipDriver {
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.exchangeFailed(number)) } }
     }
 
-    private func write(_ note: GossipNotice) {
+    private func logNote(_ note: GossipNotice) {
         switch note {
         case .nameTaken(let address):
             log.error(
@@ -387,35 +387,35 @@ package actor GossipDriver {
         }
     }
 
-    private func showMembersIfDue() {
+    private func publishMembersIfDue() {
         let now = SystemClock.monotonic
-        if let shownAt, shownAt.duration(to: now) < Self.showPeriod { return }
-        shownAt = now
-        sharedState.show(machine.members, at: reading)
-        showTraffic()
+        if let publishedAt, publishedAt.duration(to: now) < Self.publishPeriod { return }
+        publishedAt = now
+        sharedState.publish(machine.members, at: reading)
+        publishTraffic()
     }
 
-    private func showTraffic() {
+    private func publishTraffic() {
         guard traffic != GossipCounters() else { return }
-        let news = traffic
+        let delta = traffic
         traffic = GossipCounters()
-        sharedState.count { $0.add(news) }
+        sharedState.count { $0.add(delta) }
     }
 
-    private func planSave() {
-        guard !isSavePlanned else { return }
-        isSavePlanned = true
+    private func scheduleSave() {
+        guard !isSaveScheduled else { return }
+        isSaveScheduled = true
         loop.call(at: SystemClock.monotonic.advanced(by: Self.savePeriod)) { [weak self] in
             self?.assumeIsolated { $0.save() }
         }
     }
 
     private func save() {
-        isSavePlanned = false
+        isSaveScheduled = false
         let others = machine.members.filter { $0.isPresent && $0.name != settings.name }
         // An isolated peer keeps the saved addresses, which it may need to rejoin.
         guard !others.isEmpty else { return }
-        backgroundQueue.post(.keepMembers(others.map(\.address.text)))
+        backgroundQueue.post(.saveMembers(others.map(\.address.text)))
     }
 
     // Datagrams.
@@ -428,47 +428,47 @@ package actor GossipDriver {
             case .nothing: return
             case .failed: traffic.socketErrors += 1
             case .datagrams(let count):
-                var heard: [ReceivedPacket] = []
-                for place in 0..<count {
-                    guard let (bytes, address) = buffer.datagram(place) else { continue }
-                    receive(bytes, from: address, after: &heard)
+                var received: [ReceivedPacket] = []
+                for index in 0..<count {
+                    guard let (bytes, address) = buffer.datagram(index) else { continue }
+                    receive(bytes, from: address, after: &received)
                 }
-                hear(&heard)
+                handlePackets(&received)
                 if count < DatagramBuffer.count { return }
             }
         }
     }
 
-    private func hear(_ heard: inout [ReceivedPacket]) {
-        if !heard.isEmpty { handle(.packets(heard)) }
-        heard = []
+    private func handlePackets(_ received: inout [ReceivedPacket]) {
+        if !received.isEmpty { handle(.packets(received)) }
+        received = []
     }
 
     private func receive(
         _ bytes: [UInt8],
         from address: SocketAddress,
-        after heard: inout [ReceivedPacket]
+        after received: inout [ReceivedPacket]
     ) {
         traffic.packetsReceived += 1
         traffic.bytesReceived += bytes.count
-        switch seal.open(bytes) {
-        case .refused(let refusal): countRefusal(refusal, from: address)
+        switch cipher.decrypt(bytes) {
+        case .refused(let refusal): recordRejection(refusal, from: address)
         case .packet(let plain, let key):
             do throws(GossipCodecError) {
                 let frames = try PacketCodec.decode(plain) { machine.isNew($0) }
-                let said = PacketFilter.believable(frames, from: address)
-                if let unreachable = said.unreachable {
-                    complain(ofUnreachable: unreachable, from: address.description)
+                let filtered = PacketFilter.sanitized(frames, from: address)
+                if let unreachable = filtered.unreachable {
+                    warn(ofUnreachable: unreachable, from: address.description)
                 }
-                sharedState.recordSpeaker(said.frames, under: key)
+                sharedState.recordSender(filtered.frames, under: key)
                 let peer = addressCache.peer(at: address)
-                if familiar.contains(address) {
-                    return heard.append(ReceivedPacket(said.frames, from: peer))
+                if memberAddresses.contains(address) {
+                    return received.append(ReceivedPacket(filtered.frames, from: peer))
                 }
-                hear(&heard)
-                speaker = (address, bytes.count)
-                defer { speaker = nil }
-                handle(.packet(said.frames, from: peer))
+                handlePackets(&received)
+                currentSource = (address, bytes.count)
+                defer { currentSource = nil }
+                handle(.packet(filtered.frames, from: peer))
             } catch {
                 sharedState.count { $0.malformed += 1 }
                 log.debug("gossip.malformed", ["from": address.description, "why": "\(error)"])
@@ -477,8 +477,8 @@ package actor GossipDriver {
     }
 
     /// Whether the rate limit allows this warning to be logged now.
-    func mayComplain(_ kind: String, of address: String) -> Bool {
-        complaints.mayComplain(kind, of: address, at: SystemClock.monotonic)
+    func shouldWarn(_ kind: String, of address: String) -> Bool {
+        warningLimiter.shouldWarn(kind, of: address, at: SystemClock.monotonic)
     }
 
     /// Sends the batches available without waiting; peers request older ones over a stream.
@@ -493,10 +493,10 @@ package actor GossipDriver {
     private func send(_ frames: [Frame], to peer: PeerAddress) {
         guard !frames.isEmpty else { return }
         for address in addressCache.addresses(of: peer) {
-            if familiar.contains(address) {
-                outgoing.add(frames, to: address) { seal.seal(PacketCodec.encode($0)) }
-            } else if let plain = encode(frames, toStranger: address) {
-                outgoing.add(sealed: seal.seal(plain), to: address)
+            if memberAddresses.contains(address) {
+                outgoing.add(frames, to: address) { cipher.encrypt(PacketCodec.encode($0)) }
+            } else if let plain = encode(frames, toNonMember: address) {
+                outgoing.add(encrypted: cipher.encrypt(plain), to: address)
             }
         }
     }
@@ -513,20 +513,20 @@ package actor GossipDriver {
     }
 
     /// Encodes a packet for a non-member, no larger than what it sent us; `nil` if nothing fits.
-    private func encode(_ frames: [Frame], toStranger address: SocketAddress) -> [UInt8]? {
+    private func encode(_ frames: [Frame], toNonMember address: SocketAddress) -> [UInt8]? {
         var frames = frames
-        var room = PacketSeal.overhead + PacketFilter.questionLength
-        if let speaker, speaker.address == address {
-            room = speaker.bytes
-            frames = PacketFilter.answer(frames, toStrangerWho: room)
+        var budget = PacketCipher.overhead + PacketFilter.pingLength
+        if let currentSource, currentSource.address == address {
+            budget = currentSource.bytes
+            frames = PacketFilter.limitedReply(frames, fitting: budget)
             guard !frames.isEmpty else { return nil }
         }
         let plain = PacketFilter.paddedIfPing(
             PacketCodec.encode(frames),
             of: frames,
-            upTo: room - PacketSeal.overhead
+            upTo: budget - PacketCipher.overhead
         )
-        if speaker?.address == address { speaker?.bytes -= PacketSeal.overhead + plain.count }
+        if currentSource?.address == address { currentSource?.bytes -= PacketCipher.overhead + plain.count }
         return plain
     }
 
@@ -538,7 +538,7 @@ package actor GossipDriver {
         guard !isStopped else { return }
         handle(.advanced(position))
         listen()
-        planUpkeep()
+        scheduleUpkeep()
         await withDiscardingTaskGroup { group in
             for await backgroundWork in backgroundQueue {
                 group.addImmediateTask { await self.perform(backgroundWork) }
@@ -550,12 +550,12 @@ package actor GossipDriver {
     func compare(_ request: StreamRequest, from address: SocketAddress?) -> StreamReply {
         requestCount += 1
         switch request {
-        case .pushPull(let sheet):
-            handle(.snapshot(believable(sheet, from: address), request: requestCount))
-        case .compare(let marks): handle(.digest(marks, request: requestCount))
+        case .pushPull(let roster):
+            handle(.snapshot(sanitized(roster, from: address), request: requestCount))
+        case .compare(let hashes): handle(.digest(hashes, request: requestCount))
         case .pull, .snapshot, .audit, .ping: break
         }
-        return answers.removeValue(forKey: requestCount) ?? .refused("no rosters to compare")
+        return replies.removeValue(forKey: requestCount) ?? .refused("no rosters to compare")
     }
 
     /// Whether the driver has started, which loads the replica's position.

@@ -14,11 +14,11 @@ enum GossipFiles {
         let clock = UInt64(max(0, SystemClock.wall.unixMilliseconds))
         // One epoch per restart; the cap leaves headroom if the file is damaged.
         let epoch = max(min(stored, 1 << 61) + 1, clock)
-        try keep(epoch, at: path)
+        try save(epoch, at: path)
         return epoch
     }
 
-    static func keep(_ epoch: UInt64, at path: String) throws(SystemError) {
+    static func save(_ epoch: UInt64, at path: String) throws(SystemError) {
         try FileStore.replace(path, with: Array("\(epoch)\n".utf8))
     }
 
@@ -31,7 +31,7 @@ enum GossipFiles {
             .filter { SocketAddress($0) != nil }
     }
 
-    static func keep(members: [String], at path: String) throws(SystemError) {
+    static func save(members: [String], at path: String) throws(SystemError) {
         let text = members.prefix(memberLimit).map { $0 + "\n" }.joined()
         try FileStore.replace(path, with: Array(text.utf8))
     }

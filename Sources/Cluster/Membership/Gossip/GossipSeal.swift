@@ -8,7 +8,7 @@ internal import Vocabulary
 /// `S G version key | session 8 | counter 8 | ciphertext`. The header and the cluster's id are the
 /// additional authenticated data. The nonce is session, counter and zeros. It never repeats, since
 /// a session is 64 random bits per process and its counter only grows.
-struct PacketSeal {
+struct PacketCipher {
     enum Refusal: Equatable {
         /// Not a gossip packet, from another cluster, or damaged.
         case foreign
@@ -17,7 +17,7 @@ struct PacketSeal {
         case unknownKey(KeyID)
     }
 
-    enum Opening: Equatable {
+    enum Decryption: Equatable {
         /// The plaintext, and the key that encrypted it.
         case packet([UInt8], under: KeyID)
         case refused(Refusal)
@@ -26,7 +26,7 @@ struct PacketSeal {
     static let headerLength = 20
     /// The number of bytes that encryption adds to a packet.
     static let overhead = headerLength + Sealer.tagLength
-    static let longest = 1_500
+    static let maxLength = 1_500
     private static let magic: [UInt8] = [0x53, 0x47, 1]
 
     private let keys: GossipKeys
@@ -46,7 +46,7 @@ struct PacketSeal {
     }
 
     /// Encrypts `plain` with the active key.
-    mutating func seal(_ plain: [UInt8]) -> [UInt8] {
+    mutating func encrypt(_ plain: [UInt8]) -> [UInt8] {
         let key = keys.view.used
         counter += 1
         header[3] = key.id.rawValue
@@ -63,7 +63,7 @@ struct PacketSeal {
     }
 
     /// Authenticates and decrypts a packet; safe for arbitrary input.
-    mutating func open(_ packet: [UInt8]) -> Opening {
+    mutating func decrypt(_ packet: [UInt8]) -> Decryption {
         guard packet.count >= Self.overhead, packet.starts(with: Self.magic) else {
             return .refused(.foreign)
         }
@@ -87,15 +87,15 @@ struct PacketSeal {
 
     /// Copies `header` into the additional data, and its session and counter into the nonce.
     private mutating func authenticate(_ header: ArraySlice<UInt8>) {
-        for (place, byte) in header.enumerated() {
-            additional[place] = byte
-            if place >= 4 { nonce[place - 4] = byte }
+        for (index, byte) in header.enumerated() {
+            additional[index] = byte
+            if index >= 4 { nonce[index - 4] = byte }
         }
     }
 
     private mutating func write(_ number: UInt64, at start: Int) {
-        for place in 0..<8 {
-            header[start + place] = UInt8(truncatingIfNeeded: number >> (56 - 8 * UInt64(place)))
+        for index in 0..<8 {
+            header[start + index] = UInt8(truncatingIfNeeded: number >> (56 - 8 * UInt64(index)))
         }
     }
 

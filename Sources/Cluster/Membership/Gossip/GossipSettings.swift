@@ -51,52 +51,52 @@ package struct GossipSettings: Sendable {
     }
 
     /// Everything that is wrong, as sentences; empty if gossip can start.
-    package var faults: [String] {
-        var faults: [String] = []
+    package var errors: [String] {
+        var errors: [String] = []
         if name.text.isEmpty || name.text.utf8.count > 127 {
-            faults.append("name: '\(name)' is not of 1 to 127 bytes")
+            errors.append("name: '\(name)' is not of 1 to 127 bytes")
         }
-        if clusterID.isEmpty { faults.append("cluster: it has no name. Write one") }
+        if clusterID.isEmpty { errors.append("cluster: it has no name. Write one") }
         if !Self.canCarry(tags) {
-            faults.append(
+            errors.append(
                 "tags: \(tags.count) of \(Self.size(of: tags)) bytes; "
                     + "at most \(Self.tagLimit) of \(Self.tagByteLimit) bytes"
             )
         }
         guard let bind = SocketAddress(bindAddress) else {
-            return faults + [
+            return errors + [
                 "gossip address: '\(bindAddress)' is no address in numbers. "
                     + "Write one such as 127.0.0.1:7946"
             ]
         }
         if key == nil, keys?.isSecret != true, !bind.isLoopback {
-            faults.append(
+            errors.append(
                 "gossip key: there is none, and \(bindAddress) can be reached from other machines. "
                     + "Give the cluster's key, or listen at 127.0.0.1"
             )
         }
         if let advertise {
-            faults += Self.faults(ofAdvertised: advertise, bound: bind)
+            errors += Self.errors(ofAdvertised: advertise, bound: bind)
         } else if bind.isWildcard {
-            faults.append(
+            errors.append(
                 "advertised address: others cannot dial \(bindAddress). Say where they find us"
             )
         }
         for seed in seeds where SocketAddress.split(seed) == nil {
-            faults.append("seed: '\(seed)' is not host:port")
+            errors.append("seed: '\(seed)' is not host:port")
         }
         let isHidden = (advertise.flatMap { SocketAddress($0) } ?? bind).isLoopback
         let far = seeds.first { SocketAddress($0)?.isLoopback == false }
         if isHidden, let far {
-            faults.append(
+            errors.append(
                 "gossip address: only this machine can reach \(advertise ?? bindAddress), and "
                     + "\(far) is elsewhere. Listen at an address that it can dial"
             )
         }
-        return faults
+        return errors
     }
 
-    private static func faults(
+    private static func errors(
         ofAdvertised text: String,
         bound bind: SocketAddress
     ) -> [String] {
@@ -122,7 +122,7 @@ package enum GossipError: Error, Equatable, Sendable {
 extension GossipError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .settings(let faults): faults.joined(separator: "\n")
+        case .settings(let errors): errors.joined(separator: "\n")
         case .system(let text): text
         }
     }

@@ -9,15 +9,15 @@ enum PacketFilter {
     /// Returns `frames` without statements that give a member a loopback or link-local address.
     ///
     /// Such an address is accepted only from a sender that is equally local.
-    static func believable(
+    static func sanitized(
         _ frames: [Frame],
-        from speaker: SocketAddress
+        from sender: SocketAddress
     ) -> (frames: [Frame], unreachable: Member?) {
-        guard !speaker.isLoopback else { return (frames, nil) }
+        guard !sender.isLoopback else { return (frames, nil) }
         var unreachable: Member?
         let rest = frames.filter { frame in
             guard case .statement(let statement) = frame,
-                isOutOfReach(statement.member, from: speaker)
+                isOutOfReach(statement.member, from: sender)
             else { return true }
             unreachable = statement.member
             return false
@@ -26,30 +26,30 @@ enum PacketFilter {
     }
 
     /// Returns a roster without members whose addresses are more local than the sender's.
-    static func believable(
+    static func sanitized(
         _ sheet: RosterSnapshot,
-        from speaker: SocketAddress
+        from sender: SocketAddress
     ) -> (sheet: RosterSnapshot, unreachable: Member?) {
-        guard !speaker.isLoopback else { return (sheet, nil) }
+        guard !sender.isLoopback else { return (sheet, nil) }
         var sheet = sheet
-        let unreachable = sheet.statements.first { isOutOfReach($0.member, from: speaker) }?.member
+        let unreachable = sheet.statements.first { isOutOfReach($0.member, from: sender) }?.member
         if unreachable != nil {
-            sheet.statements.removeAll { isOutOfReach($0.member, from: speaker) }
+            sheet.statements.removeAll { isOutOfReach($0.member, from: sender) }
         }
         return (sheet, unreachable)
     }
 
-    private static func isOutOfReach(_ member: Member, from speaker: SocketAddress) -> Bool {
+    private static func isOutOfReach(_ member: Member, from sender: SocketAddress) -> Bool {
         guard let address = SocketAddress(member.address.text) else { return false }
-        return address.isLoopback || (address.isLinkLocal && !speaker.isLinkLocal)
+        return address.isLoopback || (address.isLinkLocal && !sender.isLinkLocal)
     }
 
     /// The plaintext length to which a ping to a non-member is padded; every reply is shorter.
-    static let questionLength = 256
+    static let pingLength = 256
     /// The type of a padding frame, which readers skip and which takes at least three bytes.
     private static let paddingType: UInt8 = 0x42
 
-    /// Pads the packet `plain` to `questionLength` if it contains a ping.
+    /// Pads the packet `plain` to `pingLength` if it contains a ping.
     ///
     /// A peer that does not know us replies with no more bytes than it received.
     ///
@@ -59,11 +59,11 @@ enum PacketFilter {
     ///   - limit: The maximum length.
     /// - Returns: Bytes that decode to the same frames.
     static func paddedIfPing(_ plain: [UInt8], of frames: [Frame], upTo limit: Int) -> [UInt8] {
-        let missing = min(questionLength, limit) - plain.count
-        let isQuestion = frames.contains { frame in
+        let missing = min(pingLength, limit) - plain.count
+        let isPing = frames.contains { frame in
             if case .ping = frame { true } else { false }
         }
-        guard isQuestion, missing >= 3 else { return plain }
+        guard isPing, missing >= 3 else { return plain }
         let rest = missing - 3
         // The length takes two bytes, whatever it is.
         let head = [paddingType, UInt8(rest & 0x7F) | 0x80, UInt8(rest >> 7)]
@@ -73,15 +73,15 @@ enum PacketFilter {
     /// The longest prefix of `frames` that fits in a packet of `received` bytes.
     ///
     /// A source address may be spoofed, so a non-member is never sent more than came from there.
-    static func answer(_ frames: [Frame], toStrangerWho received: Int) -> [Frame] {
-        var size = PacketSeal.overhead + 1
-        var answer: [Frame] = []
+    static func limitedReply(_ frames: [Frame], fitting received: Int) -> [Frame] {
+        var size = PacketCipher.overhead + 1
+        var limitedReply: [Frame] = []
         for frame in frames {
             size += PacketCodec.size(of: frame)
             guard size <= received else { break }
-            answer.append(frame)
+            limitedReply.append(frame)
         }
-        return answer
+        return limitedReply
     }
 }
 
@@ -96,14 +96,14 @@ struct WarningLimiter {
     /// The most warnings per period, so that outsiders cannot flood the log.
     static let limit = 16
 
-    private var made: [Subject: MonotonicInstant] = [:]
+    private var lastWarned: [Subject: MonotonicInstant] = [:]
 
-    mutating func mayComplain(_ kind: String, of address: String, at now: MonotonicInstant) -> Bool
+    mutating func shouldWarn(_ kind: String, of address: String, at now: MonotonicInstant) -> Bool
     {
-        made = made.filter { $0.value.duration(to: now) < Self.period }
+        lastWarned = lastWarned.filter { $0.value.duration(to: now) < Self.period }
         let subject = Subject(kind: kind, address: address)
-        guard made[subject] == nil, made.count < Self.limit else { return false }
-        made[subject] = now
+        guard lastWarned[subject] == nil, lastWarned.count < Self.limit else { return false }
+        lastWarned[subject] = now
         return true
     }
 }

@@ -16,21 +16,21 @@ struct PacketOutbox {
     mutating func add(
         _ frames: [Frame],
         to address: SocketAddress,
-        sealing seal: ([Frame]) -> [UInt8]
+        encrypting encrypt: ([Frame]) -> [UInt8]
     ) {
         // The comparison is cheap: the same array matches at once, and others differ early.
-        if let place = packets.indices.last, frames == last,
-            !packets[place].addresses.contains(address)
+        if let index = packets.indices.last, frames == last,
+            !packets[index].addresses.contains(address)
         {
-            packets[place].addresses.append(address)
+            packets[index].addresses.append(address)
         } else {
-            packets.append((seal(frames), [address]))
+            packets.append((encrypt(frames), [address]))
             last = frames
         }
     }
 
     /// Adds a packet that is meant for one address alone.
-    mutating func add(sealed packet: [UInt8], to address: SocketAddress) {
+    mutating func add(encrypted packet: [UInt8], to address: SocketAddress) {
         packets.append((packet, [address]))
         last = []
     }

@@ -15,18 +15,18 @@ struct ReplayWindows {
             } else if highest - counter >= ReplayWindows.size {
                 return false
             }
-            let (word, bit) = Self.place(counter)
+            let (word, bit) = Self.position(counter)
             guard seen[word] & bit == 0 else { return false }
             seen[word] |= bit
             return true
         }
 
         private mutating func clear(_ counter: UInt64) {
-            let (word, bit) = Self.place(counter)
+            let (word, bit) = Self.position(counter)
             seen[word] &= ~bit
         }
 
-        private static func place(_ counter: UInt64) -> (word: Int, bit: UInt64) {
+        private static func position(_ counter: UInt64) -> (word: Int, bit: UInt64) {
             (Int(counter % ReplayWindows.size / 64), 1 << (counter % 64))
         }
     }

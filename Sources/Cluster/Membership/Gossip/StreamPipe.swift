@@ -7,7 +7,7 @@ internal import Synchronization
 internal import Vocabulary
 
 /// What went wrong on a stream; the exchange is tried again elsewhere or later.
-enum StreamFault: Error, Equatable {
+enum GossipStreamError: Error, Equatable {
     case closed
     case timedOut
     /// The data is not a gossip stream, or is damaged.
@@ -38,7 +38,7 @@ final class Readiness: Sendable {
     }
 
     /// Waits until `descriptor` is readable; call it on the loop's thread.
-    func wait(for descriptor: Int32) async throws(StreamFault) {
+    func wait(for descriptor: Int32) async throws(GossipStreamError) {
         let isReady = await withCheckedContinuation { continuation in
             let isExpired = state.withLock { state in
                 if !state.isExpired { state.waiting = continuation }
@@ -82,7 +82,7 @@ struct StreamPipe {
     private let incomingKey: SecretKey
     private var incoming: FrameOpener?
     private var unread: [UInt8] = []
-    private var hasGreeted = false
+    private var hasSentHeader = false
 
     /// Connects and performs the handshake with the active key.
     static func dial(
@@ -90,7 +90,7 @@ struct StreamPipe {
         keys: GossipKeys,
         readiness: Readiness,
         onConnect: @Sendable () -> Void = {}
-    ) async throws(StreamFault) -> StreamPipe {
+    ) async throws(GossipStreamError) -> StreamPipe {
         let socket: Socket
         let watch: WriteWatch
         do {
@@ -103,20 +103,20 @@ struct StreamPipe {
         let code = socket.connectionError
         guard code == 0 else { throw .system(code) }
         onConnect()
-        return try await greet(RawPipe(socket: socket, readiness: readiness), keys)
+        return try await handshake(RawPipe(socket: socket, readiness: readiness), keys)
     }
 
     /// Performs the client's half of the handshake.
-    private static func greet(
+    private static func handshake(
         _ raw: RawPipe,
         _ keys: GossipKeys
-    ) async throws(StreamFault) -> StreamPipe {
+    ) async throws(GossipStreamError) -> StreamPipe {
         var raw = raw
         let key = keys.view.used
         let own = EphemeralKey()
         let client = StreamHandshake(
             key: key.id,
-            cluster: keys.clusterMark,
+            cluster: keys.clusterHash,
             ephemeral: own.publicBytes
         )
         try await raw.write(client.bytes)
@@ -128,17 +128,17 @@ struct StreamPipe {
         case .otherCluster: throw .otherCluster(server.clusterFingerprint)
         case .unknownKey: throw .keyRefused(key.id, theirs: server.key)
         }
-        guard server.key == key.id, server.cluster == keys.clusterMark,
+        guard server.key == key.id, server.cluster == keys.clusterHash,
             let secret = own.shared(with: server.ephemeral)
         else { throw .foreign }
-        let sealing = StreamKeys(
+        let streamKeys = StreamKeys(
             key,
             clusterID: keys.clusterID,
             client: client,
             server: server,
             secret: secret
         )
-        var pipe = StreamPipe(raw, out: sealing.fromClient, in: sealing.fromServer)
+        var pipe = StreamPipe(raw, out: streamKeys.fromClient, in: streamKeys.fromServer)
         try await pipe.write([], .message)
         return pipe
     }
@@ -148,37 +148,37 @@ struct StreamPipe {
         _ socket: Socket,
         keys: GossipKeys,
         readiness: Readiness
-    ) async throws(StreamFault) -> StreamPipe {
+    ) async throws(GossipStreamError) -> StreamPipe {
         var raw = RawPipe(socket: socket, readiness: readiness)
         guard let client = StreamHandshake(try await raw.read(StreamHandshake.length)),
             client.verdict == .welcome
         else { throw .foreign }
         let view = keys.view
-        let (used, mark) = (view.used.id, keys.clusterMark)
-        guard client.cluster == mark else {
+        let (used, clusterHash) = (view.used.id, keys.clusterHash)
+        guard client.cluster == clusterHash else {
             try await raw.write(
-                StreamHandshake.refusal(.otherCluster, key: used, cluster: mark).bytes
+                StreamHandshake.refusal(.otherCluster, key: used, cluster: clusterHash).bytes
             )
             throw .otherCluster(client.clusterFingerprint)
         }
         guard let key = view[client.key] else {
             try await raw.write(
-                StreamHandshake.refusal(.unknownKey, key: used, cluster: mark).bytes
+                StreamHandshake.refusal(.unknownKey, key: used, cluster: clusterHash).bytes
             )
             throw .unknownKey(client.key)
         }
         let own = EphemeralKey()
         guard let secret = own.shared(with: client.ephemeral) else { throw .foreign }
-        let server = StreamHandshake(key: key.id, cluster: mark, ephemeral: own.publicBytes)
+        let server = StreamHandshake(key: key.id, cluster: clusterHash, ephemeral: own.publicBytes)
         try await raw.write(server.bytes)
-        let sealing = StreamKeys(
+        let streamKeys = StreamKeys(
             key,
             clusterID: keys.clusterID,
             client: client,
             server: server,
             secret: secret
         )
-        var pipe = StreamPipe(raw, out: sealing.fromServer, in: sealing.fromClient)
+        var pipe = StreamPipe(raw, out: streamKeys.fromServer, in: streamKeys.fromClient)
         guard try await pipe.receive(limit: 0, frameLimit: FrameSealer.overhead).isEmpty else {
             throw .foreign
         }
@@ -194,12 +194,12 @@ struct StreamPipe {
     }
 
     /// Replaces the connection's deadline with that of `readiness`.
-    mutating func trust(_ readiness: Readiness) {
+    mutating func setDeadline(_ readiness: Readiness) {
         self.readiness = readiness
     }
 
     /// Sends one message in as many frames as it takes; the last one is marked as the end.
-    mutating func send(_ message: [UInt8]) async throws(StreamFault) {
+    mutating func send(_ message: [UInt8]) async throws(GossipStreamError) {
         var start = 0
         repeat {
             let end = min(start + Self.chunk, message.count)
@@ -211,21 +211,21 @@ struct StreamPipe {
     private mutating func write(
         _ plain: ArraySlice<UInt8>,
         _ end: FrameEnd
-    ) async throws(StreamFault) {
-        let sealed = outgoing.seal(plain, end)
-        let length = UInt32(sealed.count)
+    ) async throws(GossipStreamError) {
+        let encrypted = outgoing.seal(plain, end)
+        let length = UInt32(encrypted.count)
         let prefix = (0..<4).map { UInt8(truncatingIfNeeded: length >> (24 - 8 * $0)) }
-        let header = hasGreeted ? [] : outgoing.header
-        hasGreeted = true
+        let header = hasSentHeader ? [] : outgoing.header
+        hasSentHeader = true
         var raw = RawPipe(socket: socket, readiness: readiness)
-        try await raw.write(header + prefix + sealed)
+        try await raw.write(header + prefix + encrypted)
     }
 
     /// Receives the next message, of at most `limit` bytes in frames of at most `frameLimit`.
     mutating func receive(
         limit: Int,
         frameLimit: Int = StreamPipe.frameLimit
-    ) async throws(StreamFault) -> [UInt8] {
+    ) async throws(GossipStreamError) -> [UInt8] {
         var message: [UInt8] = []
         while true {
             var raw = RawPipe(socket: socket, readiness: readiness, unread: unread)
@@ -236,9 +236,9 @@ struct StreamPipe {
             let prefix = try await raw.read(4)
             let length = prefix.reduce(0) { $0 << 8 | Int($1) }
             guard length <= frameLimit, length >= FrameSealer.overhead else { throw .foreign }
-            let sealed = try await raw.read(length)
+            let encrypted = try await raw.read(length)
             unread = raw.unread
-            guard let (plain, end) = incoming?.open(sealed) else { throw .foreign }
+            guard let (plain, end) = incoming?.open(encrypted) else { throw .foreign }
             guard message.count + plain.count <= limit else { throw .malformed }
             message += plain
             if end == .message { return message }
@@ -252,7 +252,7 @@ private struct RawPipe {
     let readiness: Readiness
     var unread: [UInt8] = []
 
-    mutating func read(_ count: Int) async throws(StreamFault) -> [UInt8] {
+    mutating func read(_ count: Int) async throws(GossipStreamError) -> [UInt8] {
         while unread.count < count {
             switch socket.read(atMost: 65_536) {
             case .bytes(let bytes): unread += bytes
@@ -265,7 +265,7 @@ private struct RawPipe {
         return Array(unread.prefix(count))
     }
 
-    mutating func write(_ bytes: [UInt8]) async throws(StreamFault) {
+    mutating func write(_ bytes: [UInt8]) async throws(GossipStreamError) {
         var rest = bytes[...]
         var watch: WriteWatch?
         while !rest.isEmpty {

@@ -6,8 +6,8 @@ internal import Platform
 internal import Vocabulary
 
 /// Why a snapshot could not be fetched.
-enum FetchFault: Error, Equatable {
-    case stream(StreamFault)
+enum SnapshotFetchError: Error, Equatable {
+    case stream(GossipStreamError)
     /// The peer is at its limit of concurrent snapshots, or we are already installing one.
     case busy
     /// The peer's replica does not match the part received so far, or is not ahead of ours.
@@ -22,16 +22,16 @@ extension StreamService {
     ///
     /// A replica that is not ahead of `above` is rejected.
     ///
-    /// - Throws: ``FetchFault``; the data received so far stays in `installation`.
+    /// - Throws: ``SnapshotFetchError``; the data received so far stays in `installation`.
     func fetch(
         into installation: any ListInstallation,
         from address: SocketAddress,
         above: Revision
-    ) async throws(FetchFault) {
-        let (ticket, readiness) = begin(Self.patience)
+    ) async throws(SnapshotFetchError) {
+        let (ticket, readiness) = begin(Self.timeout)
         defer { open[ticket] = nil }
         var pipe: StreamPipe
-        do throws(StreamFault) {
+        do throws(GossipStreamError) {
             pipe = try await StreamPipe.dial(address, keys: keys, readiness: readiness)
         } catch {
             throw .stream(error)
@@ -40,7 +40,7 @@ extension StreamService {
             switch await installation.progress().next {
             case .finished: return
             case .chunk(let key, let base):
-                try await takeChunks(
+                try await fetchChunks(
                     after: key,
                     base: base,
                     above: above,
@@ -48,29 +48,29 @@ extension StreamService {
                     over: &pipe
                 )
             case .changes(let revision):
-                renewPatience(of: &pipe, ticket)
-                try await takeChanges(after: revision, into: installation, over: &pipe)
+                resetTimeout(of: &pipe, ticket)
+                try await fetchChanges(after: revision, into: installation, over: &pipe)
             }
         }
     }
 
-    private func takeChunks(
+    private func fetchChunks(
         after key: ObjectKey?,
         base: Position?,
         above: Revision,
         into installation: any ListInstallation,
         over pipe: inout StreamPipe
-    ) async throws(FetchFault) {
-        let (ticket, readiness) = begin(Self.chunkPatience)
+    ) async throws(SnapshotFetchError) {
+        let (ticket, readiness) = begin(Self.chunkTimeout)
         defer { open[ticket] = nil }
-        pipe.trust(readiness)
+        pipe.setDeadline(readiness)
         try await Self.send(.snapshot(after: key, base: base), over: &pipe)
         var chunk = try Self.chunk(in: try await Self.receive(over: &pipe))
         guard base != nil || chunk.position.revision > above else {
             throw .gone("it stands at \(chunk.position)")
         }
         while true {
-            renewPatience(of: &pipe, ticket)
+            resetTimeout(of: &pipe, ticket)
             let taken = chunk
             async let failure = Self.add(taken, to: installation)
             if chunk.isLast {
@@ -82,11 +82,11 @@ extension StreamService {
         }
     }
 
-    private func takeChanges(
+    private func fetchChanges(
         after revision: Revision,
         into installation: any ListInstallation,
         over pipe: inout StreamPipe
-    ) async throws(FetchFault) {
+    ) async throws(SnapshotFetchError) {
         try await Self.send(.pull(after: revision), over: &pipe)
         switch try await Self.receive(over: &pipe) {
         case .batches(let batches):
@@ -100,13 +100,13 @@ extension StreamService {
     }
 
     /// Restarts the connection's timeout.
-    private func renewPatience(of pipe: inout StreamPipe, _ ticket: UInt64) {
-        let readiness = patience(Self.chunkPatience)
+    private func resetTimeout(of pipe: inout StreamPipe, _ ticket: UInt64) {
+        let readiness = makeReadiness(Self.chunkTimeout)
         open[ticket] = readiness
-        pipe.trust(readiness)
+        pipe.setDeadline(readiness)
     }
 
-    private static func chunk(in reply: StreamReply) throws(FetchFault) -> SnapshotChunk {
+    private static func chunk(in reply: StreamReply) throws(SnapshotFetchError) -> SnapshotChunk {
         switch reply {
         case .chunk(let chunk): return chunk
         case .busy: throw .busy
@@ -127,20 +127,20 @@ extension StreamService {
     private static func send(
         _ request: StreamRequest,
         over pipe: inout StreamPipe
-    ) async throws(FetchFault) {
-        do throws(StreamFault) {
+    ) async throws(SnapshotFetchError) {
+        do throws(GossipStreamError) {
             try await pipe.send(StreamCodec.encode(request))
         } catch {
             throw .stream(error)
         }
     }
 
-    private static func receive(over pipe: inout StreamPipe) async throws(FetchFault) -> StreamReply
+    private static func receive(over pipe: inout StreamPipe) async throws(SnapshotFetchError) -> StreamReply
     {
-        do throws(StreamFault) {
-            let answer = try await pipe.receive(limit: StreamCodec.messageLimit)
-            do throws(GossipCodecError) { return try StreamCodec.decodeReply(answer) } catch {
-                throw StreamFault.malformed
+        do throws(GossipStreamError) {
+            let response = try await pipe.receive(limit: StreamCodec.messageLimit)
+            do throws(GossipCodecError) { return try StreamCodec.decodeReply(response) } catch {
+                throw GossipStreamError.malformed
             }
         } catch {
             throw .stream(error)

@@ -8,21 +8,21 @@ internal import Vocabulary
 
 /// Serves and opens streams, so that a slow peer or a large snapshot never delays a probe.
 actor StreamService {
-    static let patience = Duration.seconds(5)
+    static let timeout = Duration.seconds(5)
     /// The timeout of an audit request, for which the peer may have to read its whole replica.
-    static let auditPatience = Duration.seconds(60)
+    static let auditTimeout = Duration.seconds(60)
     /// The total time allowed for all requests on one incoming connection.
-    static let longPatience = Duration.seconds(600)
+    static let connectionTimeout = Duration.seconds(600)
     private static let requestLimit = 4 << 20
     private static let pageBytes = 1 << 20
-    private static let batchesPerAnswer = 1_000
+    private static let batchesPerReply = 1_000
     private static let batchesPerRead = 200
     private static let rowsPerChunk = 500
     /// The most snapshots sent at once, so that new members queue rather than slow each other.
     static let snapshotLimit = 2
-    /// The number of chunks that must be sent within ``chunkPatience``: about 15 MB a minute.
-    private static let chunksPerPatience = 64
-    static let chunkPatience = Duration.seconds(60)
+    /// The number of chunks that must be sent within ``chunkTimeout``: about 15 MB a minute.
+    private static let chunksPerTimeout = 64
+    static let chunkTimeout = Duration.seconds(60)
 
     let loop: EventLoop
     let keys: GossipKeys
@@ -46,13 +46,13 @@ actor StreamService {
     // Sending requests.
 
     /// Sends one request; `onConnect` is called once the peer has accepted the connection.
-    func ask(
+    func send(
         _ request: StreamRequest,
         at address: SocketAddress,
-        patience: Duration = StreamService.patience,
+        timeout: Duration = StreamService.timeout,
         onConnect: @Sendable () -> Void = {}
-    ) async throws(StreamFault) -> StreamReply {
-        let (ticket, readiness) = begin(patience)
+    ) async throws(GossipStreamError) -> StreamReply {
+        let (ticket, readiness) = begin(timeout)
         defer { open[ticket] = nil }
         var pipe = try await StreamPipe.dial(
             address,
@@ -60,17 +60,17 @@ actor StreamService {
             readiness: readiness,
             onConnect: onConnect
         )
-        return try await Self.converse(request, over: &pipe)
+        return try await Self.roundTrip(request, over: &pipe)
     }
 
-    static func converse(
+    static func roundTrip(
         _ request: StreamRequest,
         over pipe: inout StreamPipe
-    ) async throws(StreamFault) -> StreamReply {
+    ) async throws(GossipStreamError) -> StreamReply {
         try await pipe.send(StreamCodec.encode(request))
-        let answer = try await pipe.receive(limit: StreamCodec.messageLimit)
+        let response = try await pipe.receive(limit: StreamCodec.messageLimit)
         do throws(GossipCodecError) {
-            return try StreamCodec.decodeReply(answer)
+            return try StreamCodec.decodeReply(response)
         } catch {
             throw .malformed
         }
@@ -85,27 +85,27 @@ actor StreamService {
         _ socket: Socket,
         comparing compare: @Sendable (StreamRequest) async -> StreamReply,
         me: @Sendable () async -> Sender
-    ) async throws(StreamFault) {
-        let (ticket, readiness) = begin(Self.longPatience)
+    ) async throws(GossipStreamError) {
+        let (ticket, readiness) = begin(Self.connectionTimeout)
         defer { open[ticket] = nil }
         // Disconnect a client that does not send a valid request soon.
-        let hello = patience(Self.patience)
+        let hello = makeReadiness(Self.timeout)
         let greeting = openCount + 1
         openCount = greeting
         open[greeting] = hello
         defer { open[greeting] = nil }
         var pipe = try await StreamPipe.accept(socket, keys: keys, readiness: hello)
         while true {
-            let question: [UInt8]
-            do throws(StreamFault) {
-                question = try await pipe.receive(limit: Self.requestLimit)
+            let query: [UInt8]
+            do throws(GossipStreamError) {
+                query = try await pipe.receive(limit: Self.requestLimit)
             } catch .closed {
                 return
             }
-            pipe.trust(readiness)
+            pipe.setDeadline(readiness)
             let request: StreamRequest
             do throws(GossipCodecError) {
-                request = try StreamCodec.decodeRequest(question)
+                request = try StreamCodec.decodeRequest(query)
             } catch {
                 throw .malformed
             }
@@ -113,12 +113,12 @@ actor StreamService {
                 try await sendSnapshot(after: key, base: base, over: &pipe)
                 continue
             }
-            let reply = await answer(request, comparing: compare, me: me)
+            let reply = await response(request, comparing: compare, me: me)
             try await pipe.send(StreamCodec.encode(reply))
         }
     }
 
-    private func answer(
+    private func response(
         _ request: StreamRequest,
         comparing compare: @Sendable (StreamRequest) async -> StreamReply,
         me: @Sendable () async -> Sender
@@ -129,11 +129,11 @@ actor StreamService {
             return target == name ? .pong(await me()) : .refused("this is \(name)")
         case .pull(let revision):
             do throws(ReplicaError) { return try await batches(after: revision) } catch {
-                guard case .compacted(let floor) = error else { return .refused("\(error)") }
-                return .compacted(oldest: floor)
+                guard case .compacted(let horizon) = error else { return .refused("\(error)") }
+                return .compacted(oldest: horizon)
             }
-        case .audit(let question):
-            do throws(ReplicaError) { return .audit(try await answer(question)) } catch {
+        case .audit(let query):
+            do throws(ReplicaError) { return .audit(try await response(query)) } catch {
                 return .refused("\(error)")
             }
         // Snapshots take many responses, and are handled by `sendSnapshot`.
@@ -147,10 +147,10 @@ actor StreamService {
     private func batches(after revision: Revision) async throws(ReplicaError) -> StreamReply {
         var batches: [ChangeBatch] = []
         var size = 0
-        reading: while batches.count < Self.batchesPerAnswer {
+        reading: while batches.count < Self.batchesPerReply {
             let more = try await list.changes(
                 after: batches.last?.position.revision ?? revision,
-                limit: min(Self.batchesPerRead, Self.batchesPerAnswer - batches.count)
+                limit: min(Self.batchesPerRead, Self.batchesPerReply - batches.count)
             )
             if more.isEmpty { return .batches(batches) }
             for batch in more {
@@ -168,13 +168,13 @@ actor StreamService {
         return isAll ? .batches(batches) : .compacted(oldest: last.position.revision)
     }
 
-    private func answer(
-        _ question: ReplicaAuditRequest
+    private func response(
+        _ query: ReplicaAuditRequest
     ) async throws(ReplicaError) -> ReplicaAuditResponse {
         guard let list = list as? any AuditedList else {
             throw .unavailable("this copy keeps no sums")
         }
-        switch question {
+        switch query {
         case .root(let root, let position):
             let mine = await list.audit()
             guard mine.position == position else { return .otherPosition(mine.position) }
@@ -190,14 +190,14 @@ actor StreamService {
         after key: ObjectKey?,
         base: Position?,
         over pipe: inout StreamPipe
-    ) async throws(StreamFault) {
+    ) async throws(GossipStreamError) {
         guard snapshotsServed < Self.snapshotLimit else {
             return try await pipe.send(StreamCodec.encode(.busy))
         }
         snapshotsServed += 1
         defer { snapshotsServed -= 1 }
-        if let base, let floor = await missing(base) {
-            return try await pipe.send(StreamCodec.encode(.compacted(oldest: floor)))
+        if let base, let horizon = await missing(base) {
+            return try await pipe.send(StreamCodec.encode(.compacted(oldest: horizon)))
         }
         var next = await Self.chunk(of: list, after: key)
         for number in 0... {
@@ -208,7 +208,7 @@ actor StreamService {
             case .failure(let error):
                 return try await pipe.send(StreamCodec.encode(.refused("\(error)")))
             }
-            if number % Self.chunksPerPatience == 0 { pipe.trust(patience(Self.chunkPatience)) }
+            if number % Self.chunksPerTimeout == 0 { pipe.setDeadline(makeReadiness(Self.chunkTimeout)) }
             guard !chunk.isLast else {
                 return try await pipe.send(StreamCodec.encode(.chunk(chunk)))
             }
@@ -238,27 +238,27 @@ actor StreamService {
             let next = try await list.changes(after: base.revision, limit: 1)
             return next.first?.previous == base ? nil : have.revision
         } catch {
-            guard case .compacted(let floor) = error else { return have.revision }
-            return floor
+            guard case .compacted(let horizon) = error else { return have.revision }
+            return horizon
         }
     }
 
     /// Creates a `Readiness` that times out after `limit`.
-    func patience(_ limit: Duration) -> Readiness {
+    func makeReadiness(_ limit: Duration) -> Readiness {
         Readiness(on: loop, until: SystemClock.monotonic.advanced(by: limit))
     }
 
     // Small files are also written on this thread, since syncing them may be slow.
 
-    func keep(members: [String], at path: String) -> SystemError? {
-        do throws(SystemError) { try GossipFiles.keep(members: members, at: path) } catch {
+    func save(members: [String], at path: String) -> SystemError? {
+        do throws(SystemError) { try GossipFiles.save(members: members, at: path) } catch {
             return error
         }
         return nil
     }
 
-    func keep(bootEpoch: UInt64, at path: String) -> SystemError? {
-        do throws(SystemError) { try GossipFiles.keep(bootEpoch, at: path) } catch {
+    func save(bootEpoch: UInt64, at path: String) -> SystemError? {
+        do throws(SystemError) { try GossipFiles.save(bootEpoch, at: path) } catch {
             return error
         }
         return nil
@@ -269,9 +269,9 @@ actor StreamService {
         for readiness in open.values { readiness.expire() }
     }
 
-    func begin(_ patience: Duration) -> (ticket: UInt64, readiness: Readiness) {
+    func begin(_ timeout: Duration) -> (ticket: UInt64, readiness: Readiness) {
         openCount += 1
-        let readiness = self.patience(patience)
+        let readiness = self.makeReadiness(timeout)
         open[openCount] = readiness
         return (openCount, readiness)
     }

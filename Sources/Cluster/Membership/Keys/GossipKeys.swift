@@ -46,12 +46,12 @@ package final class GossipKeys: Sendable {
 
     let clusterID: [UInt8]
     /// The first 8 bytes of the cluster's fingerprint.
-    let clusterMark: UInt64
+    let clusterHash: UInt64
     private let current: Mutex<View>
 
     package init(_ ring: KeyRing) {
         clusterID = Array(ring.clusterID.utf8)
-        clusterMark = Hashing.digest(clusterID).high
+        clusterHash = Hashing.digest(clusterID).high
         current = Mutex(View(ring))
     }
 

@@ -24,14 +24,14 @@ package enum KeyFiles {
         } catch {
             throw .unreadable("\(error)")
         }
-        let kept = try KeyRing(file: bytes)
-        guard kept.clusterID == given.clusterID else {
-            throw .otherCluster(theirs: given.clusterFingerprint, ours: kept.clusterFingerprint)
+        let saved = try KeyRing(file: bytes)
+        guard saved.clusterID == given.clusterID else {
+            throw .otherCluster(theirs: given.clusterFingerprint, ours: saved.clusterFingerprint)
         }
-        return kept.version >= given.version ? kept : given
+        return saved.version >= given.version ? saved : given
     }
 
-    package static func keep(_ ring: KeyRing, in folder: String) throws(SystemError) {
+    package static func save(_ ring: KeyRing, in folder: String) throws(SystemError) {
         try FileStore.replace(ringPath(in: folder), with: Array(ring.text.utf8), mode: 0o600)
     }
 

@@ -28,7 +28,7 @@ extension KeyManager {
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: [], audit: audit) { ring, _ throws(KeyRingError) in
+        try await replaceRing(forgetting: [], audit: audit) { ring, _ throws(KeyRingError) in
             try change(ring)
         }
     }
@@ -52,7 +52,7 @@ extension KeyManager {
         by author: String,
         audit: AuditEntry? = nil
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: forgetting, audit: audit) {
+        try await replaceRing(forgetting: forgetting, audit: audit) {
             ring,
             given throws(KeyRingError) in
             forgetting.isDisjoint(with: given)
@@ -70,7 +70,7 @@ extension KeyManager {
         by author: String,
         audit: AuditEntry? = nil
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: [], removing: name, audit: audit) {
+        try await replaceRing(forgetting: [], removing: name, audit: audit) {
             ring,
             _ throws(KeyRingError) in
             try ring.replacingWaiting(with: .random(), at: now, by: author).ring
@@ -78,7 +78,7 @@ extension KeyManager {
     }
 
     /// Replaces the ring, retrying on conflicts; `change` also receives the ring's recipients.
-    private func exchange(
+    private func replaceRing(
         forgetting: Set<NodeName>,
         removing removed: NodeName? = nil,
         audit: AuditEntry?,
@@ -86,20 +86,20 @@ extension KeyManager {
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
             let (ring, record) = try await storeRing()
-            let sealed = record.flatMap { record in ifValid { try SealedRing(body: record.body) } }
-            let given = Set(sealed?.recipients.keys.map { $0 } ?? [])
+            let encrypted = record.flatMap { record in ifValid { try EncryptedRing(body: record.body) } }
+            let given = Set(encrypted?.recipients.keys.map { $0 } ?? [])
             let next: KeyRing
             do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }
             if next == ring, forgetting.isEmpty { return ring }
             do throws(StoreError) {
-                try await reseal(from: ring, to: next)
+                try await reencrypt(from: ring, to: next)
                 try await commit(
                     try await edits(next, over: record, forgetting: forgetting, removing: removed),
                     audit: audit
                 )
                 install(next)
                 // A master unaware of the active key may have encrypted more values meanwhile.
-                do { try await reseal(from: ring, to: next) } catch {
+                do { try await reencrypt(from: ring, to: next) } catch {
                     log.warning("keys.not-resealed", ["why": "\(error)"])
                 }
                 return next
@@ -114,12 +114,12 @@ extension KeyManager {
     private func storeRing() async throws(KeyChangeError) -> (KeyRing, ObjectRecord?) {
         do throws(StoreError) {
             try await fetch()
-            let record = try await store.object(SealedRing.key)
+            let record = try await store.object(EncryptedRing.key)
             guard let record, !record.isDeleted else { return (keys.ring, nil) }
-            let sealed = ifValid { try SealedRing(body: record.body) }
+            let encrypted = ifValid { try EncryptedRing(body: record.body) }
             // An older ring means that the store was restored, so ours overwrites it.
-            if let sealed, sealed.version <= keys.ring.version,
-                sealed.cluster == keys.ring.clusterFingerprint
+            if let encrypted, encrypted.version <= keys.ring.version,
+                encrypted.cluster == keys.ring.clusterFingerprint
             {
                 return (keys.ring, record)
             }

@@ -31,19 +31,19 @@ package final class KeyManager: Sendable {
     private static let memberPage = 500
     private static let memberLimit = 20_000
 
-    let place: Place
+    let local: Place
     let store: any LeaseStore
     let replica: Replica
     let feed: ChangeFeed
     package let keys: GossipKeys
     let gossip: GossipDriver
     let log: DaemonLog
-    private let complaints = Mutex(WarningLimiter())
-    private let isDone = Mutex(false)
+    private let warningLimiter = Mutex(WarningLimiter())
+    private let isSynced = Mutex(false)
     private let isBarred = Mutex(false)
 
     package init(
-        place: Place,
+        local: Place,
         store: any LeaseStore,
         replica: Replica,
         feed: ChangeFeed,
@@ -51,7 +51,7 @@ package final class KeyManager: Sendable {
         gossip: GossipDriver,
         log: DaemonLog
     ) {
-        self.place = place
+        self.local = local
         self.store = store
         self.replica = replica
         self.feed = feed
@@ -63,7 +63,7 @@ package final class KeyManager: Sendable {
     /// Whether this member has found out that it was removed from the cluster; it must stop then.
     package var isRemoved: Bool { isBarred.withLock(\.self) }
 
-    private var me: Member? { gossip.members.first { $0.name == place.name } }
+    private var me: Member? { gossip.members.first { $0.name == local.name } }
     private var isMaster: Bool { me?.role == .master }
 
     // Synchronizing with the store.
@@ -71,34 +71,34 @@ package final class KeyManager: Sendable {
     /// Fetches the ring, registers this member, and gives gossip the other members' addresses.
     ///
     /// This is best effort: ``run()`` retries whatever fails in the store.
-    package func look() async {
+    package func sync() async {
         do throws(StoreError) {
             try await fetch()
             try await register()
             guard !isRemoved else { return }
             try await findOthers()
-            if isMaster { try await sealToNewcomers() }
-            isDone.withLock { $0 = true }
+            if isMaster { try await encryptForNewMembers() }
+            isSynced.withLock { $0 = true }
         } catch {
-            isDone.withLock { $0 = false }
+            isSynced.withLock { $0 = false }
             log.debug("keys.store-away", ["why": "\(error)"])
             await findOthersInList()
         }
     }
 
-    /// Runs the first ``look()``, but waits for it no longer than ``retryPeriod``.
+    /// Runs the first ``sync()``, but waits for it no longer than ``retryPeriod``.
     ///
     /// A member that is stuck in startup could not report a hung store call.
-    package func lookAtStart() async {
+    package func syncAtStart() async {
         let timeout = Task { await Task.pause(for: Self.retryPeriod) }
         Task {
-            await look()
+            await sync()
             timeout.cancel()
         }
         if await timeout.value { await findOthersInList() }
     }
 
-    /// Calls ``look()`` on each relevant change in the replica, until cancelled or removed.
+    /// Calls ``sync()`` on each relevant change in the replica, until cancelled or removed.
     package func run(under monitor: ActivityMonitor) async {
         let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
         while !Task.isCancelled, !isRemoved {
@@ -115,14 +115,14 @@ package final class KeyManager: Sendable {
         do throws(FeedError) {
             while !isRemoved {
                 let items = try await cursor.next(timeout: Self.retryPeriod)
-                let isNews = items.contains { item in
+                let hasChanges = items.contains { item in
                     switch item {
                     case .put, .delete: true
                     case .bookmark, .lagging: false
                     }
                 }
                 await monitor.attempt("keys", isSlow: true) {
-                    if isNews || isAlone || !isDone.withLock(\.self) { await look() }
+                    if hasChanges || isAlone || !isSynced.withLock(\.self) { await sync() }
                 }
             }
         } catch .cancelled {
@@ -136,19 +136,19 @@ package final class KeyManager: Sendable {
 
     /// Installs the store's ring if it is newer than ours and was encrypted for us.
     package func fetch() async throws(StoreError) {
-        guard let record = try await store.object(SealedRing.key), !record.isDeleted else { return }
+        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted else { return }
         do throws(KeyRingError) {
-            let sealed = try SealedRing(body: record.body)
-            guard sealed.cluster == keys.ring.clusterFingerprint else {
-                throw .otherCluster(theirs: keys.ring.clusterFingerprint, ours: sealed.cluster)
+            let encrypted = try EncryptedRing(body: record.body)
+            guard encrypted.cluster == keys.ring.clusterFingerprint else {
+                throw .otherCluster(theirs: keys.ring.clusterFingerprint, ours: encrypted.cluster)
             }
-            guard sealed.version > keys.ring.version else { return }
-            guard let ring = try sealed.opened(by: place.identity, of: place.name) else {
-                return complainOfNoLetter(sealed)
+            guard encrypted.version > keys.ring.version else { return }
+            guard let ring = try encrypted.decrypted(by: local.identity, of: local.name) else {
+                return logMissingKeys(encrypted)
             }
             install(ring)
         } catch {
-            guard mayComplain("ring") else { return }
+            guard shouldWarn("ring") else { return }
             log.error("keys.refused", ["why": "\(error)"])
         }
     }
@@ -156,7 +156,7 @@ package final class KeyManager: Sendable {
     /// Switches to `ring`, and saves it for the next start.
     func install(_ ring: KeyRing) {
         guard keys.install(ring) else { return }
-        do throws(SystemError) { try KeyFiles.keep(ring, in: place.folder) } catch {
+        do throws(SystemError) { try KeyFiles.save(ring, in: local.folder) } catch {
             log.warning("keys.not-kept", ["why": "\(error)"])
         }
         let ids = ring.entries.map(\.id.description).joined(separator: ",")
@@ -166,14 +166,14 @@ package final class KeyManager: Sendable {
         )
     }
 
-    private func complainOfNoLetter(_ sealed: SealedRing) {
-        guard mayComplain("letter") else { return }
-        let lacking = sealed.labels.map(\.id).filter { keys.ring[$0] == nil }
+    private func logMissingKeys(_ encrypted: EncryptedRing) {
+        guard shouldWarn("letter") else { return }
+        let lacking = encrypted.labels.map(\.id).filter { keys.ring[$0] == nil }
         log.error(
             "keys.lacking",
             [
                 "lacks": lacking.map(\.description).joined(separator: ","),
-                "use": "\(sealed.used)",
+                "use": "\(encrypted.used)",
                 "mend": "a running master seals the ring to this member within seconds. If there "
                     + "is none, start one, or start this member with the file `keys` of another "
                     + "as --cluster-key-file",
@@ -181,8 +181,8 @@ package final class KeyManager: Sendable {
         )
     }
 
-    private func mayComplain(_ kind: String) -> Bool {
-        complaints.withLock { $0.mayComplain(kind, of: "", at: SystemClock.monotonic) }
+    private func shouldWarn(_ kind: String) -> Bool {
+        warningLimiter.withLock { $0.shouldWarn(kind, of: "", at: SystemClock.monotonic) }
     }
 
     // Registering.
@@ -193,14 +193,14 @@ package final class KeyManager: Sendable {
         let document = MemberDocument(
             role: me.role,
             gossip: me.address.text,
-            identity: place.identity.publicHalf,
+            identity: local.identity.publicHalf,
             cluster: keys.ring.clusterFingerprint
         )
-        let key = MemberDocument.key(of: place.name)
+        let key = MemberDocument.key(of: local.name)
         let record = try await store.object(key)
         if let record, !record.isDeleted, record.body == document.body { return }
         guard MemberRemoval(record)?.bars(keys.ring) != true else {
-            log.error("member.removed", ["why": "\(MemberRemoval.refusal(of: place.name))"])
+            log.error("member.removed", ["why": "\(MemberRemoval.removedError(of: local.name))"])
             return isBarred.withLock { $0 = true }
         }
         // Expect this version, so that a concurrent removal is not overwritten.
@@ -221,7 +221,7 @@ package final class KeyManager: Sendable {
         let batch = try await store.commit(
             edits,
             id: id,
-            author: place.name.text,
+            author: local.name.text,
             posting: audit.map { [.audit($0)] } ?? []
         )
         // A lagging replica gets the batch when it catches up from the store's log.
@@ -256,7 +256,7 @@ package final class KeyManager: Sendable {
     private func collect(_ record: ObjectRecord, into found: inout [NodeName: MemberDocument]) {
         guard !record.isDeleted, let document = MemberDocument(record.body) else { return }
         guard document.cluster == keys.ring.clusterFingerprint else {
-            guard mayComplain("cluster of \(record.key.name)") else { return }
+            guard shouldWarn("cluster of \(record.key.name)") else { return }
             log.warning(
                 "gossip.other-cluster",
                 [
@@ -273,7 +273,7 @@ package final class KeyManager: Sendable {
 
     private func findOthers() async throws(StoreError) {
         guard isAlone else { return }
-        await meet(try await registered())
+        await addContacts(try await registered())
     }
 
     /// Gives gossip the members' addresses from the local replica, during a store outage.
@@ -288,27 +288,27 @@ package final class KeyManager: Sendable {
             )
             for record in records { collect(record, into: &found) }
         } catch {
-            if mayComplain("list") { log.warning("keys.list-unreadable", ["why": "\(error)"]) }
+            if shouldWarn("list") { log.warning("keys.list-unreadable", ["why": "\(error)"]) }
         }
-        await meet(found)
+        await addContacts(found)
     }
 
-    private func meet(_ members: [NodeName: MemberDocument]) async {
-        let addresses = members.filter { $0.key != place.name }.map(\.value.gossip).sorted()
-        if !addresses.isEmpty { await gossip.meet(addresses) }
+    private func addContacts(_ members: [NodeName: MemberDocument]) async {
+        let addresses = members.filter { $0.key != local.name }.map(\.value.gossip).sorted()
+        if !addresses.isEmpty { await gossip.addContacts(addresses) }
     }
 
     // For masters.
 
     /// Encrypts the current ring for members that have since joined or changed their identity.
-    private func sealToNewcomers() async throws(StoreError) {
-        guard let record = try await store.object(SealedRing.key), !record.isDeleted,
-            let sealed = ifValid({ try SealedRing(body: record.body) }),
-            sealed.version == keys.ring.version,
-            sealed.cluster == keys.ring.clusterFingerprint
+    private func encryptForNewMembers() async throws(StoreError) {
+        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted,
+            let encrypted = ifValid({ try EncryptedRing(body: record.body) }),
+            encrypted.version == keys.ring.version,
+            encrypted.cluster == keys.ring.clusterFingerprint
         else { return }
         let wanted = try await registered().mapValues(\.identity)
-        guard wanted.contains(where: { sealed.recipients[$0.key] != $0.value }) else { return }
+        guard wanted.contains(where: { encrypted.recipients[$0.key] != $0.value }) else { return }
         do throws(StoreError) {
             try await commit([edit(keys.ring, to: wanted, over: record)])
         } catch .conflict {
@@ -322,13 +322,13 @@ package final class KeyManager: Sendable {
         over record: ObjectRecord?
     ) -> ObjectEdit {
         var recipients = recipients
-        recipients[place.name] = place.identity.publicHalf
+        recipients[local.name] = local.identity.publicHalf
         let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
         return ObjectEdit(
-            key: SealedRing.key,
+            key: EncryptedRing.key,
             expecting: expected ?? .absent,
             uid: Self.newUID(),
-            change: .put(body: SealedRing(ring, to: recipients).body, gate: nil)
+            change: .put(body: EncryptedRing(ring, to: recipients).body, gate: nil)
         )
     }
 }

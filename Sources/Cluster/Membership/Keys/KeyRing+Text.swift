@@ -36,17 +36,17 @@ extension KeyRing {
     ///
     /// Errors never include the file's contents.
     package init(text: String) throws(KeyRingError) {
-        let words = SavedText.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
+        let rows = SavedText.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
             .filter { !$0.isEmpty && $0[0].first != "#" }
-        guard words.contains(where: { $0.count > 1 }) else {
-            self = try Self.single(words.map { $0.joined() }.joined())
+        guard rows.contains(where: { $0.count > 1 }) else {
+            self = try Self.single(rows.map { $0.joined() }.joined())
             return
         }
         var cluster: String?
         var version: Int64?
         var used: KeyID?
         var entries: [Entry] = []
-        for (number, line) in words.enumerated() {
+        for (number, line) in rows.enumerated() {
             switch line[0] {
             case "cluster" where line.count == 2: cluster = String(line[1])
             case "version" where line.count == 2: version = Int64(line[1])

@@ -7,14 +7,14 @@ package import Sealing
 internal import Vocabulary
 
 extension KeyRing {
-    package var vault: Vault { Vault(usedKey, others: entries.map(\.key)) }
+    package var vault: Vault { Vault(activeKey, others: entries.map(\.key)) }
 }
 
 extension KeyManager {
     /// The most objects and bytes re-encrypted per commit; commits are bounded, unlike the job
     /// list.
-    private static let resealedObjects = 100
-    private static let resealedBytes = 256 << 10
+    private static let objectsPerCommit = 100
+    private static let bytesPerCommit = 256 << 10
 
     /// Re-encrypts with the active key every value that `next` could not decrypt.
     ///
@@ -22,7 +22,7 @@ extension KeyManager {
     ///
     /// - Throws: ``StoreError/conflict`` if an object was edited meanwhile.
     /// - Complexity: If `next` lacks a key of `ring`, O(objects that may have encrypted values).
-    func reseal(from ring: KeyRing, to next: KeyRing) async throws(StoreError) {
+    func reencrypt(from ring: KeyRing, to next: KeyRing) async throws(StoreError) {
         guard !ring.entries.allSatisfy(next.entries.contains) else { return }
         // Values missing from this member's replica would be lost with the old key.
         guard case .current = await StoreTailer(store: store, list: replica).catchUp() else {
@@ -31,7 +31,7 @@ extension KeyManager {
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var last: ObjectKey?
             while case let page = try await page(of: kind, after: last), !page.isEmpty {
-                try await reseal(page, from: ring.vault, to: next.vault)
+                try await reencrypt(page, from: ring.vault, to: next.vault)
                 last = page.last?.key
             }
         }
@@ -46,12 +46,12 @@ extension KeyManager {
                 kind: kind.objectKind,
                 tenant: nil,
                 after: last,
-                limit: Self.resealedObjects
+                limit: Self.objectsPerCommit
             )
         } catch { throw .unavailable("the \(kind.plural) cannot be read: \(error)") }
     }
 
-    private func reseal(
+    private func reencrypt(
         _ records: [ObjectRecord],
         from old: Vault,
         to new: Vault
@@ -62,7 +62,7 @@ extension KeyManager {
             guard let body = EncryptedValues(of: record).body(movedFrom: old, to: new) else {
                 continue
             }
-            if !edits.isEmpty, bytes + body.count > Self.resealedBytes {
+            if !edits.isEmpty, bytes + body.count > Self.bytesPerCommit {
                 try await commit(edits)
                 edits = []
                 bytes = 0

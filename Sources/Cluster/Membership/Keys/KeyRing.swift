@@ -40,7 +40,7 @@ package struct KeyRing: Equatable, Sendable {
     }
 
     /// A key's stage in the rotation.
-    package enum Duty: String, Sendable {
+    package enum Stage: String, Sendable {
         /// Newer than the active key; some members may not have it yet.
         case waiting
         case used
@@ -87,8 +87,8 @@ package struct KeyRing: Equatable, Sendable {
     ///
     /// It keeps nothing secret, but separates clusters on the same machine.
     package init(keyless clusterID: String) {
-        let nobody = Hashing.blake2b([], length: SecretKey.length, key: [])
-        guard let base = SecretKey(bytes: nobody) else { preconditionFailure("32 bytes are a key") }
+        let emptyHash = Hashing.blake2b([], length: SecretKey.length, key: [])
+        guard let base = SecretKey(bytes: emptyHash) else { preconditionFailure("32 bytes are a key") }
         let key = Hashing.derive(base, purpose: "rota cluster \(clusterID)")
         let entry = Entry(id: .unkeyed, key: key, addedAt: .epoch, author: "")
         self.init(checked: clusterID, 0, [entry], .unkeyed)
@@ -97,16 +97,16 @@ package struct KeyRing: Equatable, Sendable {
     package subscript(id: KeyID) -> Entry? { entries.first { $0.id == id } }
 
     /// The active key, which encrypts.
-    package var usedKey: SecretKey {
+    package var activeKey: SecretKey {
         guard let entry = self[used] else { preconditionFailure("key \(used) is not in its ring") }
         return entry.key
     }
 
-    package func duty(of id: KeyID) -> Duty? {
-        guard let place = entries.firstIndex(where: { $0.id == id }),
+    package func stage(of id: KeyID) -> Stage? {
+        guard let index = entries.firstIndex(where: { $0.id == id }),
             let current = entries.firstIndex(where: { $0.id == used })
         else { return nil }
-        return place == current ? .used : place > current ? .waiting : .retired
+        return index == current ? .used : index > current ? .waiting : .retired
     }
 
     /// 16 hexadecimal digits that identify the cluster and reveal nothing about its keys.
@@ -126,7 +126,7 @@ package struct KeyRing: Equatable, Sendable {
         at now: Instant,
         by author: String
     ) throws(KeyRingError) -> (ring: KeyRing, id: KeyID) {
-        if let waiting = entries.last, duty(of: waiting.id) == .waiting {
+        if let waiting = entries.last, stage(of: waiting.id) == .waiting {
             return (self, waiting.id)
         }
         return try appending(key, behind: entries, at: now, by: author)
@@ -140,7 +140,7 @@ package struct KeyRing: Equatable, Sendable {
         at now: Instant,
         by author: String
     ) throws(KeyRingError) -> (ring: KeyRing, id: KeyID) {
-        let kept = entries.filter { duty(of: $0.id) != .waiting }
+        let kept = entries.filter { stage(of: $0.id) != .waiting }
         return try appending(key, behind: kept, at: now, by: author)
     }
 

@@ -17,7 +17,7 @@ package struct MemberRemoval: Equatable, Sendable {
     /// Whether the removal still applies to a member that holds `ring`.
     func bars(_ ring: KeyRing) -> Bool { ring.version <= ringVersion }
 
-    static func refusal(of name: NodeName) -> MemberError {
+    static func removedError(of name: NodeName) -> MemberError {
         MemberError(
             "\(name) was removed from the cluster. To come back it needs today's keys: "
                 + "rota cluster invite"

@@ -75,11 +75,11 @@ package struct MemberOptions: Sendable {
     /// Reads and checks the shared options.
     package init(_ invocation: Invocation) throws(MemberError) {
         let name = try Self.name(invocation.text("name"))
-        let dataFolder = try Self.needed("data", "as in --data /var/lib/rota", invocation)
+        let dataFolder = try Self.required("data", "as in --data /var/lib/rota", invocation)
         let storeURL = try Self.storeURL(invocation)
         let listen = try Self.address("listen", invocation)
         let gossip = try Self.address("gossip", invocation)
-        let keyFile = try Self.needed(
+        let keyFile = try Self.required(
             "cluster-key-file",
             "made by: rota-master key generate > cluster.key",
             invocation
@@ -99,8 +99,8 @@ package struct MemberOptions: Sendable {
             )
         }
         settings.join = invocation.texts("join")
-        if let odd = settings.join.first(where: { SocketAddress.split($0) == nil }) {
-            throw MemberError("--join is \(odd.quoted). Write HOST:PORT, as in web1:8473")
+        if let invalid = settings.join.first(where: { SocketAddress.split($0) == nil }) {
+            throw MemberError("--join is \(invalid.quoted). Write HOST:PORT, as in web1:8473")
         }
         settings.advertise = try invocation.text("advertise").map(Self.advertised)
         settings.tls = try TLSSettings(invocation)
@@ -156,7 +156,7 @@ package struct MemberOptions: Sendable {
     /// The store's URL, as given by ``storeOptions``.
     package static func storeURL(_ invocation: Invocation) throws(MemberError) -> String {
         guard let path = invocation.text("store-file") else {
-            return try needed("store", "as in sqlite:///var/lib/rota/store.db", invocation)
+            return try required("store", "as in sqlite:///var/lib/rota/store.db", invocation)
         }
         guard invocation.text("store") == nil else {
             throw MemberError("--store and --store-file are both there. Leave one out")
@@ -180,16 +180,16 @@ package struct MemberOptions: Sendable {
         }
         let scheme = "sqlite://"
         guard text.hasPrefix(scheme), text.contains(where: \.isWhitespace) else { return text }
-        let (place, former) = (text.dropFirst(scheme.count), text.filter { !$0.isWhitespace })
+        let (location, former) = (text.dropFirst(scheme.count), text.filter { !$0.isWhitespace })
         let old = String(former.dropFirst(scheme.count))
-        guard !FileStore.exists(String(place)), FileStore.exists(old) else { return text }
+        guard !FileStore.exists(String(location)), FileStore.exists(old) else { return text }
         throw MemberError(
-            "--\(option) \(path) says \(place), which is not there, but \(old) is: earlier "
+            "--\(option) \(path) says \(location), which is not there, but \(old) is: earlier "
                 + "releases left out the blanks. Write \(former), or stop all members and move it"
         )
     }
 
-    private static func needed(
+    private static func required(
         _ option: String,
         _ remedy: String,
         _ invocation: Invocation

@@ -89,7 +89,7 @@ package struct MemberServices: Sendable {
             try await store.object(MemberDocument.key(of: plan.member.name))
         }
         if MemberRemoval(record)?.bars(keys.ring) == true {
-            throw MemberRemoval.refusal(of: plan.member.name)
+            throw MemberRemoval.removedError(of: plan.member.name)
         }
         let gossip = try GossipDriver(
             settings: settings(plan, keys),
@@ -106,7 +106,7 @@ package struct MemberServices: Sendable {
             tailer: tailer,
             gossip: gossip,
             keys: KeyManager(
-                place: KeyManager.Place(
+                local: KeyManager.Place(
                     name: plan.member.name,
                     folder: folder,
                     identity: try KeyFiles.identity(in: folder)

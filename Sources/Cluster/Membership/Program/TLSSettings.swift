@@ -75,8 +75,8 @@ package struct TLSSettings: Sendable {
         guard authorityFile != nil || (ownFiles != nil && authorityKeyFile == nil) else {
             throw MemberError("--\(given.name) needs --tls-authority. Name the authority's file")
         }
-        if let odd = names.first(where: { !Self.isHost($0) }) {
-            throw MemberError("--tls-name is \(odd.quoted). Write a name or address without a port")
+        if let invalid = names.first(where: { !Self.isHost($0) }) {
+            throw MemberError("--tls-name is \(invalid.quoted). Write a name or address without a port")
         }
         guard names.count <= Self.hostLimit / 2 else {
             throw MemberError(

@@ -26,7 +26,7 @@ struct KeyRoutes: Sendable {
     private func list() async -> KeyListing {
         let ring = master.keys.keys.ring
         let holders = await KeyHolders.fetch(master)
-        let keys = SealedRing(ring, to: [:]).labels.map { label in
+        let keys = EncryptedRing(ring, to: [:]).labels.map { label in
             var key = KeyView()
             key.head = KeyHead(label.id, fingerprint: label.fingerprint, in: ring)
             key.added = label.addedAt == .epoch ? nil : label.addedAt
@@ -187,7 +187,7 @@ extension KeyHead {
         self.init()
         id = Int(key.rawValue)
         self.fingerprint = fingerprint
-        switch ring.duty(of: key) {
+        switch ring.stage(of: key) {
         case .waiting: state = OpenEnum(.waiting)
         case .used: state = OpenEnum(.used)
         case .retired, nil: state = OpenEnum(.retired)

@@ -64,7 +64,7 @@ struct InvitationRoutes: Sendable {
         let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
         if role != nil { _ = try authority() }
         let end = master.clock.now.advanced(by: lifetime)
-        let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.usedKey) }
+        let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.activeKey) }
         let invitation = Invitation(
             address: master.address,
             authority: try trustedCertificate(),
@@ -95,7 +95,7 @@ struct InvitationRoutes: Sendable {
         let ticket: Ticket
         do throws(InvitationError) {
             ticket = try Ticket(options.ticket)
-            try ticket.check(key: ring.usedKey, at: master.clock.now)
+            try ticket.check(key: ring.activeKey, at: master.clock.now)
         } catch {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }

@@ -8,7 +8,7 @@ package import Vocabulary
 ///
 /// The ring is encrypted with a one-time key, and that key is encrypted for each member's identity.
 /// The keys' non-secret metadata is stored alongside in plaintext.
-package struct SealedRing: Equatable, Sendable {
+package struct EncryptedRing: Equatable, Sendable {
     /// The non-secret metadata of a key.
     package struct Label: Equatable, Sendable {
         package let id: KeyID
@@ -17,7 +17,7 @@ package struct SealedRing: Equatable, Sendable {
         package let author: String
     }
 
-    fileprivate struct Letter: Equatable, Sendable {
+    fileprivate struct WrappedKey: Equatable, Sendable {
         let identity: PublicIdentity
         let box: [UInt8]
     }
@@ -29,8 +29,8 @@ package struct SealedRing: Equatable, Sendable {
     /// The cluster's fingerprint.
     package let cluster: String
     package let labels: [Label]
-    private let sealed: [UInt8]
-    private let letters: [NodeName: Letter]
+    private let encrypted: [UInt8]
+    private let wrappedKeys: [NodeName: WrappedKey]
 
     /// Encrypts `ring` for `recipients`.
     package init(_ ring: KeyRing, to recipients: [NodeName: PublicIdentity]) {
@@ -45,39 +45,39 @@ package struct SealedRing: Equatable, Sendable {
                 author: $0.author
             )
         }
-        let once = SecretKey.random()
+        let oneTimeKey = SecretKey.random()
         let nonce = SecureRandom.bytes(Sealer.nonceLength)
-        sealed = Sealer.seal(
+        encrypted = Sealer.seal(
             Array(ring.text.utf8),
             behind: nonce,
             nonce: nonce,
             additional: Self.binding(version, cluster),
-            key: once
+            key: oneTimeKey
         )
-        letters = recipients.compactMapValues { identity in
-            identity.seal(Array(once.base64.utf8)).map { Letter(identity: identity, box: $0) }
+        wrappedKeys = recipients.compactMapValues { identity in
+            identity.seal(Array(oneTimeKey.base64.utf8)).map { WrappedKey(identity: identity, box: $0) }
         }
     }
 
     /// The members for which the ring was encrypted.
-    package var recipients: [NodeName: PublicIdentity] { letters.mapValues(\.identity) }
+    package var recipients: [NodeName: PublicIdentity] { wrappedKeys.mapValues(\.identity) }
 
     /// Decrypts the ring as the member `name`.
     ///
     /// - Returns: `nil` if it was not encrypted for that identity.
-    package func opened(
+    package func decrypted(
         by identity: Identity,
         of name: NodeName
     ) throws(KeyRingError) -> KeyRing? {
-        guard let letter = letters[name], letter.identity == identity.publicHalf else { return nil }
-        guard let text = identity.open(letter.box),
-            let once = ifValid({ try SecretKey(base64: String(decoding: text, as: UTF8.self)) }),
-            sealed.count > Sealer.nonceLength,
+        guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicHalf else { return nil }
+        guard let text = identity.open(wrapped.box),
+            let oneTimeKey = ifValid({ try SecretKey(base64: String(decoding: text, as: UTF8.self)) }),
+            encrypted.count > Sealer.nonceLength,
             let plain = Sealer.open(
-                sealed[Sealer.nonceLength...],
-                nonce: Array(sealed[..<Sealer.nonceLength]),
+                encrypted[Sealer.nonceLength...],
+                nonce: Array(encrypted[..<Sealer.nonceLength]),
                 additional: Self.binding(version, cluster),
-                key: once
+                key: oneTimeKey
             )
         else { throw .unreadable("the store's ring is damaged") }
         let ring = try KeyRing(text: String(decoding: plain, as: UTF8.self))
@@ -96,11 +96,11 @@ package struct SealedRing: Equatable, Sendable {
     private enum Key: String { case version, use, cluster, keys, sealed, letters }
 
     package var body: [UInt8] {
-        let boxes = letters.map { ($0.text, $1.value) }
+        let boxes = wrappedKeys.map { ($0.text, $1.value) }
         let body: KeyedMapping<Key> = [
             .version: .integer(version), .use: .integer(Int64(used.rawValue)),
             .cluster: .string(cluster), .keys: .array(labels.map(\.value)),
-            .sealed: .string(Base64.text(sealed)),
+            .sealed: .string(Base64.text(encrypted)),
             .letters: .object(Dictionary(uniqueKeysWithValues: boxes)),
         ]
         return JSON.bytes(body.value)
@@ -111,22 +111,22 @@ package struct SealedRing: Equatable, Sendable {
         guard let version = body[.version]?.integer,
             let used = body[.use]?.integer.flatMap(UInt8.init(exactly:)),
             let cluster = body[.cluster]?.string,
-            let sealed = body[.sealed]?.string.flatMap(Base64.bytes)
+            let encrypted = body[.sealed]?.string.flatMap(Base64.bytes)
         else { throw .unreadable("the store's ring is of another form; run one release") }
         self.version = version
         self.used = KeyID(used)
         self.cluster = cluster
-        self.sealed = sealed
+        self.encrypted = encrypted
         labels = (body[.keys]?.array ?? []).compactMap { Label($0) }
-        var letters: [NodeName: Letter] = [:]
-        for (name, letter) in body[.letters]?.object ?? [:] {
-            letters[NodeName(name)] = Letter(letter)
+        var wrappedKeys: [NodeName: WrappedKey] = [:]
+        for (name, wrapped) in body[.letters]?.object ?? [:] {
+            wrappedKeys[NodeName(name)] = WrappedKey(wrapped)
         }
-        self.letters = letters
+        self.wrappedKeys = wrappedKeys
     }
 }
 
-extension SealedRing.Label {
+extension EncryptedRing.Label {
     private enum Key: String { case id, fingerprint, added, by }
 
     fileprivate var value: Value {
@@ -149,20 +149,20 @@ extension SealedRing.Label {
     }
 }
 
-extension SealedRing.Letter {
+extension EncryptedRing.WrappedKey {
     private enum Key: String { case identity, box }
 
     fileprivate var value: Value {
-        let letter: KeyedMapping<Key> = [
+        let wrapped: KeyedMapping<Key> = [
             .identity: .string(identity.base64), .box: .string(Base64.text(box)),
         ]
-        return letter.value
+        return wrapped.value
     }
 
     fileprivate init?(_ value: Value) {
-        let letter = KeyedMapping<Key>(value)
-        guard let identity = letter[.identity]?.string.flatMap(PublicIdentity.init(base64:)),
-            let box = letter[.box]?.string.flatMap(Base64.bytes)
+        let wrapped = KeyedMapping<Key>(value)
+        guard let identity = wrapped[.identity]?.string.flatMap(PublicIdentity.init(base64:)),
+            let box = wrapped[.box]?.string.flatMap(Base64.bytes)
         else { return nil }
         self.init(identity: identity, box: box)
     }

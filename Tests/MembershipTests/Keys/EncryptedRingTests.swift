@@ -7,8 +7,8 @@ import Vocabulary
 @Suite struct `A stored ring` {
     private let identity = String(repeating: "A", count: 43) + "="
 
-    private func ring(_ body: String) throws -> SealedRing {
-        try SealedRing(body: Array(body.utf8))
+    private func ring(_ body: String) throws -> EncryptedRing {
+        try EncryptedRing(body: Array(body.utf8))
     }
 
     @Test func `is written as it was read`() throws {
