@@ -23,7 +23,7 @@ import Vocabulary
         message.isTest = true
         message.tries = 2
         message.mayBeSent = true
-        message.answer = "HTTP 503"
+        message.response = "HTTP 503"
         let shown = MessageView(message).value
         for (name, stored) in try #require(message.value.object) {
             #expect(shown[name] == stored, "\(name)")

@@ -100,8 +100,8 @@ struct AlertChecker {
             "\($0)" < "\($1)"
         }) where topic.kind != .storeTrouble {
             let incident = list[topic]
-            let isTold = words[topic]?.message.isBadNews == true
-            if topic.kind.subject == .member, let incident, incident.wellSince == nil {
+            let isTold = words[topic]?.message.isFiringAlert == true
+            if topic.kind.subject == .member, let incident, incident.healthySince == nil {
                 report("A1", topic.subject, at: now, "is well, and listed as \(topic.kind)")
             }
             if [.failed, .lost].contains(topic.kind) { check(topic, incident, isTold: isTold) }
@@ -124,7 +124,7 @@ struct AlertChecker {
                     && (!job.spec.route.isFixed || job.spec.route == .node(node.name))
             }
             let open = [Incident.Kind.late, .noNode].filter {
-                list[.init($0, of: key)].map { $0.wellSince == nil } == true
+                list[.init($0, of: key)].map { $0.healthySince == nil } == true
             }
             let changed = world.store.model.object(key).map { world.time(of: $0.updatedAt) } ?? now
             guard now - changed > .seconds(30) else { continue }
@@ -160,12 +160,12 @@ struct AlertChecker {
         }
         guard world.job(key) != nil else { return }
         if let spell = spells[topic]?.last, spell.until == nil {
-            if incident == nil || incident?.wellSince != nil {
+            if incident == nil || incident?.healthySince != nil {
                 report("A1", topic.subject, at: now, "is \(topic.kind), and not in the list")
             } else if lasted > Self.patience, !isTold {
                 report("A2", topic.subject, at: now, "is \(topic.kind), and nobody was told")
             }
-        } else if let incident, incident.wellSince == nil || lasted > .minutes(61) {
+        } else if let incident, incident.healthySince == nil || lasted > .minutes(61) {
             report("A1", topic.subject, at: now, "is well, and listed as \(topic.kind)")
         }
     }
@@ -194,7 +194,7 @@ struct AlertChecker {
             guard [.failed, .lost].contains(alert.kind), !replaced.contains(alert.subject) else {
                 continue
             }
-            if message.isBadNews, retried.contains(RunID(message.run)) {
+            if message.isFiringAlert, retried.contains(RunID(message.run)) {
                 report("A5", alert.subject, at: time, "is told as \(alert.kind), and was retried")
             }
             let ends = (spells[topic] ?? []).compactMap(\.until)

@@ -91,7 +91,7 @@ final class Alerting {
 
     /// Carries a request to its provider; answers what comes back, and after how long.
     func request(_ message: Message, from node: Int) -> (attempt: Attempt, after: Int64) {
-        guard closed != node else { return (.hostFault(.later, "no route"), 1) }
+        guard closed != node else { return (.hostFailure(.later, "no route"), 1) }
         let weather = weather[message.address.channel] ?? .takes
         if weather == .takes || weather == .swallows {
             arrivals.append(

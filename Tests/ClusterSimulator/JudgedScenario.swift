@@ -80,7 +80,7 @@ package struct JudgedScenario {
     private var problems: [String] {
         let notifier = NotifierRecord(world.store.model.ledger[MessageKeys.notifier])
         return world.storedIncidents.filter {
-            $0.isListed && ($0.wellSince == nil || $0.isUnstable)
+            $0.isListed && ($0.healthySince == nil || $0.isUnstable)
         }
         .map { "\($0.topic.kind) \($0.topic.subject)" }
             + notifier.troubles(since: world.epoch, at: world.storeClock).map(\.what.text)

@@ -191,7 +191,7 @@ extension World {
         switch event {
         case .claimed(let run): return .started(run)
         case .skipped(let uid, let name, let range):
-            return .skipped(SkippedInstants(range, of: name, uid: uid, job: spec, at: time))
+            return .skipped(SkippedTimes(range, of: name, uid: uid, job: spec, at: time))
         case .ended(let run, var consequence):
             if mutant == .retryGuessed, !run.cause.isPart { consequence = .unrecorded }
             if mutant == .partForWhole, consequence == .shardsPending { consequence = .finished(run.state) }

@@ -43,7 +43,7 @@ extension Desk {
         var machine = AlertMachine([try await parts.operations.incident(about: run, caller)])
         machine.rules = try await parts.operations.messageRules(caller)
         var alerts = minutes.flatMap {
-            machine.tell(at: parts.clock.now.advanced(by: .seconds(60 * $0)), silences: []) {
+            machine.takeMessages(at: parts.clock.now.advanced(by: .seconds(60 * $0)), silences: []) {
                 _,
                 _ in 0
             }

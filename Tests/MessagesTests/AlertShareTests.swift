@@ -53,8 +53,8 @@ extension AlertMachine {
     fileprivate mutating func rounds(atMost limit: Int = 100) -> [[Message]] {
         let now = start.advanced(by: .seconds(60))
         var rounds: [[Message]] = []
-        while rounds.count < limit, hasNews(at: now, offset: { _, _ in 0 }) {
-            rounds.append(tell(at: now, silences: []) { _, _ in 0 })
+        while rounds.count < limit, hasDueMessages(at: now, offset: { _, _ in 0 }) {
+            rounds.append(takeMessages(at: now, silences: []) { _, _ in 0 })
             let known = rules
             self = Self(incidents.values.compactMap { Incident($0.value) })
             rules = known
@@ -71,7 +71,7 @@ extension AlertMachine {
         let rounds = alerts.rounds()
         #expect(rounds.first?.contains { $0.tenant == "bank" } == true)
         for round in rounds {
-            #expect(round.reduce(0) { $0 + $1.size } < AlertMachine.tenantShare + 10_000)
+            #expect(round.reduce(0) { $0 + $1.size } < AlertMachine.tenantByteBudget + 10_000)
         }
         let told = rounds.joined().filter { $0.tenant == "shop" }.map(\.address.recipient)
         #expect(told.count == 400 && Set(told).count == 400)
@@ -94,7 +94,7 @@ extension AlertMachine {
         alerts.fail("backup", in: "shop")
         let told = alerts.rounds(atMost: 30).joined().count
         let incident = try #require(alerts.incidents.values.first)
-        #expect(incident.isFull && (1_000..<2_000).contains(told))
+        #expect(incident.isAudienceFull && (1_000..<2_000).contains(told))
         #expect(JSON.bytes(incident.value).count < Incident.audienceBytes + 1_000)
         #expect(alerts.rounds().isEmpty)
     }

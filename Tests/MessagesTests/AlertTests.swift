@@ -47,7 +47,7 @@ private func run(
 extension AlertMachine {
     /// Takes in an end as a member of 0.2.0 tells it.
     mutating func ended(_ run: RunRecord, of job: JobSpec?) {
-        ended(RunEnd(run, .unrecorded, job: job))
+        handleEnd(RunEnd(run, .unrecorded, job: job))
     }
 
     fileprivate init(policy: [String: Value]) {
@@ -66,7 +66,7 @@ extension AlertMachine {
         let known = rules
         self = Self(incidents.values.compactMap { Incident($0.value) })
         rules = known
-        return tell(at: at(second), silences: silences) { _, _ in 3_600 }.map {
+        return takeMessages(at: at(second), silences: silences) { _, _ in 3_600 }.map {
             $0.address.recipient + ($0.alert?.isRecovery == true ? " ok" : "")
         }
     }
@@ -88,7 +88,7 @@ extension AlertMachine {
                 TemplateSpec(lenient: ["title": "mine", "text": .string(text)]),
                 language: nil
             )
-            return AlertWords(language: .english).document(of: incident, by: template).title
+            return AlertRenderer(language: .english).document(of: incident, by: template).title
         }
         #expect(title(repeats: 300) == "mine")
         #expect(title(repeats: 400).hasPrefix("FAILED backup: xxx"))
@@ -124,11 +124,11 @@ extension AlertMachine {
         var alerts = AlertMachine(policy: ["when": "not-started"])
         var other = run(.succeeded, 1)
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .misfire)
-        alerts.skipped(.init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60)))
-        alerts.started(other)
+        alerts.handleSkip(.init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60)))
+        alerts.handleStart(other)
         #expect(alerts.heard(61) == ["ada"])
         other.claimedAt = at(120)
-        alerts.started(other)
+        alerts.handleStart(other)
         #expect(alerts.heard(121) == ["ada ok"])
     }
 
@@ -203,10 +203,10 @@ extension AlertMachine {
     @Test func `of a job that keeps overlapping are one incident`() {
         var (alerts, slow) = (AlertMachine(policy: ["when": "not-started"]), run(.succeeded, 90))
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .overlap)
-        alerts.skipped(.init(skip, of: slow.name, uid: slow.key.job, job: plainJob, at: at(60)))
+        alerts.handleSkip(.init(skip, of: slow.name, uid: slow.key.job, job: plainJob, at: at(60)))
         #expect(alerts.heard(90, after: slow) == ["ada"])
         (slow.claimedAt, slow.finishedAt) = (at(120), at(130))
-        alerts.started(slow)
+        alerts.handleStart(slow)
         #expect(alerts.heard(120) == [])
         #expect(alerts.heard(130, after: slow) == ["ada ok"])
     }
@@ -215,8 +215,8 @@ extension AlertMachine {
     func `that were refused count as untold`(next: RunState) {
         var alerts = AlertMachine(policy: [:])
         alerts.ended(run(.failed, 0), of: plainJob)
-        for message in alerts.tell(at: start, silences: [], offset: { _, _ in 0 }) {
-            alerts.unheard(message, at: start)
+        for message in alerts.takeMessages(at: start, silences: [], offset: { _, _ in 0 }) {
+            alerts.handleUndelivered(message, at: start)
         }
         #expect(alerts.heard(1) == [])
         #expect(alerts.heard(2, after: run(next, 2)) == (next == .failed ? ["ada"] : []))
@@ -246,7 +246,7 @@ extension AlertMachine {
             for name in names.dropFirst(second * 17).prefix(17) {
                 alerts.ended(run(.failed, second, name), of: plainJob)
             }
-            queue.messages += alerts.tell(at: at(second), silences: []) { _, _ in 0 }
+            queue.messages += alerts.takeMessages(at: at(second), silences: []) { _, _ in 0 }
             guard let delivery = queue.start(channel(.wecom), at: at(second)) else { continue }
             texts.append(delivery.channel.text(delivery.message.document, .markdown))
             _ = queue.finish(Attempt(.sent, ""), of: .wecom, at: at(second))
@@ -263,7 +263,7 @@ extension AlertMachine {
         _ = queue.start(channel(.mail), at: start)
         #expect(queue.withdraw([message().id]) == [])
         let ended = queue.finish(Attempt(.unknown, ""), of: .mail, at: start)
-        #expect(ended.map(\.state) == [.withdrawn] && !ended[0].beginsAnew(in: "R2"))
+        #expect(ended.map(\.state) == [.withdrawn] && !ended[0].needsResend(in: "R2"))
     }
 
     @Test func `get no two texts under one key`() throws {
@@ -284,7 +284,7 @@ extension AlertMachine {
     @Test func `keep to the rate from one notifier to the next`() {
         var queue = ChannelQueue()
         let sent = [0, 1, 2, 59, 62].map { second in
-            queue = ChannelQueue(pace: queue.pace)
+            queue = ChannelQueue(sendRate: queue.sendRate)
             queue.messages = [message()]
             return queue.start(channel(.webhook, ["rate": 2]), at: at(second)) != nil
         }
@@ -306,7 +306,7 @@ extension AlertMachine {
         var (alerts, queue) = (AlertMachine(), ChannelQueue())
         alerts.rules = rules([:], type: "pagerduty")
         for each in [run(.failed, 0), run(.succeeded, 1)] { alerts.ended(each, of: plainJob) }
-        queue.messages = alerts.tell(at: start, silences: []) { _, _ in 0 }
+        queue.messages = alerts.takeMessages(at: start, silences: []) { _, _ in 0 }
         _ = queue.start(channel(.pagerduty), at: start)
         _ = queue.finish(Attempt(.later, ""), of: .pagerduty, at: start)
         #expect(queue.start(channel(.pagerduty), at: at(1)) == nil)

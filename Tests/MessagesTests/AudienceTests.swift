@@ -40,7 +40,7 @@ private func machine(_ policy: [String: Value], owner: String = "ada@x.example")
 
 extension AlertMachine {
     fileprivate mutating func told(minute: Int) -> [Message] {
-        tell(at: at(minute: minute), silences: []) { _, _ in 0 }
+        takeMessages(at: at(minute: minute), silences: []) { _, _ in 0 }
     }
 }
 
@@ -113,7 +113,7 @@ extension AlertMachine {
         var machine = machine(["escalate": ladder])
         let sent = (0...20).flatMap { machine.told(minute: $0) }
         try #require(sent.count == 2)
-        machine.unheard(sent[0], at: at(minute: 20))
+        machine.handleUndelivered(sent[0], at: at(minute: 20))
         let incident = try #require(machine.incidents.values.first)
         #expect(Set(machine.rules.addressees(of: incident)) == Set(sent.map(\.address)))
         #expect(incident.alertIDs(to: sent[0].address, count: 9).last == sent[0].id)
@@ -121,7 +121,7 @@ extension AlertMachine {
     }
 
     @Test func `link to it while it is open, and else to its run`() throws {
-        let words = AlertWords(
+        let words = AlertRenderer(
             language: nil,
             origin: AlertOrigin(name: nil, console: "https://r.example")
         )
@@ -130,7 +130,7 @@ extension AlertMachine {
         let page = "https://r.example/#/incident/\(incident.id)?tenant=acme&job=report&run=\(run)"
         #expect(words.document(of: incident, by: nil).links.map(\.value) == [page])
         for document in [
-            words.end(of: incident), words.document(of: incident, by: nil, isNotice: true),
+            words.closingDocument(of: incident), words.document(of: incident, by: nil, isNotice: true),
         ] {
             #expect(document.links.map(\.value) == ["https://r.example/#/run/\(run)?tenant=acme"])
         }

@@ -138,7 +138,7 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
         #expect(tries.map(\.outcome) == [.refused, .refused, .later, .later, .later])
         #expect(tries[3].pause == .seconds(7))
         #expect(
-            !(tries[0].answer + way.masked.request(message(), at: start).text).contains("hunter")
+            !(tries[0].response + way.masked.request(message(), at: start).text).contains("hunter")
         )
     }
 

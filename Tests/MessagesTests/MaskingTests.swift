@@ -10,11 +10,11 @@ import Vocabulary
     ])
     func `shows a secret in none of its forms`(form: String) {
         let way = channel(.http, ["url": "https://host", "secret": #"a/b&c"d e"#])
-        #expect(way.covered("bad key <\(form)>") == "bad key <***>")
+        #expect(way.masking("bad key <\(form)>") == "bad key <***>")
     }
 
     @Test func `shows no rest of a secret that holds another`() {
         let way = channel(.dingtalk, ["url": "https://host/hunter2-and-more", "secret": "hunter2"])
-        #expect(way.covered("no hunter2-and-more at host") == "no *** at host")
+        #expect(way.masking("no hunter2-and-more at host") == "no *** at host")
     }
 }

@@ -35,7 +35,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         ] as [(String, Int?)]
     )
     func `may ask for quiet until a date`(date: String, seconds: Int?) {
-        let answer = ChannelAnswer(status: 503, body: "", retryAfter: date, at: start)
+        let answer = ChannelResponse(status: 503, body: "", retryAfter: date, at: start)
         #expect(hook.outcome(answer).pause == seconds.map { .seconds($0) })
     }
 
@@ -44,22 +44,22 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         ("<html><p>Sorry", "404 (a web page)"), ("<Code>7</Code>", "404 <Code>7</Code>"),
     ])
     func `is quoted without the markup of a web page`(body: String, quoted: String) {
-        #expect(hook.outcome(ChannelAnswer(status: 404, body: body)).answer == quoted)
+        #expect(hook.outcome(ChannelResponse(status: 404, body: body)).response == quoted)
     }
 
     @Test func `is final only where a webhook is gone`() {
-        let gone = ChannelAnswer(status: 410, body: "")
+        let gone = ChannelResponse(status: 410, body: "")
         #expect(hook.outcome(gone).isFinal && hook.outcome(gone).outcome == .refused)
-        #expect(!hook.outcome(ChannelAnswer(status: 404, body: "")).isFinal)
+        #expect(!hook.outcome(ChannelResponse(status: 404, body: "")).isFinal)
         #expect(!channel(.slack, ["url": "http://127.0.0.1:9"]).outcome(gone).isFinal)
     }
 
     @Test func `of several replicas counts as that which came furthest`() {
-        let denied = Attempt.hostFault(.refused, "denied")
+        let denied = Attempt.hostFailure(.refused, "denied")
         let taken = Attempt(ofReplicas: [denied, Attempt(.sent, "200")])
         #expect(taken == Attempt(.sent, "1 of 2 replicas took it: 200"))
         let untaken = Attempt(ofReplicas: [denied, Attempt(.later, "503")])
-        #expect(untaken == .hostFault(.later, "0 of 2 replicas took it: 503"))
+        #expect(untaken == .hostFailure(.later, "0 of 2 replicas took it: 503"))
     }
 }
 

@@ -40,9 +40,9 @@ import Vocabulary
 
     @Test func `forget a pause from the future, so that it does not come back`() {
         var queue = putOff(for: .seconds(60))
-        #expect(queue.isRested(at: dayBefore))
+        #expect(queue.isLimiterIdle(at: dayBefore))
         _ = queue.start(channel(.mail), at: dayBefore)
-        #expect(queue.isRested(at: start))
+        #expect(queue.isLimiterIdle(at: start))
     }
 
     @Test func `keep the longest pause that a provider can ask for`() {

@@ -46,7 +46,7 @@ import Vocabulary
             second += 100
             var run = run
             run.finishedAt = now
-            alerts.ended(RunEnd(run, consequence ?? .finished(run.state), job: job, schedule: schedule))
+            alerts.handleEnd(RunEnd(run, consequence ?? .finished(run.state), job: job, schedule: schedule))
             let stored = alerts.incidents.values.compactMap { Incident($0.value) }
             #expect(
                 Dictionary(uniqueKeysWithValues: stored.map { ($0.id, $0) }) == alerts.incidents
@@ -60,8 +60,8 @@ import Vocabulary
         mutating func skip(_ reason: SkipReason, step: FlowStep? = nil) {
             second += 100
             let range = SkipRange(from: start, through: now, count: 1, reason: reason)
-            alerts.skipped(
-                SkippedInstants(range, of: name, uid: uid, job: job, step: step, at: now)
+            alerts.handleSkip(
+                SkippedTimes(range, of: name, uid: uid, job: job, step: step, at: now)
             )
         }
     }
@@ -166,7 +166,7 @@ import Vocabulary
         var story = Story()
         var end = RunEnd(story.run(.killed, fence: 1), .finished(.killed), job: story.job)
         end.isDrained = true
-        story.alerts.ended(end)
+        story.alerts.handleEnd(end)
         #expect(story.open == [.lost])
         story.end(.succeeded, fence: 2)
         #expect(story.open == [])
@@ -176,7 +176,7 @@ import Vocabulary
         var story = Story()
         story.end(.failed, fence: 1)
         let incident = try #require(story.alerts.incidents.values.first)
-        let values = AlertWords(language: nil).document(of: incident, by: nil).fields.map(\.value)
+        let values = AlertRenderer(language: nil).document(of: incident, by: nil).fields.map(\.value)
         #expect(values.contains("rota incident ack \(incident.id) --tenant acme"))
     }
 
@@ -203,7 +203,7 @@ import Vocabulary
         let incident = try #require(
             story.alerts.incidents.values.first { $0.topic.kind == .tooLong }
         )
-        let end = AlertWords(language: .english).end(of: incident)
+        let end = AlertRenderer(language: .english).closingDocument(of: incident)
         #expect(end.title == title + " (was TOO LONG)")
         #expect(end.text.contains("timed-out") == (state == .timedOut))
     }
@@ -250,7 +250,7 @@ import Vocabulary
         story.job.flow.after = ["first": .succeeded]
         story.skip(.paused)
         #expect(story.alerts.incidents.values.map(\.isListed) == [false])
-        story.alerts.note(isPaused: false, of: .init(.notStarted, of: story.name))
+        story.alerts.record(isPaused: false, of: .init(.notStarted, of: story.name))
         #expect(story.alerts.incidents.values.map(\.isListed) == [true])
     }
 

@@ -22,7 +22,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         message.showsOutput = true
         message.due = second(2)
         message.tries = 3
-        message.answer = "503"
+        message.response = "503"
         message.receiptURL = "u"
         let stored = #"""
             {"alert":{"incident":"i1","kind":"too-long","recovered":true,"subject":"s"},\#
@@ -128,13 +128,13 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         func uptime(_ seconds: Int) -> MonotonicInstant { .init(sinceBoot: .seconds(seconds)) }
         var delivery = Delivery(message(), by: .sendmail)
         #expect(Delivery(delivery.value(leavingAt: uptime(1)), arrivingAt: uptime(2)) == delivery)
-        #expect(delivery.lapse(at: uptime(1)) == nil)
+        #expect(delivery.expiredAttempt(at: uptime(1)) == nil)
         delivery.deadline = uptime(100)
         #expect(delivery.value["deadline"] == 100_000 && Delivery(delivery.value) == delivery)
         let passed = Delivery(delivery.value(leavingAt: uptime(94)), arrivingAt: uptime(5_000))
         #expect(passed?.deadline == uptime(5_006))
-        #expect(delivery.lapse(at: uptime(99)) == nil)
-        #expect(delivery.lapse(at: uptime(100))?.outcome == .later)
+        #expect(delivery.expiredAttempt(at: uptime(99)) == nil)
+        #expect(delivery.expiredAttempt(at: uptime(100))?.outcome == .later)
     }
 
     @Test func `of an incident has whom it has told`() throws {
@@ -142,10 +142,10 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         incident.labels = ["l"]
         incident.count = 2
         incident.closed = second(2)
-        incident.progress = ["p": .init(levels: 4, toldAt: second(3))]
+        incident.progress = ["p": .init(levels: 4, notifiedAt: second(3))]
         incident.listeners = [.init(address: address, policy: "p", since: second(4))]
-        incident.untold = [.init(address: address, policy: "q", since: second(5))]
-        incident.isFull = true
+        incident.pendingListeners = [.init(address: address, policy: "q", since: second(5))]
+        incident.isAudienceFull = true
         incident.rounds = 3
         let stored = #"""
             {"closed":"1970-01-01T00:00:02Z","count":2,"facts":{"reason":"why"},"full":true,\#

@@ -20,7 +20,7 @@ import Vocabulary
     @Test func `of a channel that came without its secrets takes no job's mail`() {
         let mail: Value = ["type": "mail", "url": "smtp://a.example:25", "from": "r@a.example"]
         var rules = MessageRules()
-        let lost: Value = ["spec": mail, "sealed": .string(Channel.lostSeal)]
+        let lost: Value = ["spec": mail, "sealed": .string(Channel.lostCiphertext)]
         rules.add(ObjectKey(tenant: "t", kind: .channel, name: "a"), body: lost)
         #expect(rules.mailChannel == nil)
         rules.add(ObjectKey(tenant: "t", kind: .channel, name: "b"), body: ["spec": mail])

@@ -107,7 +107,7 @@ extension Workshop {
 
     private func opened() async throws -> Channel? {
         try await workshop.replica.messageRules(of: "acme")
-            .opened(key, by: workshop.fleet.vault)
+            .decrypted(key, by: workshop.fleet.vault)
     }
 
     @Test func `keeps nothing out, and sends nothing until they are written`() async throws {

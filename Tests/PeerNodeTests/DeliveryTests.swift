@@ -44,9 +44,9 @@ final class `A delivery to the runner`: Sendable {
 
     @Test func `is the host's fault without a runner, unless it is too late anyway`() async throws {
         let timely = await link().deliver(try delivery(within: .seconds(3_600)))
-        #expect(timely.outcome == .later && timely.isHostFault)
+        #expect(timely.outcome == .later && timely.isHostFailure)
         let late = await link().deliver(try delivery(within: .zero))
-        #expect(late.outcome == .later && !late.isHostFault)
+        #expect(late.outcome == .later && !late.isHostFailure)
     }
 
     @Test func `is kept from one of release 0.2.0 that would overlook a field`() async throws {
@@ -60,7 +60,7 @@ final class `A delivery to the runner`: Sendable {
         let spec: Value = ["type": "sendmail", "from": "Rota <rota@x.example>"]
         let attempt = await link.deliver(try delivery(by: spec))
         #expect(
-            attempt.outcome == .later && attempt.isHostFault && attempt.isHeldUp
+            attempt.outcome == .later && attempt.isHostFailure && attempt.isHeldUp
                 && runner.heard.isEmpty
         )
         await link.close()
@@ -87,13 +87,13 @@ final class `A delivery to the runner`: Sendable {
         let handed = try delivery(within: .seconds(3_600))
         runner.answerNextQuestion()
         let attempt = await link.deliver(handed)
-        #expect(attempt == .hostFault(.unknown, "the node's runner has not answered").heldUp)
+        #expect(attempt == .hostFailure(.unknown, "the node's runner has not answered").heldUp)
         #expect(runner.questions.count == 2)
         guard case .deliver(_, let heard) = runner.heard[0] else {
             Issue.record("it has heard \(runner.heard)")
             return
         }
-        #expect(heard.lapse(at: SystemClock.monotonic) != nil)
+        #expect(heard.expiredAttempt(at: SystemClock.monotonic) != nil)
         await link.close()
     }
 }
@@ -160,7 +160,7 @@ final class `The pulse of a runner`: Sendable {
     }
 
     @Test func `goes on to the next where the fault is that node's own`() async throws {
-        let denied = DeliveryRelay.Reply.tried(.hostFault(.refused, "denied"))
+        let denied = DeliveryRelay.Reply.tried(.hostFailure(.refused, "denied"))
         let sent = Attempt(.sent, "")
         #expect(try await offer([denied, .tooOld, .tried(sent)]) == (sent, 3))
         #expect(try await offer([denied]) == (Attempt(.refused, "denied"), 1))
@@ -168,7 +168,7 @@ final class `The pulse of a runner`: Sendable {
     }
 
     @Test func `goes no further once it may have been sent`() async throws {
-        let replies: [DeliveryRelay.Reply] = [.tried(.hostFault(.unknown, "hung")), .tooOld]
+        let replies: [DeliveryRelay.Reply] = [.tried(.hostFailure(.unknown, "hung")), .tooOld]
         #expect(try await offer(replies) == (Attempt(.unknown, "hung"), 1))
     }
 

@@ -42,7 +42,7 @@ import Vocabulary
 
     @Test(.needsRoot) func `runs as the tenant's user`() async throws {
         let attempt = try await send(for: "shop", under: "tenant shop user nobody")
-        #expect(attempt.outcome == .sent, "\(attempt.answer)")
+        #expect(attempt.outcome == .sent, "\(attempt.response)")
         #expect(folder.read("spool/mail")?.hasPrefix("nobody\n") == true)
     }
 
@@ -65,7 +65,7 @@ import Vocabulary
         words: String
     ) async throws {
         let attempt = try await send(for: "shop", under: rule)
-        #expect(attempt.outcome == .later && attempt.answer.contains(words), "\(attempt.answer)")
-        #expect(attempt.isHostFault && folder.read("spool/mail") == nil)
+        #expect(attempt.outcome == .later && attempt.response.contains(words), "\(attempt.response)")
+        #expect(attempt.isHostFailure && folder.read("spool/mail") == nil)
     }
 }

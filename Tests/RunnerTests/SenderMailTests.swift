@@ -60,7 +60,7 @@ import Vocabulary
     {
         let manner = try #require(MailServer.Manner(rawValue: word))
         let refused = try await send(at: manner, with: manner == .offers ? ["starttls": true] : [:])
-        #expect(refused.outcome == .later && refused.answer.contains("is not trusted"))
+        #expect(refused.outcome == .later && refused.response.contains("is not trusted"))
         let own = try await send(
             at: manner,
             with: ["authorities": .string(authority.file("ca.pem"))]
@@ -71,6 +71,6 @@ import Vocabulary
     @Test func `with authorities of its own never goes in clear`() async throws {
         let file = Value.string(authority.file("ca.pem"))
         let attempt = try await send(at: .offersNone, with: ["authorities": file])
-        #expect(attempt.outcome == .later && attempt.answer.contains("offers no STARTTLS"))
+        #expect(attempt.outcome == .later && attempt.response.contains("offers no STARTTLS"))
     }
 }

@@ -74,7 +74,7 @@ import Vocabulary
         for content in ["zebra-crossing", "postgres://ada:zebra@zebra-db/bank", address] {
             let attempt = try await test(["type": .string(type), "url": try file(content)])
             #expect(attempt.outcome == .refused && attempt.request.hasPrefix("POST ***"))
-            let shown = attempt.request + attempt.answer
+            let shown = attempt.request + attempt.response
             #expect(!shown.contains("zebra") && !shown.contains("127.0.0.1"), "\(shown)")
         }
     }
@@ -85,7 +85,7 @@ import Vocabulary
             ["type": "slack", "url": "secret:chat"],
             secrets: ["chat": address]
         )
-        #expect(attempt.request.hasPrefix("POST ***") && attempt.answer.contains("got /***"))
+        #expect(attempt.request.hasPrefix("POST ***") && attempt.response.contains("got /***"))
     }
 
     /// Release 0.2.0 has sealed such passwords, and a stored value is never a path.
@@ -95,7 +95,7 @@ import Vocabulary
     ) async throws {
         let url = Value.string("http://127.0.0.1:\(server.port)")
         let spec: Value = ["type": "alertmanager", "url": url, "secret": "secret:chat"]
-        #expect(try await test(spec, secrets: secrets).answer.contains("Bearer ***"))
+        #expect(try await test(spec, secrets: secrets).response.contains("Bearer ***"))
         #expect(credentials.value.withLock { $0 } == "Bearer \(secrets["chat"] ?? "secret:chat")")
     }
 
@@ -108,13 +108,13 @@ import Vocabulary
         #expect(attempt.request.hasPrefix("POST http://127.0.0.1:"))
         // What is left: the digits of the user, and one at each end that the secret shares.
         let left = /400 got \/api\/v2\/alerts Basic \w{3,6}\*\*\*\w?=*/
-        #expect(attempt.answer.wholeMatch(of: left) != nil, "\(attempt.answer)")
+        #expect(attempt.response.wholeMatch(of: left) != nil, "\(attempt.response)")
     }
 
     @Test(arguments: ["url", "secret"])
     func `a file that cannot be had is called by its field`(field: String) async throws {
         let spec: Value = ["type": "webhook", "url": .string("http://127.0.0.1:\(server.port)")]
         let attempt = try await test(spec.with([field: .string("file:\(folder)/missing")]))
-        #expect(attempt.answer.hasPrefix("the channel's \(field): "), "\(attempt.answer)")
+        #expect(attempt.response.hasPrefix("the channel's \(field): "), "\(attempt.response)")
     }
 }

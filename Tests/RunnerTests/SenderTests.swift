@@ -65,7 +65,7 @@ private final class Provider: Sendable {
         let bot = try Provider { $0["chat_id"] == "-7" ? (400, Self.moved) : (200, ["ok": true]) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
         let attempt = try await Delivery(to: "-7", by: spec).tried()
-        #expect(attempt.outcome == .sent && attempt.answer.contains("write -1007 as its id"))
+        #expect(attempt.outcome == .sent && attempt.response.contains("write -1007 as its id"))
         #expect(bot.bodies.map { $0.text("chat_id") } == ["-7", "-1007"])
     }
 
@@ -84,7 +84,7 @@ private final class Provider: Sendable {
         #expect(try await delivery.tried().outcome == .sent)
         delivery.message.isTest = true
         let attempt = try await delivery.tried()
-        #expect(attempt.outcome == .sent && attempt.answer.hasPrefix(words))
+        #expect(attempt.outcome == .sent && attempt.response.hasPrefix(words))
         #expect(pager.bodies.map { $0.text("event_action") } == ["trigger", "trigger", "resolve"])
         #expect(Set(pager.bodies.map { $0.text("dedup_key") }) == [delivery.message.id])
     }
@@ -108,7 +108,7 @@ private final class Provider: Sendable {
         var delivery = try Delivery(by: ["type": "webhook", "url": hook.url])
         delivery.deadline = SystemClock.monotonic
         let late = try await delivery.tried()
-        #expect(late.outcome == .later && !late.isHostFault && hook.bodies.isEmpty)
+        #expect(late.outcome == .later && !late.isHostFailure && hook.bodies.isEmpty)
         delivery.deadline = SystemClock.monotonic.advanced(by: .seconds(3_600))
         #expect(try await delivery.tried().outcome == .sent)
     }
@@ -125,7 +125,7 @@ private final class Provider: Sendable {
             try await Delivery(by: spec.with(["authorities": .string(missing)])).tried(),
             try await Delivery(to: "root", by: ["type": "sendmail"]).tried(),
         ]
-        #expect(attempts.map(\.isHostFault) == [true, true, true, true] && hook.bodies.isEmpty)
+        #expect(attempts.map(\.isHostFailure) == [true, true, true, true] && hook.bodies.isEmpty)
         #expect(attempts.map(\.outcome) == [.refused, .later, .later, .refused])
     }
 
@@ -133,8 +133,8 @@ private final class Provider: Sendable {
         let problems: [HTTPClientError.Kind] = [
             .cannotResolve(host: "a"), .noRoute(""), .connectTimedOut(after: .seconds(10)),
         ]
-        #expect(problems.allSatisfy { Attempt($0, "") == .hostFault(.later, "") })
-        #expect(!Attempt(.timedOut(after: .seconds(20)), "").isHostFault)
+        #expect(problems.allSatisfy { Attempt($0, "") == .hostFailure(.later, "") })
+        #expect(!Attempt(.timedOut(after: .seconds(20)), "").isHostFailure)
     }
 
     @Test func `does not blame it for an answer, or for a door that is shut`() async throws {
@@ -145,6 +145,6 @@ private final class Provider: Sendable {
         closed.stop()
         let url = Value.string("http://127.0.0.1:\(closed.port)")
         let shut = try await Delivery(by: ["type": "webhook", "url": url]).tried()
-        #expect(shut.answer.contains("Connection refused") && !shut.isHostFault)
+        #expect(shut.response.contains("Connection refused") && !shut.isHostFailure)
     }
 }

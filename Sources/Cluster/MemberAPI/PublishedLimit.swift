@@ -136,7 +136,7 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("request_messages_bytes", Mailing.requestBytes),
         Self("run_messages_bytes", Mailing.runBytes),
         Self("run_messages", ChannelQueue.limit),
-        Self("alert_bytes", AlertWords.byteLimit),
+        Self("alert_bytes", AlertRenderer.byteLimit),
         Self("audience_bytes", Incident.audienceBytes),
         Self("windows", TenantLimit.windows.count),
         Self("silences", TenantLimit.silences.count),

@@ -30,12 +30,12 @@ extension Format<[String]> {
 
 extension Format<[String: String]> {
     /// A small map from names to short strings.
-    static var labelledTexts: Self {
-        .map(of: .looseText(bytes: 500), count: 20).inspected { value, place in
+    static var stringMap: Self {
+        .map(of: .looseText(bytes: 500), count: 20).inspected { value, location in
             // Values are stored as written, so an unquoted number would not become a string.
             for (name, text) in (value.object ?? [:]).sorted(by: { $0.key < $1.key })
             where text.integer != nil || text.bool != nil {
-                place[name].report(Reasons.messages.quotesNeeded())
+                location[name].report(Reasons.messages.quotesNeeded())
             }
         }
     }
@@ -47,13 +47,13 @@ extension Format {
         _ parse: @escaping @Sendable (String) throws(TaskTemplate.ValidationError) -> TaskTemplate =
             MessageTemplate.parse
     ) -> Self {
-        inspected { value, place in
+        inspected { value, location in
             for text in value.allTexts.sorted() {
                 do throws(TaskTemplate.ValidationError) {
                     guard let secret = try parse(text).secrets.min() else { continue }
-                    place.report(Reasons.messages.secretInMessage(secret))
+                    location.report(Reasons.messages.secretInMessage(secret))
                 } catch {
-                    place.report(.relaying(error.detail))
+                    location.report(.relaying(error.detail))
                 }
             }
         }

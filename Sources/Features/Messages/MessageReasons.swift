@@ -20,7 +20,7 @@ package final class MessageReasons: Catalogue {
         "address-invalid",
         "this is no address; write one such as {scheme}HOST:PORT"
     )
-    package let secretPlaceInvalid = PlainSentence(
+    package let secretReferenceInvalid = PlainSentence(
         "secret-place-invalid",
         """
         this is no place for a secret; write one such as secret:chat, in small letters, or \

@@ -11,7 +11,7 @@ package struct MessageRules: Sendable {
     /// The alert policies, by tenant.
     package private(set) var policies: [String: [Policy]] = [:]
     private var templates: [ObjectKey: TemplateSpec] = [:]
-    private var sealed: [ObjectKey: String] = [:]
+    private var ciphertexts: [ObjectKey: String] = [:]
 
     package init() {}
 
@@ -21,7 +21,7 @@ package struct MessageRules: Sendable {
         switch key.kind {
         case .channel:
             channels[key] = Channel(spec)
-            sealed[key] = body["sealed"]?.string
+            ciphertexts[key] = body["sealed"]?.string
         case .policy:
             let policy = Policy(key.name, PolicySpec(lenient: spec), created: created)
             policies[key.tenant, default: []].append(policy)
@@ -48,15 +48,15 @@ package struct MessageRules: Sendable {
     }
 
     /// A copy in which every policy is treated as having always existed.
-    var sinceEver: Self {
+    var backdated: Self {
         var rules = self
         rules.policies = policies.mapValues { $0.map { Policy($0.name, $0.spec, created: .epoch) } }
         return rules
     }
 
     /// Whether any policy of `tenant` subscribes to every finished run.
-    package func wantsEnds(of tenant: String) -> Bool {
-        policies[tenant]?.contains { !$0.kinds.allSatisfy(\.isTrouble) } == true
+    package func wantsRunNotices(of tenant: String) -> Bool {
+        policies[tenant]?.contains { !$0.kinds.allSatisfy(\.needsAction) } == true
     }
 
     /// The tenants that still rely on the default policy created by 0.2.0.
@@ -65,13 +65,13 @@ package struct MessageRules: Sendable {
     }
 
     /// Whether any policy of the incident's tenant matches `incident` at `now`.
-    package func want(_ incident: Incident, at now: Instant) -> Bool {
-        policies[incident.topic.tenant]?.contains { $0.wants(incident, at: now) } == true
+    package func matches(_ incident: Incident, at now: Instant) -> Bool {
+        policies[incident.topic.tenant]?.contains { $0.matches(incident, at: now) } == true
     }
 
     /// The channel for mailing job output: the first mail channel that has not lost its secrets.
     package var mailChannel: (key: ObjectKey, value: Channel)? {
-        channels.filter { $1.type == .mail && sealed[$0] != Channel.lostSeal }
+        channels.filter { $1.type == .mail && ciphertexts[$0] != Channel.lostCiphertext }
             .min { $0.key < $1.key }
     }
 
@@ -89,8 +89,8 @@ package struct MessageRules: Sendable {
     }
 
     /// Returns the channel with its secrets decrypted, or `nil` if `vault` cannot decrypt them.
-    package func opened(_ key: ObjectKey, by vault: Vault) -> Channel? {
-        guard var channel = channels[key], let text = sealed[key] else { return channels[key] }
+    package func decrypted(_ key: ObjectKey, by vault: Vault) -> Channel? {
+        guard var channel = channels[key], let text = ciphertexts[key] else { return channels[key] }
         guard let bytes = vault.open(text, for: key.description),
             let values = JSON.parseIfValid(bytes)?.object
         else { return nil }

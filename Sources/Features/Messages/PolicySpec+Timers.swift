@@ -8,13 +8,13 @@ extension PolicySpec {
     package var settingsWithoutTimers: [String] {
         // These kinds are merged into one incident for all timers of a job.
         let merged: [Incident.Kind] = [.lost, .notStarted, .late, .noNode]
-        let hearsMerged = kinds.contains { $0 == .timers || $0 == Incident.Kind.timers.impliedBy }
-        var settings = kinds.filter { !$0.isTrouble || merged.contains($0) && !hearsMerged }.map {
+        let coversMerged = kinds.contains { $0 == .timers || $0 == Incident.Kind.timers.impliedBy }
+        var settings = kinds.filter { !$0.needsAction || merged.contains($0) && !coversMerged }.map {
             "when: \($0.rawValue)"
         }
-        if hearsMerged, failuresInARow > 1 { settings.append(Self.name(of: \.failuresInARow)) }
-        // `Incident.lateness` comes from the first channel's policy, so no user chose it.
-        if hearsMerged, ![Self.blank.lateBy, Incident.lateness].contains(lateBy) {
+        if coversMerged, failuresInARow > 1 { settings.append(Self.name(of: \.failuresInARow)) }
+        // `Incident.lateThreshold` comes from the first channel's policy, so no user chose it.
+        if coversMerged, ![Self.blank.lateBy, Incident.lateThreshold].contains(lateBy) {
             settings.append(Self.name(of: \.lateBy))
         }
         return settings

@@ -40,13 +40,13 @@ package struct FactFinder: Sendable {
         for batch in events {
             var facts: [RunFact] = []
             for event in batch.events
-            where wanted.contains(event.name) || rules.wantsEnds(of: event.name.tenant) {
+            where wanted.contains(event.name) || rules.wantsRunNotices(of: event.name.tenant) {
                 switch event {
                 case .claimed(let run): facts.append(.started(run))
                 case .ended(let run, let consequence):
                     facts.append(.ended(try await end(run, consequence, &known)))
                 case .skipped(let uid, let name, let range):
-                    let skip = SkippedInstants(
+                    let skip = SkippedTimes(
                         range,
                         of: name,
                         uid: uid,

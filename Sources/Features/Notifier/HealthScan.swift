@@ -61,7 +61,7 @@ struct HealthScan {
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
-        for failure in snapshot.failures { alerts.ended(failure) }
+        for failure in snapshot.failures { alerts.handleEnd(failure) }
         for (id, subject) in snapshot.subjects { alerts.saw(subject, of: id, at: now) }
         alerts.saw(snapshot.refusals, at: now)
         alerts.saw(dropped: snapshot.dropped, at: now)
@@ -123,7 +123,7 @@ struct HealthScan {
         if let trouble = job.timers {
             alerts.raise(
                 job.incident(.timers, trouble.reason, since: trouble.since, at: now),
-                saying: trouble.reason,
+                because: trouble.reason,
                 causes: trouble.causes,
                 at: now
             )
@@ -157,7 +157,7 @@ struct HealthScan {
         if let overdue = job.overdue {
             let reason = Reasons.incidents.startOverdue(overdue, job.key.name)
             let late = job.incident(.late, reason, since: overdue, at: now)
-            if overdue.duration(to: now) >= Incident.lateness || rules.want(late, at: now) {
+            if overdue.duration(to: now) >= Incident.lateThreshold || rules.matches(late, at: now) {
                 found.append(late)
             }
             if job.isMissed {
@@ -168,8 +168,8 @@ struct HealthScan {
         let unplacedFor = max(due, lastPlaced[job.uid] ?? due).duration(to: now)
         if !job.hasNode, !found.isEmpty || unplacedFor >= timings.missingNode {
             let reason =
-                job.obstacles.map { Reasons.incidents.startBarred(due, $0.text) }
-                ?? Reasons.incidents.startHomeless(due)
+                job.obstacles.map { Reasons.incidents.noNodeEligible(due, $0.text) }
+                ?? Reasons.incidents.noNodeMatches(due)
             found.append(job.incident(.noNode, reason, since: due, at: now))
         }
         return found
@@ -183,7 +183,7 @@ struct HealthScan {
         _ alerts: inout AlertMachine,
         at now: Instant
     ) {
-        guard !isWaiting, let incident = alerts[topic], incident.wellSince == nil else {
+        guard !isWaiting, let incident = alerts[topic], incident.healthySince == nil else {
             lapsed.remove(topic)
             return
         }
@@ -247,7 +247,7 @@ extension Member {
         }
         if flags[.stale] { troubles.append((.listDiverged, Reasons.obstacles.listTooOld())) }
         if flags[.diskFull] { troubles.append((.diskFull, Reasons.incidents.diskFull())) }
-        if flags[.clockSkewed] { troubles.append((.clockOff, Reasons.incidents.leftTheRace())) }
+        if flags[.clockSkewed] { troubles.append((.clockOff, Reasons.incidents.clockSkewed())) }
         if flags[.resultsDelayed] { troubles.append((.endsLate, Reasons.incidents.endsLate())) }
         return troubles
     }
@@ -313,7 +313,7 @@ extension AlertMachine {
                 let isFirst = tenant == Tenancy.standard
                 raise(
                     Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
-                    saying: isFirst ? details : Reasons.incidents.checkFails(),
+                    because: isFirst ? details : Reasons.incidents.checkFails(),
                     causes: isFirst ? seen.sorted() : [],
                     at: now
                 )
@@ -336,7 +336,7 @@ extension AlertMachine {
             over.remove(topic)
             raise(
                 Incident(topic, since: now, reason: "", job: job),
-                saying: refused.summary,
+                because: refused.summary,
                 causes: [refused.reason.code],
                 at: now
             )
@@ -350,7 +350,7 @@ extension AlertMachine {
         }
         for (tenant, reason) in dropped {
             let incident = Incident(DroppedWork.topic(in: tenant), since: now, reason: "")
-            raise(incident, saying: reason, causes: [], at: now)
+            raise(incident, because: reason, causes: [], at: now)
         }
     }
 
@@ -366,7 +366,7 @@ extension AlertMachine {
         if isPaused, incident.topic.kind == .notStarted, incident[.cut] == nil {
             return close(incident.topic, as: .paused, at: now)
         }
-        note(isPaused: isPaused, of: incident.topic)
+        record(isPaused: isPaused, of: incident.topic)
         if let ended { endWait(of: ended) }
     }
 
@@ -388,16 +388,16 @@ extension AlertMachine {
         guard
             rules.policies[run.name.tenant]?.contains(where: { $0.kinds.contains(.tooLong) })
                 == true,
-            case let tooLong = incident(.tooLong, length), rules.want(tooLong, at: now)
+            case let tooLong = incident(.tooLong, length), rules.matches(tooLong, at: now)
         else { return }
         raise(tooLong, at: now)
     }
 
     package mutating func take(_ fact: RunFact) {
         switch fact {
-        case .started(let run): started(run)
-        case .ended(let end): ended(end)
-        case .skipped(let skip): skipped(skip)
+        case .started(let run): handleStart(run)
+        case .ended(let end): handleEnd(end)
+        case .skipped(let skip): handleSkip(skip)
         }
     }
 }

@@ -18,7 +18,7 @@ package struct LocalIncident {
         self.subject = subject
         outbox = Outbox(on: member)
         // Keep the healthy period short, since no incident list shows this one meanwhile.
-        alerts.firstCalmLimit = AlertMachine.shortestCalm
+        alerts.firstSettleLimit = AlertMachine.minSettleTime
     }
 
     /// Whether there is an incident to report or a message to send.

@@ -41,7 +41,7 @@ extension SendingHost {
     package func send(_ order: Delivery, _ rules: MessageRules) async -> Attempt {
         var message = order.message
         let key = message.channelKey
-        guard let channel = rules.opened(key, by: vault) else {
+        guard let channel = rules.decrypted(key, by: vault) else {
             return Attempt(
                 .later,
                 "its secrets are sealed by another cluster's key; apply the channel with them again"

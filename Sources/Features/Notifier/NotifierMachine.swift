@@ -208,7 +208,7 @@ package struct NotifierMachine {
         hasRead()
         hasLooked = true
         leaderTerm?.alerts.origin = origin
-        leaderTerm?.alerts.storeTroubleUntil = storeTroubleUntil
+        leaderTerm?.alerts.storeOutageUntil = storeTroubleUntil
         leaderTerm?.take(input, members, at: now.wall, offset: offset)
     }
 

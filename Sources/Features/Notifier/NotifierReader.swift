@@ -115,7 +115,7 @@ actor NotifierReader {
         round.begin()
         let ends = try await facts.ends(try await facts.lastEnds(of: look.watched))
         return RoundInput.Batch(
-            ends.filter(\.isVerdict).map(RunFact.ended),
+            ends.filter(\.decidesHealth).map(RunFact.ended),
             position: head,
             at: now
         )

@@ -81,10 +81,10 @@ struct NotifierTerm {
         committer.record.worked = now
         updateEventLoss(by: input, at: now)
         outbox.take(input.post)
-        for alert in input.post.unanswered { alerts.unanswered(alert, at: now) }
+        for alert in input.post.unanswered { alerts.handleUnanswered(alert, at: now) }
         committer.pending.add(each: exchange(&outbox.changes, with: []))
         let hasAll = take(input.batches, at: now)
-        let ends = alerts.tellEnds(at: now, silences: input.silences, offset: offset)
+        let ends = alerts.takeNotices(at: now, silences: input.silences, offset: offset)
         outbox.add(ends, alerts.rules)
         committer.move(
             to: place,
@@ -143,13 +143,13 @@ struct NotifierTerm {
     /// Saves a request's result for the next step.
     mutating func hear(_ attempt: Attempt, from channel: ObjectKey, at now: Instant) {
         outbox.hear(attempt, from: channel)
-        if attempt.isHostFault {
+        if attempt.isHostFailure {
             faults.insert(channel)
             committer.record.noteFault(at: channel, at: now)
         } else if attempt.outcome == .sent {
             committer.record.forgetFaults(at: channel)
         }
-        if !attempt.isHostFault { faults.remove(channel) }
+        if !attempt.isHostFailure { faults.remove(channel) }
     }
 
     /// Processes the channels' responses, and prepares the next requests.
@@ -182,7 +182,7 @@ struct NotifierTerm {
             let write: LedgerWrite =
                 change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
             changes.append(LedgerChange(tenant: change.tenant, writes: [write]))
-            guard let incident = change.incident, incident.isFull else { continue }
+            guard let incident = change.incident, incident.isAudienceFull else { continue }
             let omission = Reasons.omissions.tooManyRecipients(incident.topic.subject)
             committer.record.note(omission: omission, in: change.tenant, at: now)
         }

@@ -68,7 +68,7 @@ struct Outbox {
 
     /// Makes failed messages due immediately on the channels selected by `isMeant`.
     mutating func hurry(at now: Instant, where isMeant: (ObjectKey) -> Bool) {
-        for key in queues.keys where isMeant(key) { self[key].hurry(at: now) }
+        for key in queues.keys where isMeant(key) { self[key].retryNow(at: now) }
     }
 
     /// Sorts by each incident's first message, with its closing message after its alerts.
@@ -83,10 +83,10 @@ struct Outbox {
     }
 
     private subscript(channel: ObjectKey) -> ChannelQueue {
-        get { queues[channel] ?? ChannelQueue(pace: paces[channel.description] ?? .null) }
+        get { queues[channel] ?? ChannelQueue(sendRate: paces[channel.description] ?? .null) }
         _modify {
             let pace = paces[channel.description] ?? .null
-            yield &queues[channel, default: ChannelQueue(pace: pace)]
+            yield &queues[channel, default: ChannelQueue(sendRate: pace)]
         }
     }
 
@@ -142,10 +142,10 @@ struct Outbox {
         }
         var refused = message
         refused.state = .refused
-        refused.answer = obstacle
+        refused.response = obstacle
         notes.append(.notSent(refused))
         if refused.isOfIncident { reports.append(.failing(message.channelKey, obstacle)) }
-        if refused.isBadNews { reports.append(.unheard(refused)) }
+        if refused.isFiringAlert { reports.append(.unheard(refused)) }
         return MessageKeys.writes(changing: refused)
     }
 
@@ -178,7 +178,7 @@ struct Outbox {
     /// Records and reports messages that were not delivered and have no replacement.
     private mutating func giveUp(_ messages: [Message]) {
         note(messages)
-        reports += messages.filter(\.isBadNews).map(Report.unheard)
+        reports += messages.filter(\.isFiringAlert).map(Report.unheard)
     }
 
     /// Saves the result of the request on `channel` for the next step.
@@ -196,14 +196,14 @@ struct Outbox {
         let ended = changed.filter { tried.contains($0.id) }
         note(changed.filter { !tried.contains($0.id) })
         note(ended) { [node] in MessageKeys.write(attempt, of: $0, by: node, at: now) }
-        for alert in ended where alert.isBadNews && alert.wasRefused {
+        for alert in ended where alert.isFiringAlert && alert.wasRefused {
             if !wereRefused.contains(alert.id) { reports.append(.refused(alert)) }
             if alert.state.isFinal { reports.append(.unheard(alert)) }
         }
         if attempt.outcome == .sent {
             if !self[key].hasFailures { reports.append(.well(key)) }
         } else if ended.contains(where: { $0.showsChannelTrouble(after: attempt) }) {
-            reports.append(.failing(key, attempt.answer))
+            reports.append(.failing(key, attempt.response))
         }
     }
 
@@ -234,10 +234,10 @@ struct Outbox {
                 deliveries.append(delivery)
             }
             changed[key.tenant, default: 0] += changes.count - former
-            paces[key.description] = self[key].pace
+            paces[key.description] = self[key].sendRate
             if self[key].messages.isEmpty { queues[key] = nil }
         }
-        paces = paces.filter { !ChannelQueue(pace: $1).isRested(at: now) }
+        paces = paces.filter { !ChannelQueue(sendRate: $1).isLimiterIdle(at: now) }
         return deliveries
     }
 
@@ -255,7 +255,7 @@ extension Message {
     fileprivate func showsChannelTrouble(after attempt: Attempt) -> Bool {
         guard !attempt.isHeldUp else { return tries >= 10 }
         guard alert != nil else { return !wasRefused && tries >= 5 }
-        return wasRefused && !attempt.isHostFault || tries >= 3
+        return wasRefused && !attempt.isHostFailure || tries >= 3
     }
 }
 
@@ -266,8 +266,8 @@ extension AlertMachine {
             Incident.Topic(.channelTrouble, channel.name, in: channel.tenant)
         }
         switch report {
-        case .refused(let alert): refused(alert)
-        case .unheard(let alert): unheard(alert, at: now)
+        case .refused(let alert): handleRejected(alert)
+        case .unheard(let alert): handleUndelivered(alert, at: now)
         case .well(let channel): recover(topic(channel), at: now)
         case .failing(let channel, let answer):
             let reason = Reasons.incidents.channelFails(channel.name, answer.cut(to: 120))
@@ -286,7 +286,7 @@ extension AlertMachine {
         let taken = silences.filter { now < $0.until }.compactMap(\.incident)
         outbox.drop(closed: closed, settled: closed.union(taken), rules)
         for report in exchange(&outbox.reports, with: []) { take(report, at: now) }
-        outbox.add(tell(at: now, silences: silences, offset: offset), rules)
-        outbox.add(tellAcknowledgements(silences, at: now) + refreshes(at: now), rules)
+        outbox.add(takeMessages(at: now, silences: silences, offset: offset), rules)
+        outbox.add(takeAcknowledgements(silences, at: now) + refreshes(at: now), rules)
     }
 }

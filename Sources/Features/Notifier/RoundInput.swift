@@ -64,7 +64,7 @@ package struct RoundInput: Sendable {
 package enum RunFact: Sendable {
     case started(RunRecord)
     case ended(RunEnd)
-    case skipped(SkippedInstants)
+    case skipped(SkippedTimes)
 }
 
 /// The messages and withdrawals that other members have put in the inbox.

@@ -49,7 +49,7 @@ package struct RunMessages: Sendable {
                 let isOver =
                     ended.count == ids.count
                     && !ended.contains {
-                        $0.state == .withdrawn && $0.beginsAnew(in: values["run"] ?? "")
+                        $0.state == .withdrawn && $0.needsResend(in: values["run"] ?? "")
                     }
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let validationError as TaskTemplate.ValidationError {
@@ -70,7 +70,7 @@ package struct RunMessages: Sendable {
         let unsent = messages.filter { $0.state != .sent }
         let words = "\(messages.count - unsent.count) of \(messages.count) messages sent"
         guard let first = unsent.first else { return (true, words) }
-        return (false, "\(words); \(first.id) is \(first.state.rawValue): \(first.answer)")
+        return (false, "\(words); \(first.id) is \(first.state.rawValue): \(first.response)")
     }
 
     /// Mails the output of the run `id`, if any, as cron would.
@@ -131,8 +131,8 @@ package struct RunMessages: Sendable {
         try await log.admit([message])
         // The host's mailer has a queue of its own.
         let attempt = await host.deliver(Delivery(message, by: .sendmail))
-        (message.state, message.answer, message.tries) = (
-            attempt.outcome == .sent ? .sent : .refused, attempt.answer, 1
+        (message.state, message.response, message.tries) = (
+            attempt.outcome == .sent ? .sent : .refused, attempt.response, 1
         )
         message.document = MessageDocument()
         do throws(StoreError) {

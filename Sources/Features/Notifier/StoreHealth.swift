@@ -35,12 +35,12 @@ struct StoreHealth {
     var isReadable: Bool { unread ?? 0 < Self.patience }
 
     func trouble(of node: NodeName) -> Reason? {
-        guard isReadable else { return Reasons.incidents.storeAway(node) }
+        guard isReadable else { return Reasons.incidents.storeUnreachable(node) }
         if sessionless ?? 0 >= Self.patience * 2 {
             return Reasons.incidents.storeRefusesWrites(node, "no node can open a session")
         }
         guard unwritten ?? 0 >= Self.patience else { return nil }
         return refusal.map { Reasons.incidents.storeRefusesWrites(node, $0) }
-            ?? Reasons.incidents.storeAway(node)
+            ?? Reasons.incidents.storeUnreachable(node)
     }
 }

@@ -162,7 +162,7 @@ package struct ManifestCheck {
 
     private func hasHiddenSecret(_ spec: Value, of kind: ManifestKind) -> Bool {
         switch kind {
-        case .channel: !Channel.sealedFields(in: spec).isEmpty
+        case .channel: !Channel.encryptedFields(in: spec).isEmpty
         case .job: PingUUID.text(in: spec) == PingUUID.placeholder
         case .calendar, .pool, .secret, .template, .policy: false
         }

@@ -91,7 +91,7 @@ extension PoolSpec: ObjectSpec {
 extension ChannelSpec: ObjectSpec {
     var references: [Reference] { secretReferences.storedNames.map { Reference(.secret, $0) } }
 
-    static func encryptedFields(in spec: Value) -> [String] { Channel.sealedFields(in: spec) }
+    static func encryptedFields(in spec: Value) -> [String] { Channel.encryptedFields(in: spec) }
 }
 
 extension TemplateSpec: ObjectSpec {

@@ -53,13 +53,13 @@ struct DeliveryRelay: Sendable {
     ) async -> Attempt? {
         var failure: Attempt?
         for carrier in carriers.prefix(3) {
-            if let lapse = delivery.lapse(at: SystemClock.monotonic) { return lapse }
+            if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
             switch await ask(carrier) {
             case .tooOld: continue
             case .declined(let attempt): failure = attempt
             case .tried(var attempt):
-                let isUntouched = attempt.isHostFault && attempt.outcome != .unknown
-                attempt.isHostFault = false
+                let isUntouched = attempt.isHostFailure && attempt.outcome != .unknown
+                attempt.isHostFailure = false
                 guard isUntouched else { return attempt }
                 failure = attempt
             }

@@ -209,9 +209,9 @@ package actor RunnerLink {
             _ = await withCheckedContinuation { readyWaiters.append($0) }
         }
         let now = SystemClock.monotonic
-        if let lapse = delivery.lapse(at: now) { return lapse }
+        if let lapse = delivery.expiredAttempt(at: now) { return lapse }
         guard isReady, knowsFlows, !refusesRuns, version >= 3 || !delivery.needsVersion3 else {
-            return .hostFault(.later, "the node's runner is away, or of an older release").heldUp
+            return .hostFailure(.later, "the node's runner is away, or of an older release").heldUp
         }
         callbackCount += 1
         let number = callbackCount
@@ -260,7 +260,7 @@ package actor RunnerLink {
 
     private func tried(_ number: Int64, _ attempt: Attempt? = nil) {
         deliveries.removeValue(forKey: number)?.resume(
-            returning: attempt ?? .hostFault(.unknown, "the node's runner has not answered").heldUp
+            returning: attempt ?? .hostFailure(.unknown, "the node's runner has not answered").heldUp
         )
         replaceIfIdle()
     }

@@ -33,7 +33,7 @@ import Vocabulary
         fixture.pass(seconds: 3)
         let unable = fixture.notifier
         fixture.answer = { _, node in
-            node == unable ? .hostFault(.later, "no route") : Attempt(.sent, "")
+            node == unable ? .hostFailure(.later, "no route") : Attempt(.sent, "")
         }
         fixture.end(.failed)
         fixture.pass(seconds: 10)
@@ -46,7 +46,7 @@ import Vocabulary
         let closed = fixture.notifier
         let other = try #require(fixture.members.firstIndex { $0.name.text != closed })
         fixture.answer = { _, node in
-            node == closed ? .hostFault(.later, "no route") : Attempt(.sent, "")
+            node == closed ? .hostFailure(.later, "no route") : Attempt(.sent, "")
         }
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 10)
@@ -68,7 +68,7 @@ import Vocabulary
         fixture.add(.policy, "second", ["when": "failed", "channel": "other"])
         fixture.answer = { message, node in
             (node == "n1") == (message.address.channel == "hook")
-                ? Attempt(.sent, "") : .hostFault(.later, "no route")
+                ? Attempt(.sent, "") : .hostFailure(.later, "no route")
         }
         for (number, job) in ["a", "b", "c"].enumerated() {
             fixture.end(.failed, of: job)
@@ -183,7 +183,7 @@ import Vocabulary
 
     @Test func `does not go round for ever where no node can send`() {
         let fixture = NotifierFixture(nodes: 3, policy: ["when": "failed"])
-        fixture.answer = { _, _ in .hostFault(.later, "no route") }
+        fixture.answer = { _, _ in .hostFailure(.later, "no route") }
         fixture.end(.failed)
         fixture.pass(seconds: 7_200)
         let nodes = fixture.requests.map(\.node)
@@ -250,7 +250,7 @@ import Vocabulary
         fixture.pass(seconds: 3)
         for unable in ["n1", "n2", "n3"] {
             fixture.answer = { _, node in
-                node == unable ? .hostFault(.later, "no route") : Attempt(.sent, "")
+                node == unable ? .hostFailure(.later, "no route") : Attempt(.sent, "")
             }
             fixture.end(.failed, of: unable)
             fixture.pass(seconds: 30)

@@ -142,7 +142,7 @@ import Vocabulary
         fixture.stalled = [fixture.notifier]
         fixture.answer = { _, _ in Attempt(.sent, "") }
         fixture.pass(seconds: 120)
-        #expect(fixture.arrived.map(\.message.isBadNews) == [true, false])
+        #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, false])
     }
 
     @Test(arguments: [1, 2])
@@ -197,7 +197,7 @@ import Vocabulary
 
     @Test func `is not kept back by an end that is refused`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
-        fixture.answer = { message, _ in Attempt(message.isBadNews ? .sent : .refused, "") }
+        fixture.answer = { message, _ in Attempt(message.isFiringAlert ? .sent : .refused, "") }
         for state in [RunState.failed, .succeeded, .failed] {
             fixture.end(state)
             fixture.pass(seconds: 200)
@@ -209,7 +209,7 @@ import Vocabulary
     func `does not displace the end before it, which was refused`(type: String, fixed: Int) {
         let fixture = NotifierFixture(channels: ["hook": type], policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] message, _ in
-            Attempt(message.isBadNews || fixture.second > fixed ? .sent : .refused, "")
+            Attempt(message.isFiringAlert || fixture.second > fixed ? .sent : .refused, "")
         }
         for state in [RunState.failed, .succeeded, .failed] {
             fixture.end(state)
@@ -217,7 +217,7 @@ import Vocabulary
         }
         fixture.pass(seconds: 300)
         let order = fixed < 400 ? [true, false, true] : [true, true, false]
-        #expect(fixture.arrived.map(\.message.isBadNews) == order)
+        #expect(fixture.arrived.map(\.message.isFiringAlert) == order)
     }
 
     @Test(arguments: ["webhook", "slack"])
@@ -231,20 +231,20 @@ import Vocabulary
             fixture.pass(seconds: 200)
         }
         fixture.pass(seconds: 1_200)
-        #expect(fixture.arrived.map(\.message.isBadNews) == [true, false])
+        #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, false])
     }
 
     @Test func `that has overtaken a refused end is the last word`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] message, _ in
-            Attempt(message.isBadNews || fixture.second > 500 ? .sent : .refused, "")
+            Attempt(message.isFiringAlert || fixture.second > 500 ? .sent : .refused, "")
         }
         for state in [RunState.failed, .succeeded, .failed] {
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
         fixture.pass(seconds: 900)
-        #expect(fixture.arrived.map(\.message.isBadNews) == [true, true])
+        #expect(fixture.arrived.map(\.message.isFiringAlert) == [true, true])
         let tries = fixture.ledger.filter { $0.key.contains("/try/") }.values
         #expect(tries.count { String(decoding: $0, as: UTF8.self).contains(#""sent""#) } == 2)
     }
@@ -401,7 +401,7 @@ import Vocabulary
         fixture.pass(seconds: 900)
         #expect(fixture.incidents.isEmpty && (1...5).contains(fixture.requests.count))
         #expect(fixture.requests.count { $0.title.contains("UNSTABLE") } == 1)
-        #expect(fixture.requests.last?.message.isBadNews == (type == "twilio-call"))
+        #expect(fixture.requests.last?.message.isFiringAlert == (type == "twilio-call"))
     }
 
     @Test(arguments: ["slack", "mail", "twilio-sms", "twilio-call"])
@@ -525,7 +525,7 @@ import Vocabulary
         fixture.pass(seconds: 3)
         let closed = fixture.notifier
         fixture.answer = { _, node in
-            node == closed ? .hostFault(.refused, "denied") : Attempt(.sent, "")
+            node == closed ? .hostFailure(.refused, "denied") : Attempt(.sent, "")
         }
         fixture.end(.failed)
         fixture.pass(seconds: 60)
@@ -534,7 +534,7 @@ import Vocabulary
 
     @Test func `by a channel for which the only node's runner was too slow`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
-        fixture.answer = { _, _ in Attempt.hostFault(.unknown, "no answer").heldUp }
+        fixture.answer = { _, _ in Attempt.hostFailure(.unknown, "no answer").heldUp }
         fixture.end(.failed)
         fixture.pass(seconds: 600)
         #expect(fixture.requests.count > 3 && fixture.incidents.map(\.topic.kind) == [.failed])

@@ -104,7 +104,7 @@ enum Channels {
             let use = await ifAvailable({ try await session.api.get(Endpoints.channelUse(name)) }),
             use.policies.isEmpty
         else { return }
-        let offer = PolicySpec.offer(for: ChannelSpec(lenient: spec), called: name)
+        let offer = PolicySpec.suggested(for: ChannelSpec(lenient: spec), called: name)
         let edits = offer?.object?.map { field, value in
             let words = (value.array ?? [value]).compactMap(\.string)
             return "\(field)=\(words.joined(separator: ",").shellQuoted)"
@@ -137,7 +137,7 @@ enum Channels {
         _ name: String,
         _ session: Session
     ) async throws(Failure) -> Value? {
-        guard PolicySpec.offer(for: channel, called: name) != nil else { return nil }
+        guard PolicySpec.suggested(for: channel, called: name) != nil else { return nil }
         guard try await session.api.objects(of: .policy).isEmpty else { return nil }
         let offer = "Tell \(name) whenever work is not done"
         guard ifSuccessful({ try session.confirm(offer) }) != nil else { return nil }
@@ -145,7 +145,7 @@ enum Channels {
         if channel.type?.medium == .mail, channel.recipients.isEmpty {
             session.note("Without --to, alerts go to each job's owner.")
         }
-        return PolicySpec.offer(for: channel, called: name, kinds: kinds)
+        return PolicySpec.suggested(for: channel, called: name, kinds: kinds)
     }
 
     /// Creates a watchdog ping as an ordinary job, so that it stops whenever jobs stop running.

@@ -12,7 +12,7 @@ enum PolicyOffer {
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {
         let release = Release(try await session.api.get(Endpoints.release()).version)
         let isOld = release.map { $0 < ClusterFeature.incidentKinds.since } == true
-        return isOld ? Incident.Kind.earliest + [.nodeDown, .storeTrouble] : Incident.Kind.standard
+        return isOld ? Incident.Kind.legacyStandard + [.nodeDown, .storeTrouble] : Incident.Kind.standard
     }
 
     /// Prints how to widen a default policy from release 0.2.0, unless another covers the gap.
@@ -22,7 +22,7 @@ enum PolicyOffer {
         let kinds = Incident.Kind.standard.map(\.rawValue).joined(separator: ",")
         let edits = [
             "\(PolicySpec.name(of: \.kinds))=\(kinds)",
-            "\(PolicySpec.name(of: \.lateBy))=\(DurationText.format(Incident.lateness))",
+            "\(PolicySpec.name(of: \.lateBy))=\(DurationText.format(Incident.lateThreshold))",
         ]
         session.note(
             "This policy tells of no dead node, store or start that waits. To hear of all:\n"

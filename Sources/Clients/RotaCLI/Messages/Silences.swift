@@ -92,14 +92,14 @@ enum Silences {
         _ subject: String,
         _ session: Session
     ) async throws(Failure) -> Bool {
-        if Incident.storeSubject.fits(subject) { return true }
+        if Incident.storeSubject.matchesPattern(subject) { return true }
         let alike = Endpoints.jobs(
             query: JobsQuery(containing: String(subject.prefix { $0 != "*" }))
         )
         let jobs = try await session.api.list(
             alike,
             limit: 1,
-            keeping: { $0.head.name.fits(subject) }
+            keeping: { $0.head.name.matchesPattern(subject) }
         )
         guard jobs.isEmpty else { return true }
         // Not every token may list nodes, and an incident may outlive its subject.
@@ -107,7 +107,7 @@ enum Silences {
             await ifAvailable { try await session.api.list(Endpoints.nodes()).map(\.name.text) }
             ?? []
         let troubled = try await session.api.list(Endpoints.incidents()).map(\.subject)
-        return (nodes + troubled).contains { $0.fits(subject) }
+        return (nodes + troubled).contains { $0.matchesPattern(subject) }
     }
 
     /// Returns the columns, looking up each acknowledgement's subject by its incident id.

@@ -28,7 +28,7 @@ struct IncidentCounts: Sendable {
     /// Adds the counts to `page`, including zeros, so that a missing sample always means unknown.
     func add(to page: inout MetricsPage) {
         for (tenant, counts) in byTenant.sorted(by: { $0.key < $1.key }) {
-            for kind in Incident.Kind.allCases where kind.isTrouble {
+            for kind in Incident.Kind.allCases where kind.needsAction {
                 page.add(.troubles, count: counts[kind] ?? 0, tenant, kind.rawValue)
             }
         }

@@ -123,7 +123,7 @@ struct CurrentIncidents {
             let topic = Incident.Topic(incident.topic.kind, incident.topic.subject, in: tenant)
             guard [.nodeDown, .checkFailed].contains(topic.kind),
                 incident.topic.tenant == Tenancy.standard,
-                incident.isListed, incident.wellSince == nil, !topics.contains(topic)
+                incident.isListed, incident.healthySince == nil, !topics.contains(topic)
             else { return nil }
             // The recipients and the details of a check are private to the default tenant.
             let reason =
@@ -160,7 +160,7 @@ struct CurrentIncidents {
             return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
         }
         // Only the notifier sees every run end, so only it can count consecutive replaced runs.
-        for end in ends.filter(\.isVerdict) { alerts.ended(end) }
+        for end in ends.filter(\.decidesHealth) { alerts.handleEnd(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
         // A failed shard, or a run of another schedule, may not be its job's newest run.
         for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
@@ -262,7 +262,7 @@ extension Incident {
     ///
     /// An unstable cause is listed as an incident of its own.
     fileprivate var isAwaitingQuietPeriod: Bool {
-        wellSince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
+        healthySince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }
 
     /// The command to suggest next.
@@ -292,7 +292,7 @@ extension CurrentIncidents {
         func order(_ entry: Entry) -> (Int, Int, Int) {
             let incident = entry.incident
             return (
-                incident.wellSince == nil ? 0 : 1, entry.silence == nil ? 0 : 1,
+                incident.healthySince == nil ? 0 : 1, entry.silence == nil ? 0 : 1,
                 incident.topic.kind.rank
             )
         }
@@ -363,7 +363,7 @@ extension CurrentIncidents.Entry {
         view.silence = silence.map(SilenceView.init)
         view.isUnstable = incident.isUnstable
         view.isPaused = incident.isPaused
-        view.healthySince = incident.wellSince
+        view.healthySince = incident.healthySince
         return view
     }
 }

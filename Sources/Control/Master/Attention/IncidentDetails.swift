@@ -114,7 +114,7 @@ extension AttentionView.Notice {
             let state = alert.wasRefused && !alert.state.isFinal ? .refused : alert.state
             self.init(.message(state), to: address, at: alert.created)
             message = alert.id
-        } else if let listener = incident.untold.first(where: { $0.address == address }) {
+        } else if let listener = incident.pendingListeners.first(where: { $0.address == address }) {
             self.init(.message(.waiting), to: address, at: listener.since)
         } else if let listener = incident.listeners.first(where: { $0.address == address }) {
             self.init(.message(.unknown), to: address, at: listener.since)

@@ -40,7 +40,7 @@ final class NodeWatch: Sendable {
         state.withLock { state in
             guard state.misses >= Self.missLimit else { return nil }
             return state.aliveSince == nil
-                ? Reasons.incidents.noNodeAlive() : Reasons.incidents.noRunnerAnswers()
+                ? Reasons.incidents.noNodeAlive() : Reasons.incidents.noRunnerResponds()
         }
     }
 

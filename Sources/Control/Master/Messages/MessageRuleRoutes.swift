@@ -67,7 +67,7 @@ struct MessageRuleRoutes: Sendable {
             )
         }
         let language: MessageLanguage? = body.language.map(MessageLanguage.init) ?? .english
-        let wording = AlertWords(
+        let wording = AlertRenderer(
             language: language,
             origin: AlertOrigin(master.gossip.members) ?? AlertOrigin()
         )

@@ -169,7 +169,7 @@ package struct Backup: Sendable {
         // The new cluster finds the other kinds by itself.
         let troubled = try await operations.messages.incidents(in: nil)
             .filter {
-                $0.isListed && $0.wellSince == nil
+                $0.isListed && $0.healthySince == nil
                     && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
             }
             .compactMap(\.topic.job)

@@ -33,7 +33,7 @@ extension SpecWithEncryptedValues {
                 continue
             }
             let isURL = name == ChannelSpec.name(of: \.url)
-            if text.hasPrefix(Channel.sealedMark) {
+            if text.hasPrefix(Channel.encryptedPrefix) {
                 if isSameWay, let kept = old?[name] {
                     hidden[name] = kept
                 } else {
@@ -43,7 +43,7 @@ extension SpecWithEncryptedValues {
                 hidden[name] = .string(text)
                 isChanged = isChanged || hidden[name] != old?[name]
                 bringsValue = true
-                let shown = Channel.sealedMark + (isURL ? Channel.origin(of: text) : "hidden")
+                let shown = Channel.encryptedPrefix + (isURL ? Channel.origin(of: text) : "hidden")
                 spec = spec.with([name: .string(shown)])
             }
         }
@@ -72,7 +72,7 @@ extension SpecWithEncryptedValues {
             sealed = EncryptedValues.encrypt(hidden, for: key, by: vault)
         } else if !missing.isEmpty {
             // A master with a newer key may be able to decrypt what this one cannot.
-            sealed = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostSeal
+            sealed = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
             warnings = [Reasons.warnings.cannotDecrypt(missing)]
         }
         warnings += channel.map(Self.ignoredFields) ?? []
@@ -88,7 +88,7 @@ extension SpecWithEncryptedValues {
     private static func opened(_ key: ObjectKey, body: Value, by vault: Vault) -> Value? {
         var rules = MessageRules()
         rules.add(key, body: body)
-        return rules.opened(key, by: vault)?.spec.encoded
+        return rules.decrypted(key, by: vault)?.spec.encoded
     }
 
     private static func refusal(of field: String, _ fault: Reason, at pointer: String) -> Problem {

@@ -21,7 +21,7 @@ extension MessageLog {
             let limit = try await ledger.tenant(first.tenant).spec.quotas[.messages]
         else { return nil }
         let stored = try await self.messages(messages.map(\.id))
-        let more = messages.count - stored.count { !$0.beginsAnew(in: first.run) }
+        let more = messages.count - stored.count { !$0.needsResend(in: first.run) }
         guard more > 0 else { return nil }
         let key = MessageKeys.posted + first.tenant
         let mailing = Message.id(of: [first.run] + messages.map(\.id))

@@ -40,7 +40,7 @@ package struct MessageLog: Sendable {
                 for message in part {
                     let old = stored[MessageKeys.state(message.id)]
                     if let old = old.map({ Message($0, document: .null) }),
-                        !old.beginsAnew(in: message.run)
+                        !old.needsResend(in: message.run)
                     {
                         continue
                     }
@@ -173,7 +173,7 @@ package struct MessageLog: Sendable {
         receipt.status = status.cut(to: 60).plain
         receipt.received = now
         let isUnanswered =
-            message.isBadNews && ["no-answer", "busy", "failed", "undelivered"].contains(status)
+            message.isFiringAlert && ["no-answer", "busy", "failed", "undelivered"].contains(status)
         try await ledger.post(
             [.put(MessageKeys.receipt(id), JSON.bytes(receipt.value))]
                 + (isUnanswered ? [MessageKeys.write(unanswered: message)] : [])

@@ -117,7 +117,7 @@ extension Operations {
     ) async throws(Problem) -> MessageDocument {
         _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))
         let incident = try await incident(about: id, caller)
-        return AlertWords(language: language).document(
+        return AlertRenderer(language: language).document(
             of: incident,
             by: try await messageRules(caller).template(
                 .string(name),
@@ -247,7 +247,7 @@ extension Operations {
             runs += page
             filter.before = page.last?.id
         } while filter.before != nil && runs.count < 20_000
-        let wantsEnds = rules.wantsEnds(of: caller.tenant)
+        let wantsEnds = rules.wantsRunNotices(of: caller.tenant)
         for job in Set(runs.filter { wantsEnds || !$0.state.wentWell }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)
         }

@@ -28,14 +28,14 @@ struct JobNameUsers {
             warnings.append(reasons.addressChanges(old, new))
         }
         for (name, patterns) in policies.sorted(by: { $0.key < $1.key })
-        where patterns.contains(where: old.fits) && !patterns.contains(where: new.fits) {
+        where patterns.contains(where: old.matchesPattern) && !patterns.contains(where: new.matchesPattern) {
             warnings.append(reasons.leavesPolicy(name, new))
         }
         for silence in silences {
-            guard let pattern = silence.subject, old.fits(pattern) != new.fits(pattern) else {
+            guard let pattern = silence.subject, old.matchesPattern(pattern) != new.matchesPattern(pattern) else {
                 continue
             }
-            warnings.append(reasons.changesSilence(silence.id, new.fits(pattern)))
+            warnings.append(reasons.changesSilence(silence.id, new.matchesPattern(pattern)))
         }
         if incidents.contains(where: { $0.topic.job?.name == old }) {
             warnings.append(reasons.endsIncidents(old))

@@ -52,7 +52,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return Pause([part], since: span.lowerBound)
     }
 
-    func names(_ job: String) -> Bool { plan.jobs.contains(where: job.fits) }
+    func names(_ job: String) -> Bool { plan.jobs.contains(where: job.matchesPattern) }
 
     func state(at now: Instant) -> WindowView.State {
         if now < span.upperBound { return now < span.lowerBound ? .planned : .open }

@@ -160,7 +160,7 @@ extension Operations {
             records.append(record)
         }
         guard fits else { throw Refusals.windows.tooLarge() }
-        for name in window.plan.jobs where !records.contains(where: { $0.key.name.fits(name) }) {
+        for name in window.plan.jobs where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
             throw Refusals.windows.nameIdle(name.cut(to: 200).plain)
         }
         return records

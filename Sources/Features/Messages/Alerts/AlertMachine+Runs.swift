@@ -29,7 +29,7 @@ package struct RunEnd: Sendable {
     var time: Instant { run.finishedAt ?? run.claimedAt }
 
     /// Whether this outcome alone determines the job's health.
-    package var isVerdict: Bool { isSuccess || isFailure }
+    package var decidesHealth: Bool { isSuccess || isFailure }
 
     /// Whether all work for the run's scheduled time has finished successfully.
     var isSuccess: Bool {
@@ -67,12 +67,13 @@ package struct RunEnd: Sendable {
     }
 
     /// The key of this run's schedule in an incident's `failures`.
-    fileprivate var lane: String { schedule.map { "\($0)" } ?? "" }
+    fileprivate var scheduleKey: String { schedule.map { "\($0)" } ?? "" }
 
-    /// Whether this run resolves the failure in `lane`; other schedules may have other inputs.
-    fileprivate func fixes(_ lane: String, fence: Int) -> Bool {
+    /// Whether this run resolves the failure in `scheduleKey`; other schedules may have other
+    /// inputs.
+    fileprivate func fixes(_ scheduleKey: String, fence: Int) -> Bool {
         guard run.fence.rawValue > fence else { return false }
-        guard let other = Int(lane), let inputs = job?.flow.scheduleParameters,
+        guard let other = Int(scheduleKey), let inputs = job?.flow.scheduleParameters,
             Set(inputs).count > 1
         else { return true }
         return other == schedule || other >= inputs.count
@@ -80,7 +81,7 @@ package struct RunEnd: Sendable {
 }
 
 /// A range of skipped scheduled times, with the context needed to interpret it.
-package struct SkippedInstants: Sendable {
+package struct SkippedTimes: Sendable {
     package let range: SkipRange
     package let name: ObjectKey
     package let uid: UID
@@ -117,7 +118,7 @@ extension AlertMachine {
     /// The number of consecutive replaced runs after which a job counts as failing.
     private static let replacementLimit = 3
 
-    package mutating func started(_ run: RunRecord) {
+    package mutating func handleStart(_ run: RunRecord) {
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
             // The incident of a job that always overlaps itself would flap with every start.
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
@@ -132,7 +133,7 @@ extension AlertMachine {
     ///
     /// A job becomes unhealthy with a failure that is not retried. It recovers when all shards
     /// succeed for a scheduled time of the same schedule that started after that failure.
-    package mutating func ended(_ end: RunEnd) {
+    package mutating func handleEnd(_ end: RunEnd) {
         let run = end.run
         forgetFormerJob(of: run.name, now: run.key.job, at: end.time)
         endWait(of: run)
@@ -145,15 +146,15 @@ extension AlertMachine {
         let count = isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
         if end.consequence != .shardsPending { replaced[run.name] = count }
         if let count, count >= Self.replacementLimit {
-            fail(end, reason: Reasons.incidents.alwaysReplaced(count).text)
+            recordFailure(end, reason: Reasons.incidents.alwaysReplaced(count).text)
         } else if end.isDrained {
-            fail(end, reason: Reasons.incidents.killedByDrain(run.node).text)
+            recordFailure(end, reason: Reasons.incidents.killedByDrain(run.node).text)
         } else if end.isFailure {
-            fail(end, reason: run.reason)
+            recordFailure(end, reason: run.reason)
         } else if end.isSuccess {
-            succeed(end)
+            recordSuccess(end)
         } else if end.isKill {
-            notice(.killed, end)
+            queueNotice(.killed, end)
         }
     }
 
@@ -181,9 +182,9 @@ extension AlertMachine {
         }
     }
 
-    private mutating func succeed(_ end: RunEnd) {
+    private mutating func recordSuccess(_ end: RunEnd) {
         let run = end.run
-        notice(.succeeded, end)
+        queueNotice(.succeeded, end)
         for topic in [run.topic(.failed), run.topic(.lost)] {
             // Both timestamps come from the store's clock, never from the notifier's.
             guard let incident = self[topic], incident.last <= end.time else { continue }
@@ -194,9 +195,9 @@ extension AlertMachine {
                 continue
             }
             // A 0.2.0 member does not report the state of the other shards.
-            if end.consequence == .unrecorded, let part = incident[.shard],
-                part != run.key.shard.description,
-                part.hasSuffix("/\(run.key.shard.count)")
+            if end.consequence == .unrecorded, let shard = incident[.shard],
+                shard != run.key.shard.description,
+                shard.hasSuffix("/\(run.key.shard.count)")
             {
                 continue
             }
@@ -206,38 +207,38 @@ extension AlertMachine {
         }
     }
 
-    private mutating func fail(_ end: RunEnd, reason: String) {
+    private mutating func recordFailure(_ end: RunEnd, reason: String) {
         let run = end.run
         guard let job = end.job else { return }
         let topic = run.topic(run.state == .lost || end.isDrained ? .lost : .failed)
         let fence = Int(run.fence.rawValue)
         var incident = Incident(topic, since: end.time, reason: reason, run: run, job: job)
-        incident.failures = [end.lane: fence]
+        incident.failures = [end.scheduleKey: fence]
         if run.ending.reason?.code == Reasons.endings.nodeLost.code {
             incident.cause = Incident.Topic(.nodeDown, run.node.text, in: topic.tenant)
         }
         guard let known = self[topic] else { return raise(incident, at: end.time) }
         guard incidents[incident.id] == nil, known[.run] != run.id.text,
-            known.failures[end.lane] ?? .min < fence, known.wellSince ?? .epoch <= end.time
+            known.failures[end.scheduleKey] ?? .min < fence, known.healthySince ?? .epoch <= end.time
         else { return }
         // Count one failure per scheduled time, however many shards fail.
-        let isSameInstant = run.cause.isPart && known[.instant] == incident[.instant]
-        recur(incident, counting: !isSameInstant)
-        if !isSameInstant { notice(topic.kind, end) }
+        let isSameTime = run.cause.isPart && known[.instant] == incident[.instant]
+        recordRecurrence(incident, counting: !isSameTime)
+        if !isSameTime { queueNotice(topic.kind, end) }
     }
 
     /// Records another occurrence of an open incident.
-    private mutating func recur(_ again: Incident, counting counts: Bool = true) {
+    private mutating func recordRecurrence(_ again: Incident, counting counts: Bool = true) {
         raise(again, at: again.since)
         let policies = rules.policies[again.topic.tenant] ?? []
-        noteRepetition(of: again.topic) { incident in
+        recordRepetition(of: again.topic) { incident in
             if counts { incident.count += 1 }
             incident.facts = again.facts
             incident.cause = again.cause
             incident.failures.merge(again.failures) { $1 }
             // If every level was tried and none reached, start over: the channel may work by now.
-            guard incident.listeners.isEmpty, incident.untold.isEmpty else { return }
-            incident.isFull = false
+            guard incident.listeners.isEmpty, incident.pendingListeners.isEmpty else { return }
+            incident.isAudienceFull = false
             for policy in policies
             where incident.progress[policy.name]?.levels == policy.levels.count {
                 incident.progress[policy.name] = nil
@@ -245,9 +246,9 @@ extension AlertMachine {
         }
     }
 
-    private mutating func notice(_ kind: Incident.Kind, _ end: RunEnd) {
+    private mutating func queueNotice(_ kind: Incident.Kind, _ end: RunEnd) {
         let run = end.run
-        guard rules.wantsEnds(of: run.name.tenant), let job = end.job else { return }
+        guard rules.wantsRunNotices(of: run.name.tenant), let job = end.job else { return }
         let reason = run.reason.isEmpty ? run.state.rawValue : run.reason
         notices.append(
             Incident(run.topic(kind), since: end.time, reason: reason, run: run, job: job)
@@ -255,32 +256,32 @@ extension AlertMachine {
     }
 
     /// Processes skipped scheduled times; skips that users asked for open no incident.
-    package mutating func skipped(_ skip: SkippedInstants) {
-        guard let incident = trouble(in: skip) else { return }
+    package mutating func handleSkip(_ skip: SkippedTimes) {
+        guard let incident = skipIncident(in: skip) else { return }
         if self[incident.topic] == nil {
             raise(incident, at: skip.time)
         } else if self[incident.topic]?.last ?? skip.time < skip.time {
-            recur(incident)
+            recordRecurrence(incident)
         }
     }
 
-    private func trouble(in skip: SkippedInstants) -> Incident? {
+    private func skipIncident(in skip: SkippedTimes) -> Incident? {
         guard let job = skip.job else { return nil }
-        let instant = skip.range.through
+        let time = skip.range.through
         switch skip.range.reason {
         case .superseded: return nil
         // With a cooldown, runs drift against the schedule, so even short ones sometimes overlap.
         case .overlap where job.flow.cooldown != nil: return nil
-        case .after: return troubleOfChain(in: skip, job)
+        case .after: return chainIncident(in: skip, job)
         case .paused:
             guard job.isFollower else { return nil }
-            var incident = skip.incident(.notStarted, Reasons.incidents.chainCut(instant).text)
+            var incident = skip.incident(.notStarted, Reasons.incidents.chainPaused(time).text)
             incident[.cut] = "yes"
             incident.isPaused = true
             return incident
         case .overlap, .misfire, .window, .limit, .store, .history, .quota:
             let why = skip.range.reason.rawValue
-            let reason = Reasons.incidents.instantSkipped(instant, why, skip.name.name)
+            let reason = Reasons.incidents.timeSkipped(time, why, skip.name.name)
             var incident = skip.incident(.notStarted, reason.text)
             if skip.range.reason == .overlap { incident[.overlap] = skip.time.description }
             return incident
@@ -290,17 +291,17 @@ extension AlertMachine {
     /// Returns the incident, if any, for a scheduled time that the job's chain skipped.
     ///
     /// An upstream job with a different outcome is a branch not taken, or has its own incident.
-    private func troubleOfChain(in skip: SkippedInstants, _ job: JobSpec) -> Incident? {
+    private func chainIncident(in skip: SkippedTimes, _ job: JobSpec) -> Incident? {
         guard let step = skip.step, step.isFinished else { return nil }
         if step.state == .failed { return skip.incident(.failed, step.reason) }
         guard step.phase == .passed, step.state != .killed,
             let slow = job.flow.after.keys.sorted().first(where: { step.upstreamStates[$0] == nil })
         else { return nil }
-        let instant = skip.range.through
+        let time = skip.range.through
         let reason =
             step.reason.isEmpty
-            ? Reasons.incidents.chainStarved(instant, slow)
-            : Reasons.incidents.instantSkipped(instant, skip.range.reason.rawValue, skip.name.name)
+            ? Reasons.incidents.upstreamLate(time, slow)
+            : Reasons.incidents.timeSkipped(time, skip.range.reason.rawValue, skip.name.name)
         var incident = skip.incident(.notStarted, reason.text)
         incident.cause = Incident.Kind.allCases.lazy.filter(\.isOfJob)
             .map { Incident.Topic($0, slow, in: skip.name.tenant) }.first { open[$0] != nil }

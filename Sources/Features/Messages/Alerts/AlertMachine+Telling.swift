@@ -4,13 +4,13 @@ package import Vocabulary
 
 extension AlertMachine {
     /// The maximum number of times an incident's alert is repeated after going unanswered.
-    private static let recallLimit = 2
+    private static let resendLimit = 2
     /// The grace period after a cause ends, during which its effects may close without an alert.
-    private static let aftermath = Duration.seconds(30)
+    private static let causeGrace = Duration.seconds(30)
 
-    /// Whether ``tell(at:silences:offset:)`` would do anything if nothing were silenced.
-    package func hasNews(at now: Instant, offset: Policy.ZoneOffset) -> Bool {
-        incidents.values.contains { $0.owesMessages || !due($0, at: now, offset).isEmpty }
+    /// Whether ``takeMessages(at:silences:offset:)`` would do anything if nothing were silenced.
+    package func hasDueMessages(at now: Instant, offset: Policy.ZoneOffset) -> Bool {
+        incidents.values.contains { $0.hasPendingMessages || !due($0, at: now, offset).isEmpty }
     }
 
     /// The escalation levels of each policy that are due for `incident`, ignoring inhibition.
@@ -19,9 +19,9 @@ extension AlertMachine {
         at now: Instant,
         _ offset: Policy.ZoneOffset
     ) -> [(Policy, Range<Int>)] {
-        guard incident.untold.isEmpty, !incident.isHeld else { return [] }
+        guard incident.pendingListeners.isEmpty, !incident.isHeld else { return [] }
         return (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
-            guard !incident.isFull || incident.progress[policy.name] != nil else { return nil }
+            guard !incident.isAudienceFull || incident.progress[policy.name] != nil else { return nil }
             return policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
                 (policy, $0)
             }
@@ -34,81 +34,81 @@ extension AlertMachine {
         _ offset: Policy.ZoneOffset
     ) -> [(Policy, Range<Int>)] {
         levels(for: incident, at: now, offset).filter { policy, _ in
-            !isExplained(incident, to: policy, at: now) && !awaitsCause(incident, policy, at: now)
+            !isInhibited(incident, to: policy, at: now) && !awaitsCause(incident, policy, at: now)
         }
     }
 
     /// Whether `incident` is inhibited, because `policy` alerts on its cause or a broader one.
-    private func isExplained(_ incident: Incident, to policy: Policy, at now: Instant) -> Bool {
+    private func isInhibited(_ incident: Incident, to policy: Policy, at now: Instant) -> Bool {
         let topic = incident.topic
         if let cause = incident.cause, cause.kind == .storeTrouble,
             policy.kinds.contains(cause.kind)
         {
-            if now < storeTroubleUntil { return true }
+            if now < storeOutageUntil { return true }
         }
         let broader = topic.kind.broader.map { Incident.Topic($0, topic.subject, in: topic.tenant) }
         return (broader + [incident.cause].compactMap(\.self)).contains { other in
             // A flapping incident stays open long after it has stopped doing harm.
             guard let other = self[other],
-                other.wellSince?.duration(to: now) ?? .zero <= other.topic.kind.calm
+                other.healthySince?.duration(to: now) ?? .zero <= other.topic.kind.settleTime
             else { return false }
-            let isUnheard =
+            let isCauseSilenced =
                 other.topic.subject != topic.subject && other.progress[policy.name] == nil
                 && silences.contains { $0.covers(other, at: now) }
-            return !other.isHeld && !isUnheard && policy.tells(of: other, at: now)
+            return !other.isHeld && !isCauseSilenced && policy.alerts(of: other, at: now)
         }
     }
 
     /// Whether to delay `incident` because its cause may still be detected, or has only just ended.
     private func awaitsCause(_ incident: Incident, _ policy: Policy, at now: Instant) -> Bool {
-        if let last = spared[incident.id]?[policy.name] {
-            return incident.closed != nil || incident.wellSince != nil
-                || now < last.advanced(by: Self.aftermath)
+        if let last = inhibitedAt[incident.id]?[policy.name] {
+            return incident.closed != nil || incident.healthySince != nil
+                || now < last.advanced(by: Self.causeGrace)
         }
         guard incident.closed == nil, let cause = incident.cause, policy.kinds.contains(cause.kind)
         else { return false }
-        return now < (causeAwaited[incident.id] ?? incident.since).advanced(by: cause.kind.lead)
+        return now < (causeAwaited[incident.id] ?? incident.since).advanced(by: cause.kind.detectionDelay)
     }
 
-    /// Returns the due messages, oldest incident first, up to ``tenantShare`` per tenant.
+    /// Returns the due messages, oldest incident first, up to ``tenantByteBudget`` per tenant.
     ///
     /// Each incident tracks its pending recipients, and the next call continues with them. The
     /// closing message goes to exactly those alerted, regardless of current policies and silences.
     ///
     /// - Complexity: O(incidents × policies of their tenant).
-    package mutating func tell(
+    package mutating func takeMessages(
         at now: Instant,
         silences: [Silence],
         offset: Policy.ZoneOffset
     ) -> [Message] {
         self.silences = silences
-        var news: [(incident: Incident, due: [(Policy, Range<Int>)])] = []
+        var pending: [(incident: Incident, due: [(Policy, Range<Int>)])] = []
         for incident in incidents.values {
             if incident.cause != nil, causeAwaited[incident.id] == nil {
                 causeAwaited[incident.id] = now
             }
             // A cause that turns out to be a restart sends no alert, so it cannot replace one.
-            let mayBeUntold = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
+            let mayNotAlert = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
             for (policy, _) in levels(for: incident, at: now, offset)
-            where !mayBeUntold && isExplained(incident, to: policy, at: now) {
-                spared[incident.id, default: [:]][policy.name] = now
+            where !mayNotAlert && isInhibited(incident, to: policy, at: now) {
+                inhibitedAt[incident.id, default: [:]][policy.name] = now
             }
             let owed = due(incident, at: now, offset)
             let isSilent = owed.isEmpty || silences.contains { $0.covers(incident, at: now) }
-            if incident.owesMessages || !isSilent {
-                news.append((incident, isSilent ? [] : owed))
+            if incident.hasPendingMessages || !isSilent {
+                pending.append((incident, isSilent ? [] : owed))
             }
         }
-        news.sort { $0.incident.order < $1.incident.order }
+        pending.sort { $0.incident.order < $1.incident.order }
         var messages: [Message] = []
         var used: [String: Int] = [:]
-        for (former, due) in news {
+        for (former, due) in pending {
             let tenant = former.topic.tenant
             var bytes = used[tenant] ?? 0
-            guard bytes < Self.tenantShare else { continue }
+            guard bytes < Self.tenantByteBudget else { continue }
             var incident = former
             if !due.isEmpty { incident.beginRound(due, at: now) { rules.addresses($0, former) } }
-            while bytes < Self.tenantShare, let (listener, isEnd) = incident.takeListener() {
+            while bytes < Self.tenantByteBudget, let (listener, isEnd) = incident.takeListener() {
                 // Closing messages are not sent by phone call.
                 if isEnd, channel(of: listener, incident)?.type.medium == .call { continue }
                 let next = message(isEnd ? .end : .alert, of: incident, for: listener, at: now)
@@ -117,10 +117,10 @@ extension AlertMachine {
             }
             used[tenant] = bytes + incident.size
             let isOver =
-                incident.closed != nil && incident.untold.isEmpty && incident.listeners.isEmpty
+                incident.closed != nil && incident.pendingListeners.isEmpty && incident.listeners.isEmpty
             incidents[incident.id] = isOver ? nil : incident
             if isOver {
-                spared[incident.id] = nil
+                inhibitedAt[incident.id] = nil
                 causeAwaited[incident.id] = nil
             }
             changed[incident.id] = tenant
@@ -128,11 +128,11 @@ extension AlertMachine {
         return messages
     }
 
-    /// The number of finished runs waiting for ``tellEnds(at:silences:offset:)``.
+    /// The number of finished runs waiting for ``takeNotices(at:silences:offset:)``.
     package var noticeCount: Int { notices.count }
 
     /// Returns messages about runs finished since the last call, for policies that want every run.
-    package mutating func tellEnds(
+    package mutating func takeNotices(
         at now: Instant,
         silences: [Silence],
         offset: Policy.ZoneOffset
@@ -157,7 +157,7 @@ extension AlertMachine {
     }
 
     /// Returns the messages that report an acknowledgement to incident tools, once per incident.
-    package mutating func tellAcknowledgements(_ silences: [Silence], at now: Instant) -> [Message]
+    package mutating func takeAcknowledgements(_ silences: [Silence], at now: Instant) -> [Message]
     {
         silences.flatMap { silence -> [Message] in
             guard let incident = silence.incident.flatMap({ incidents[$0] }),
@@ -187,31 +187,31 @@ extension AlertMachine {
     }
 
     /// Handles the first rejection of `alert` by making its policy's next level due immediately.
-    package mutating func refused(_ alert: Message) {
+    package mutating func handleRejected(_ alert: Message) {
         guard let incident = alert.alert.flatMap({ incidents[$0.incident] }), incident.closed == nil
         else { return }
         for (name, progress) in incident.progress
-        where alert.source == Self.source(name) && progress.toldAt == alert.created {
-            change(incident.topic) { $0.progress[name]?.isHurried = true }
+        where alert.source == Self.source(name) && progress.notifiedAt == alert.created {
+            change(incident.topic) { $0.progress[name]?.isExpedited = true }
         }
     }
 
     /// Handles a sent but unanswered `alert` by escalating and notifying its recipient again.
-    package mutating func unanswered(_ alert: Message, at now: Instant) {
-        refused(alert)
+    package mutating func handleUnanswered(_ alert: Message, at now: Instant) {
+        handleRejected(alert)
         guard let incident = alert.alert.flatMap({ incidents[$0.incident] }),
             incident.closed == nil,
-            incident.recalls < Self.recallLimit,
+            incident.resends < Self.resendLimit,
             let listener = incident.listeners.first(where: { $0.address == alert.address })
         else { return }
         change(incident.topic) { incident in
-            incident.recalls += 1
-            incident.tellAgain(listener, at: now)
+            incident.resends += 1
+            incident.notifyAgain(listener, at: now)
         }
     }
 
     /// Handles an abandoned `alert`; an expired one is recreated if its incident is still open.
-    package mutating func unheard(_ alert: Message, at now: Instant) {
+    package mutating func handleUndelivered(_ alert: Message, at now: Instant) {
         guard let id = alert.alert?.incident, var incident = incidents[id],
             let listener = incident.listeners.first(where: { $0.address == alert.address })
         else { return }
@@ -219,7 +219,7 @@ extension AlertMachine {
         if listener.since == alert.created, !alert.mayBeSent {
             incident.listeners.removeAll { $0 == listener }
         }
-        if alert.state == .expired, incident.closed == nil { incident.tellAgain(listener, at: now) }
+        if alert.state == .expired, incident.closed == nil { incident.notifyAgain(listener, at: now) }
         incidents[id] = incident
         changed[id] = alert.tenant
     }
@@ -251,7 +251,7 @@ extension AlertMachine {
         let template = policy.template.flatMap {
             rules.template($0, in: topic.tenant, language: channel?.language)
         }
-        let words = AlertWords(language: channel?.language, origin: origin)
+        let texts = AlertRenderer(language: channel?.language, origin: origin)
         let occasion =
             switch purpose {
             case .alert: "\(incident.rounds)"
@@ -264,8 +264,8 @@ extension AlertMachine {
             tenant: topic.tenant,
             to: listener.address,
             purpose == .end
-                ? words.end(of: incident, remaining: alert.remaining)
-                : words.document(of: incident, by: template, isNotice: purpose == .notice),
+                ? texts.closingDocument(of: incident, remaining: alert.remaining)
+                : texts.document(of: incident, by: template, isNotice: purpose == .notice),
             at: purpose == .alert ? listener.since : now
         )
         message.alert = alert
@@ -281,10 +281,10 @@ extension AlertMachine {
     }
 
     /// The kind of the most significant open incident of `job`, excluding warnings.
-    private func trouble(of job: ObjectKey) -> Incident.Kind? {
+    private func worstIncidentKind(of job: ObjectKey) -> Incident.Kind? {
         Incident.Kind.allCases.first { kind in
             kind.isOfJob && !kind.isWarning
-                && self[.init(kind, of: job)].map { $0.isListed && $0.wellSince == nil } == true
+                && self[.init(kind, of: job)].map { $0.isListed && $0.healthySince == nil } == true
         }
     }
 
@@ -296,7 +296,7 @@ extension AlertMachine {
             isRecovery: purpose == .end
         )
         alert.ending = purpose == .end ? incident.ending : nil
-        alert.remaining = purpose == .end ? incident.topic.job.flatMap(trouble) : nil
+        alert.remaining = purpose == .end ? incident.topic.job.flatMap(worstIncidentKind) : nil
         alert.isUnstable = incident.isUnstable
         alert.isAcknowledgement = purpose == .acknowledgement
         alert.isWarning = incident.topic.kind.isWarning
@@ -310,9 +310,9 @@ extension AlertMachine {
 }
 
 extension Incident {
-    fileprivate mutating func tellAgain(_ listener: Listener, at now: Instant) {
+    fileprivate mutating func notifyAgain(_ listener: Listener, at now: Instant) {
         rounds += 1
-        untold.append(Listener(address: listener.address, policy: listener.policy, since: now))
+        pendingListeners.append(Listener(address: listener.address, policy: listener.policy, since: now))
     }
 
     /// A sort key that puts closed incidents before open ones, regardless of their timestamps.

@@ -15,22 +15,22 @@ package struct AlertMachine: Sendable {
     }
 
     /// The budget per tenant and call, in bytes of messages and incidents.
-    package static let tenantShare = 128 << 10
+    package static let tenantByteBudget = 128 << 10
 
     /// An incident counts as flapping if it recurs within this time of its previous start.
-    private static let flipWindow = Duration.seconds(3_600)
+    private static let flapWindow = Duration.seconds(3_600)
     /// The minimum healthy period before a flapping incident closes.
-    package static let shortestCalm = Duration.seconds(300)
-    private static let longestCalm = Duration.seconds(3_600)
+    package static let minSettleTime = Duration.seconds(300)
+    private static let maxSettleTime = Duration.seconds(3_600)
 
     package var rules = MessageRules()
     package var origin = AlertOrigin()
     /// How often a firing alert is sent to Alertmanager again.
     package var refreshInterval = Timings().alertRefresh
     /// The longest healthy period required to close an incident that has recurred only once.
-    package var firstCalmLimit = Self.longestCalm
+    package var firstSettleLimit = Self.maxSettleTime
     /// The time until which missed starts are attributed to a store outage.
-    package var storeTroubleUntil = Instant.epoch
+    package var storeOutageUntil = Instant.epoch
     /// All incidents by id; a closed one remains until its closing messages are generated.
     package internal(set) var incidents: [String: Incident] = [:]
     package private(set) var open: [Incident.Topic: String] = [:]
@@ -46,7 +46,7 @@ package struct AlertMachine: Sendable {
     /// Finished runs that open no incident, but that some policy wants reported.
     var notices: [Incident] = []
     /// When each policy last suppressed each incident because it alerts on the cause.
-    var spared: [String: [String: Instant]] = [:]
+    var inhibitedAt: [String: [String: Instant]] = [:]
     /// The silences of the last ``tell(at:silences:offset:)``.
     var silences: [Silence] = []
     /// When each incident was first attributed to a cause, which may itself be detected later.
@@ -63,14 +63,14 @@ package struct AlertMachine: Sendable {
 
     /// Returns the changes to store since the last call.
     ///
-    /// Mere recurrences are limited to ``tenantShare`` per tenant, and later calls return the rest,
-    /// because a tenant can easily produce a failure every second.
+    /// Mere recurrences are limited to ``tenantByteBudget`` per tenant, and later calls return the
+    /// rest, because a tenant can easily produce a failure every second.
     package mutating func takeChanges() -> [Change] {
         var used: [String: Int] = [:]
         for id in exchange(&repeated, with: []) where changed[id] == nil {
             guard let incident = incidents[id] else { continue }
             let tenant = incident.topic.tenant
-            if used[tenant, default: 0] < Self.tenantShare {
+            if used[tenant, default: 0] < Self.tenantByteBudget {
                 used[tenant, default: 0] += incident.size
                 changed[id] = tenant
             } else {
@@ -91,16 +91,16 @@ package struct AlertMachine: Sendable {
     /// Opens `incident`, or records that the open incident for its topic persists.
     package mutating func raise(_ incident: Incident, at now: Instant) {
         let topic = incident.topic
-        if let known = self[topic] { return relapse(known, facts: incident.facts, at: now) }
+        if let known = self[topic] { return recordRelapse(known, facts: incident.facts, at: now) }
         guard incidents[incident.id] == nil else { return }
         var incident = incident
         if let former = recoveries.removeValue(forKey: topic),
-            former.began.duration(to: now) < Self.flipWindow
+            former.began.duration(to: now) < Self.flapWindow
         {
-            let calm = Self.calm(afterWell: former.ended.duration(to: now))
-            incident.calm = former.wasUnstable ? calm : min(calm, firstCalmLimit)
+            let settleTime = Self.settleTime(afterHealthy: former.ended.duration(to: now))
+            incident.settleTime = former.wasUnstable ? settleTime : min(settleTime, firstSettleLimit)
         }
-        if now < storeTroubleUntil, topic.kind.isOfJob, topic.kind != .failed {
+        if now < storeOutageUntil, topic.kind.isOfJob, topic.kind != .failed {
             incident.cause = Incident.Topic(.storeTrouble, Incident.storeSubject, in: topic.tenant)
         }
         incidents[incident.id] = incident
@@ -111,7 +111,7 @@ package struct AlertMachine: Sendable {
     /// Raises an incident that can have several `causes`; each new cause sends a new alert.
     package mutating func raise(
         _ incident: Incident,
-        saying reason: Reason,
+        because reason: Reason,
         causes: [String],
         at now: Instant
     ) {
@@ -135,43 +135,43 @@ package struct AlertMachine: Sendable {
         if !new.isEmpty {
             change(incident.topic, update)
         } else if former?.facts != incident.facts {
-            noteRepetition(of: incident.topic, update)
+            recordRepetition(of: incident.topic, update)
         }
     }
 
-    private mutating func relapse(_ incident: Incident, facts: [String: String], at now: Instant) {
+    private mutating func recordRelapse(_ incident: Incident, facts: [String: String], at now: Instant) {
         incidents[incident.id]?.last = max(now, incident.last)
-        guard let wellSince = incident.wellSince else { return }
-        let calm = Self.calm(afterWell: wellSince.duration(to: now))
+        guard let wellSince = incident.healthySince else { return }
+        let settleTime = Self.settleTime(afterHealthy: wellSince.duration(to: now))
         change(incident.topic) { incident in
-            incident.wellSince = nil
+            incident.healthySince = nil
             incident.facts = facts
-            incident.calm = incident.calm.map { max($0, calm) }
+            incident.settleTime = incident.settleTime.map { max($0, settleTime) }
         }
     }
 
-    private static func calm(afterWell spell: Duration) -> Duration {
-        min(max(.seconds(spell.milliseconds / 1_000) * 2, shortestCalm), longestCalm)
+    private static func settleTime(afterHealthy period: Duration) -> Duration {
+        min(max(.seconds(period.milliseconds / 1_000) * 2, minSettleTime), maxSettleTime)
     }
 
     /// Marks `topic` healthy; if a healthy period is required, ``settle(at:)`` closes it later.
     package mutating func recover(_ topic: Incident.Topic, at now: Instant) {
-        guard let incident = self[topic], incident.wellSince == nil else { return }
-        guard incident.calm ?? topic.kind.calm > .zero else {
+        guard let incident = self[topic], incident.healthySince == nil else { return }
+        guard incident.settleTime ?? topic.kind.settleTime > .zero else {
             return close(topic, as: .recovered, at: now)
         }
-        change(topic) { $0.wellSince = now }
+        change(topic) { $0.healthySince = now }
     }
 
     /// Closes incidents that have been healthy long enough; process all pending events first.
     package mutating func settle(at now: Instant) {
         for topic in open.keys {
-            guard let incident = self[topic], let wellSince = incident.wellSince,
-                wellSince.duration(to: now) >= incident.calm ?? topic.kind.calm
+            guard let incident = self[topic], let wellSince = incident.healthySince,
+                wellSince.duration(to: now) >= incident.settleTime ?? topic.kind.settleTime
             else { continue }
             close(topic, as: .recovered, at: now)
         }
-        recoveries = recoveries.filter { $1.began.duration(to: now) < Self.flipWindow }
+        recoveries = recoveries.filter { $1.began.duration(to: now) < Self.flapWindow }
     }
 
     package mutating func close(
@@ -189,13 +189,13 @@ package struct AlertMachine: Sendable {
         refreshed[incident.id] = nil
         guard ending == .recovered else { return }
         recoveries[topic] = (
-            incident.isUnstable ? now : incident.since, incident.wellSince ?? now,
+            incident.isUnstable ? now : incident.since, incident.healthySince ?? now,
             incident.isUnstable
         )
     }
 
     /// Records whether the job of `topic` is paused.
-    package mutating func note(isPaused: Bool, of topic: Incident.Topic) {
+    package mutating func record(isPaused: Bool, of topic: Incident.Topic) {
         guard self[topic]?.isPaused != isPaused else { return }
         change(topic) { $0.isPaused = isPaused }
     }
@@ -209,7 +209,7 @@ package struct AlertMachine: Sendable {
     }
 
     /// Modifies the open incident of `topic`; storing it may wait for room in the tenant's budget.
-    mutating func noteRepetition(of topic: Incident.Topic, _ change: (inout Incident) -> Void) {
+    mutating func recordRepetition(of topic: Incident.Topic, _ change: (inout Incident) -> Void) {
         guard var incident = self[topic] else { return }
         change(&incident)
         incidents[incident.id] = incident

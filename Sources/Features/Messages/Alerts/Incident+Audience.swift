@@ -10,11 +10,11 @@ extension Incident {
 
     /// The incident's approximate size in a commit, in bytes.
     var size: Int {
-        (codedReason == nil ? 1_000 : 3_000) + audienceSize + untold.reduce(0) { $0 + $1.size }
+        (codedReason == nil ? 1_000 : 3_000) + audienceSize + pendingListeners.reduce(0) { $0 + $1.size }
     }
 
     /// Whether messages must still be sent, regardless of current policies and silences.
-    var owesMessages: Bool { closed != nil || !untold.isEmpty }
+    var hasPendingMessages: Bool { closed != nil || !pendingListeners.isEmpty }
 
     private var audienceSize: Int {
         listeners.reduce(0) { $0 + $1.size } + progress.keys.reduce(0) { $0 + Self.size(of: $1) }
@@ -36,26 +36,26 @@ extension Incident {
         addresses: (Policy.Level) -> [MessageAddress]
     ) {
         rounds += 1
-        var room = Self.audienceBytes - audienceSize
+        var capacity = Self.audienceBytes - audienceSize
         func fits(_ size: Int) -> Bool {
-            room -= size
-            return room >= 0
+            capacity -= size
+            return capacity >= 0
         }
         let known = Set(listeners.map(\.address))
         var chosen: Set<MessageAddress> = []
         for (policy, levels) in due {
             guard progress[policy.name] != nil || fits(Self.size(of: policy.name)) else {
-                isFull = true
+                isAudienceFull = true
                 continue
             }
-            progress[policy.name] = Progress(levels: levels.upperBound, toldAt: now)
+            progress[policy.name] = Progress(levels: levels.upperBound, notifiedAt: now)
             for address in policy.levels[levels].flatMap(addresses)
             where chosen.insert(address).inserted {
                 let listener = Listener(address: address, policy: policy.name, since: now)
                 if known.contains(address) || fits(listener.size) {
-                    untold.append(listener)
+                    pendingListeners.append(listener)
                 } else {
-                    isFull = true
+                    isAudienceFull = true
                 }
             }
         }
@@ -63,8 +63,8 @@ extension Incident {
 
     /// Dequeues the next recipient to notify; all alerts come before any closing message.
     mutating func takeListener() -> (listener: Listener, isRecovery: Bool)? {
-        guard untold.isEmpty else {
-            let listener = untold.removeFirst()
+        guard pendingListeners.isEmpty else {
+            let listener = pendingListeners.removeFirst()
             if !listeners.contains(where: { $0.address == listener.address }) {
                 listeners.append(listener)
             }

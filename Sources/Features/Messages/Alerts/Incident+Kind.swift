@@ -43,11 +43,11 @@ extension Incident.Kind {
     package enum Subject: Sendable { case job, app, channel, member, cluster }
 
     /// The kinds that a policy may name.
-    package static let told = allCases.filter(\.isTold)
+    package static let subscribable = allCases.filter(\.isSubscribable)
     /// The kinds in the first channel's policy: all problems that need no user-chosen threshold.
-    package static let standard = told.filter { $0 != .tooLong && $0.isTrouble }
+    package static let standard = subscribable.filter { $0 != .tooLong && $0.needsAction }
     /// The kinds that the first channel's policy named in release 0.2.0.
-    package static let earliest: [Self] = [.failed, .lost, .notStarted]
+    package static let legacyStandard: [Self] = [.failed, .lost, .notStarted]
 
     package var subject: Subject {
         switch self {
@@ -67,7 +67,7 @@ extension Incident.Kind {
     package var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 
     package var isOfJob: Bool { subject == .job }
-    package var isTrouble: Bool { self != .succeeded && self != .killed }
+    package var needsAction: Bool { self != .succeeded && self != .killed }
 
     /// Another kind that implicitly subscribes a policy to this one.
     var impliedBy: Self? {
@@ -78,7 +78,7 @@ extension Incident.Kind {
     }
 
     /// Whether a policy may name this kind; the others are implied, or detected only by masters.
-    private var isTold: Bool {
+    private var isSubscribable: Bool {
         ![
             .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .notifierTrouble,
             .valueMissing, .restore,
@@ -90,13 +90,13 @@ extension Incident.Kind {
     var isWarning: Bool { [.approval, .tooLong, .late, .diskFull].contains(self) }
 
     /// How long the subject must stay healthy before the incident closes.
-    var calm: Duration { subject == .member || self == .storeTrouble ? .seconds(60) : .zero }
+    var settleTime: Duration { subject == .member || self == .storeTrouble ? .seconds(60) : .zero }
 
     /// Whether an alert of this kind inhibits its recipients' alerts for the affected jobs.
-    var speaksForJobs: Bool { [.nodeDown, .runnerSilent, .noWorker].contains(self) }
+    var inhibitsJobAlerts: Bool { [.nodeDown, .runnerSilent, .noWorker].contains(self) }
 
     /// How long dependent incidents wait for a cause of this kind to be detected.
-    var lead: Duration {
+    var detectionDelay: Duration {
         self == .noWorker ? .seconds(75) : self == .nodeDown ? .seconds(15) : .zero
     }
 

@@ -34,9 +34,9 @@ package struct Incident: Equatable, Sendable {
     /// The escalation state of one policy for this incident.
     package struct Progress: Equatable, Sendable {
         package internal(set) var levels: Int
-        package internal(set) var toldAt: Instant
+        package internal(set) var notifiedAt: Instant
         /// Whether the last notified level was unreachable, which makes the next due immediately.
-        var isHurried = false
+        var isExpedited = false
     }
 
     /// A recipient who was alerted, and therefore also receives the closing message.
@@ -54,7 +54,7 @@ package struct Incident: Equatable, Sendable {
     /// The key in ``facts`` for the reason the incident was opened.
     package static let reasonFact = "reason"
     /// The delay after which a start is listed as late, even if no policy considers it late.
-    package static let lateness = Duration.seconds(900)
+    package static let lateThreshold = Duration.seconds(900)
     /// The subject of incidents about the store, which has no name of its own.
     package static let storeSubject = "store"
     /// The subject of the incident raised when no node is alive.
@@ -81,9 +81,9 @@ package struct Incident: Equatable, Sendable {
     /// When it last occurred.
     package internal(set) var last: Instant
     /// When the subject became healthy, if that is still too recent to close the incident.
-    package internal(set) var wellSince: Instant?
+    package internal(set) var healthySince: Instant?
     /// How long the subject must stay healthy; set only if the incident is flapping.
-    package internal(set) var calm: Duration?
+    package internal(set) var settleTime: Duration?
     /// The job's UID, which distinguishes it from other jobs that had the same name.
     package var job: UID?
     /// Whether the job is paused, which suspends escalation and reminders.
@@ -95,14 +95,14 @@ package struct Incident: Equatable, Sendable {
     /// Whether incident tools have been notified of an acknowledgement.
     var isAcknowledged = false
     /// How many times an alert was repeated because its receipt reported it as undelivered.
-    var recalls = 0
+    var resends = 0
     package private(set) var isStored = true
     package internal(set) var progress: [String: Progress] = [:]
     package internal(set) var listeners: [Listener] = []
     /// The recipients whose message for the current round has not been generated yet.
-    package internal(set) var untold: [Listener] = []
+    package internal(set) var pendingListeners: [Listener] = []
     /// Whether a recipient was omitted because ``audienceBytes`` was exceeded.
-    package internal(set) var isFull = false
+    package internal(set) var isAudienceFull = false
     /// The number of notification rounds so far.
     package internal(set) var rounds = 0
 
@@ -149,7 +149,7 @@ package struct Incident: Equatable, Sendable {
     }
 
     /// The id under which masters showed the incident before it was stored.
-    var seenID: String { Self.id(of: topic, [""]) }
+    var provisionalID: String { Self.id(of: topic, [""]) }
 
     private static func id(of topic: Topic, _ more: [String]) -> String {
         String(
@@ -157,7 +157,7 @@ package struct Incident: Equatable, Sendable {
         )
     }
 
-    package var isUnstable: Bool { calm != nil }
+    package var isUnstable: Bool { settleTime != nil }
 
     /// Whether users see the incident; a chain broken by a pause is hidden until the pause ends.
     package var isListed: Bool { closed == nil && !isHeld }
@@ -196,12 +196,12 @@ extension Incident: Document {
     /// The fields of an incident as stored in the ledger.
     package static let table = FieldTable<Self>(
         Topic.table.fields.map { $0.within(\.topic) },
-        course,
-        standing,
-        audience
+        basicFields,
+        stateFields,
+        audienceFields
     )
 
-    private static let course: [Field<Self>] = [
+    private static let basicFields: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "By which it is acknowledged."),
         Field("since", \.since, .instant, help: "When it began.").markedRequired
             .then { incident, _ in incident.last = incident.since },
@@ -214,12 +214,12 @@ extension Incident: Document {
 
     private static let uidFormat = Format.anyText.mapped({ UID($0) }, back: \.text)
 
-    private static let standing: [Field<Self>] = [
+    private static let stateFields: [Field<Self>] = [
         Field("ending", \.ending, .enumeration, help: "How it has ended."),
         Field("last", \.last, .instant, help: "When it last occurred.")
             .encoded { $0.last != $0.since },
-        Field("well", \.wellSince, .instant, help: "Since when its subject is well."),
-        Field("calm", \.calm, .duration(in: .zero ... .seconds(86_400)), help: "For how long."),
+        Field("well", \.healthySince, .instant, help: "Since when its subject is well."),
+        Field("calm", \.settleTime, .duration(in: .zero ... .seconds(86_400)), help: "For how long."),
         Field("job", \.job, uidFormat, help: "Its job's uid."),
         Field("paused", \.isPaused, .flag, help: "Whether its job is paused."),
         Field("cause", \.cause, .document(defaults: .blank), help: "What explains it."),
@@ -227,12 +227,12 @@ extension Incident: Document {
         Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
         Field("causes", \.causes, .anyStrings, help: "Those that it has had."),
         Field("last_cause", \.lastCauseAt, .instant, help: "When it last got a further one."),
-        Field("recalls", \.recalls, .anyInteger, help: "How often it was told again."),
+        Field("recalls", \.resends, .anyInteger, help: "How often it was told again."),
         Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
     ]
 
     /// The notification fields, whose unreadable timestamps default to the incident's start.
-    private static let audience: [Field<Self>] = [
+    private static let audienceFields: [Field<Self>] = [
         Field("rounds", \.rounds, .anyInteger, help: "How often it was told.").alwaysEncoded,
         Field(
             "policies",
@@ -242,8 +242,8 @@ extension Incident: Document {
             narrowed: { Progress.byPolicy(since: $0.since) }
         ).alwaysEncoded,
         listeners("told", \.listeners, help: "Who hears of its end."),
-        listeners("untold", \.untold, help: "Whose message of this round is not written yet."),
-        Field("full", \.isFull, .flag, help: "Whether somebody was left out."),
+        listeners("untold", \.pendingListeners, help: "Whose message of this round is not written yet."),
+        Field("full", \.isAudienceFull, .flag, help: "Whether somebody was left out."),
     ]
 
     private static func listeners(
@@ -274,17 +274,17 @@ extension Incident.Topic: Document {
 }
 
 extension Incident.Progress: Document {
-    package static let blank = Self(levels: 0, toldAt: .epoch)
+    package static let blank = Self(levels: 0, notifiedAt: .epoch)
 
     package static let table = FieldTable<Self>([
         Field("levels", \.levels, .anyInteger, help: "How many have been told.").alwaysEncoded,
-        Field("at", \.toldAt, .instant, help: "When it last told anybody.").alwaysEncoded,
-        Field("hurried", \.isHurried, .flag, help: "Whether the next level is due at once."),
+        Field("at", \.notifiedAt, .instant, help: "When it last told anybody.").alwaysEncoded,
+        Field("hurried", \.isExpedited, .flag, help: "Whether the next level is due at once."),
     ])
 
     fileprivate static func byPolicy(since: Instant) -> Format<[String: Self]> {
         var defaults = blank
-        defaults.toldAt = since
+        defaults.notifiedAt = since
         return .map(of: .document(defaults: defaults), count: .max)
     }
 }
@@ -309,7 +309,7 @@ extension Incident.Listener: Document {
 
 extension String {
     /// Whether the string matches `pattern`, in which a trailing `*` matches any suffix.
-    package func fits(_ pattern: String) -> Bool {
+    package func matchesPattern(_ pattern: String) -> Bool {
         pattern.hasSuffix("*") ? hasPrefix(pattern.dropLast()) : self == pattern
     }
 }

@@ -8,15 +8,15 @@ extension Reasons {
 
 /// Incident reasons, stored as text, so their wording must not change; see ``StoredSentences``.
 package final class IncidentReasons: Catalogue {
-    package let instantSkipped = Sentence<Instant, String, String>(
+    package let timeSkipped = Sentence<Instant, String, String>(
         "instant-skipped",
         "{at} was skipped ({why}); see rota why {job}"
     )
-    package let chainCut = Sentence<Instant>(
+    package let chainPaused = Sentence<Instant>(
         "chain-cut",
         "it was paused when its turn came in the chain of {at}"
     )
-    package let chainStarved = Sentence<Instant, String>(
+    package let upstreamLate = Sentence<Instant, String>(
         "chain-starved",
         "{at} was skipped, since {job} did not end in time"
     )
@@ -24,11 +24,11 @@ package final class IncidentReasons: Catalogue {
         "start-overdue",
         "it was due at {due}; see rota why {job}"
     )
-    package let startHomeless = Sentence<Instant>(
+    package let noNodeMatches = Sentence<Instant>(
         "start-homeless",
         "it was due at {due}, and no node matches it"
     )
-    package let startBarred = Sentence<Instant, String>(
+    package let noNodeEligible = Sentence<Instant, String>(
         "start-barred",
         "it was due at {due}, and no node may run it: {nodes}"
     )
@@ -69,7 +69,7 @@ package final class IncidentReasons: Catalogue {
         "master-failed",
         "it does not answer; jobs run without it"
     )
-    package let leftTheRace = PlainSentence(
+    package let clockSkewed = PlainSentence(
         "left-the-race",
         "it has left the race: its clock is off"
     )
@@ -90,11 +90,11 @@ package final class IncidentReasons: Catalogue {
         "the store does not renew its session, so it starts no run"
     )
     package let noNodeAlive = PlainSentence("no-node-alive", "no node is alive, so no job starts")
-    package let noRunnerAnswers = PlainSentence(
+    package let noRunnerResponds = PlainSentence(
         "no-runner-answers",
         "no node has a runner that answers, so no job starts"
     )
-    package let storeAway = Sentence<NodeName>(
+    package let storeUnreachable = Sentence<NodeName>(
         "store-unreached",
         "{member} cannot reach it, and starts no run"
     )

@@ -78,7 +78,7 @@ extension MessageRules {
         let levels = (policies[incident.topic.tenant] ?? []).flatMap {
             $0.levels.prefix(max(0, incident.progress[$0.name]?.levels ?? 0))
         }
-        let listening = (incident.listeners + incident.untold).map(\.address)
+        let listening = (incident.listeners + incident.pendingListeners).map(\.address)
         var seen: Set<MessageAddress> = []
         return (listening + levels.flatMap { addresses($0, incident) }).filter {
             seen.insert($0).inserted

@@ -43,7 +43,7 @@ package final class OverdueReasons: Catalogue {
         "overdue-slots-busy",
         "no node that may run it has a free slot"
     )
-    package let givenBack = Sentence<Reason?>(
+    package let returned = Sentence<Reason?>(
         "overdue-given-back",
         "nodes keep giving it back[[ ({why})]]"
     )

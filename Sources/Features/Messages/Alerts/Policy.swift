@@ -32,26 +32,26 @@ package struct Policy: Sendable {
     }
 
     /// Whether `incident` matches the policy and has lasted at least as long as its threshold.
-    package func wants(_ incident: Incident, at now: Instant) -> Bool {
+    package func matches(_ incident: Incident, at now: Instant) -> Bool {
         let topic = incident.topic
         guard kinds.contains(topic.kind) || topic.kind.impliedBy.map(kinds.contains) == true else {
             return false
         }
         guard topic.kind.isOfJob else { return true }
-        let patience = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
-        if let patience, now < incident.since.advanced(by: patience) { return false }
+        let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
+        if let threshold, now < incident.since.advanced(by: threshold) { return false }
         return covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
     }
 
     /// Whether a job with this name, owner and labels matches the policy's selectors.
     func covers(job name: String, owner: String?, labels: [String]) -> Bool {
         (spec.owner == nil || spec.owner == owner) && spec.labels.allSatisfy(labels.contains)
-            && spec.jobs?.contains(where: name.fits) != false
+            && spec.jobs?.contains(where: name.matchesPattern) != false
     }
 
     /// Whether the policy subscribes to individual run outcomes such as `notice`.
     func wantsNotice(_ notice: Incident, at now: Instant, offset: ZoneOffset) -> Bool {
-        (kinds.contains(.succeeded) || !notice.topic.kind.isTrouble) && wants(notice, at: now)
+        (kinds.contains(.succeeded) || !notice.topic.kind.needsAction) && matches(notice, at: now)
             && !isQuiet(at: now, offset)
     }
 
@@ -60,16 +60,16 @@ package struct Policy: Sendable {
         let due: Range<Int>
         if let progress = incident.progress[name] {
             let isReminder = progress.levels >= levels.count
-            guard incident.closed == nil, incident.wellSince == nil, !incident.isPaused,
+            guard incident.closed == nil, incident.healthySince == nil, !incident.isPaused,
                 let wait = isReminder ? spec.reminder : levels[progress.levels].wait,
-                now >= progress.toldAt.advanced(by: wait) || progress.isHurried && !isReminder
+                now >= progress.notifiedAt.advanced(by: wait) || progress.isExpedited && !isReminder
             else { return nil }
             due = isReminder ? levels.indices : progress.levels..<progress.levels + 1
         } else {
-            guard isNews(incident), !incident.mayBeRestart(at: now) else { return nil }
+            guard needsFirstAlert(incident), !incident.mayBeRestart(at: now) else { return nil }
             due = 0..<1
         }
-        return wants(incident, at: now) && !isQuiet(at: now, offset) ? due : nil
+        return matches(incident, at: now) && !isQuiet(at: now, offset) ? due : nil
     }
 
     /// The levels not yet notified of `incident`, and when they will be if nothing changes.
@@ -80,10 +80,10 @@ package struct Policy: Sendable {
     ) -> [(level: Level, at: Instant)] {
         let progress = incident.progress[name]
         // A first alert that is due but was not generated is inhibited by another incident.
-        guard incident.wellSince == nil, !incident.isPaused, tells(of: incident, at: now),
+        guard incident.healthySince == nil, !incident.isPaused, alerts(of: incident, at: now),
             progress != nil || isQuiet(at: now, offset)
         else { return [] }
-        var last = progress.flatMap { $0.isHurried ? nil : $0.toldAt }
+        var last = progress.flatMap { $0.isExpedited ? nil : $0.notifiedAt }
         return levels.dropFirst(max(0, progress?.levels ?? 0)).map { level in
             var due = max(now, last?.advanced(by: level.wait) ?? now)
             while isQuiet(at: due, offset) {
@@ -95,16 +95,16 @@ package struct Policy: Sendable {
     }
 
     /// Whether the policy has alerted on `incident`, or will once quiet hours and silences end.
-    func tells(of incident: Incident, at now: Instant) -> Bool {
-        wants(incident, at: now) && (incident.progress[name] != nil || isNews(incident))
+    func alerts(of incident: Incident, at now: Instant) -> Bool {
+        matches(incident, at: now) && (incident.progress[name] != nil || needsFirstAlert(incident))
     }
 
-    private func isNews(_ incident: Incident) -> Bool {
+    private func needsFirstAlert(_ incident: Incident) -> Bool {
         let kind = incident.topic.kind
         if [.failed, .lost].contains(kind), incident.count < spec.failuresInARow { return false }
-        if let well = incident.wellSince, incident.mayBeRestart(at: well) { return false }
+        if let recovery = incident.healthySince, incident.mayBeRestart(at: recovery) { return false }
         // Ignore problems that occurred before the policy was created.
-        let isPast = [.failed, .lost, .notStarted].contains(kind) || incident.wellSince != nil
+        let isPast = [.failed, .lost, .notStarted].contains(kind) || incident.healthySince != nil
         return !isPast || incident.last >= created
     }
 

@@ -20,7 +20,7 @@ package struct PolicySimulation {
         until end: Instant,
         offset: Policy.ZoneOffset
     ) {
-        alerts.rules = rules.sinceEver
+        alerts.rules = rules.backdated
         runCount = runs.count
         let consequences = RunConsequence.of(runs)
         var rest = runs.compactMap { run in run.finishedAt.map { (end: $0, run: run) } }.sorted {
@@ -28,30 +28,30 @@ package struct PolicySimulation {
         }[...]
         var now = rest.first?.end ?? end
         let stride = max(.seconds(1), now.duration(to: end) / 1_000)
-        var look = now
+        var nextCheck = now
         while now <= end || !rest.isEmpty {
             let open = alerts.open.count
             if let next = rest.first, next.end <= now {
                 let run = rest.removeFirst().run
-                alerts.ended(RunEnd(run, consequences[run.id] ?? .unrecorded, job: jobs[run.key.job]))
+                alerts.handleEnd(RunEnd(run, consequences[run.id] ?? .unrecorded, job: jobs[run.key.job]))
             }
-            if open != alerts.open.count || alerts.noticeCount > 0 || now >= look {
-                tell(at: now, offset)
+            if open != alerts.open.count || alerts.noticeCount > 0 || now >= nextCheck {
+                queueMessages(at: now, offset)
             }
-            if now >= look { look = now.advanced(by: stride) }
-            let next = min(look, rest.first?.end ?? look)
+            if now >= nextCheck { nextCheck = now.advanced(by: stride) }
+            let next = min(nextCheck, rest.first?.end ?? nextCheck)
             send(from: now, until: next)
             now = next
         }
-        tell(at: end, offset)
+        queueMessages(at: end, offset)
         send(from: now, until: now.advanced(by: .seconds(86_400)))
     }
 
-    private mutating func tell(at now: Instant, _ offset: Policy.ZoneOffset) {
+    private mutating func queueMessages(at now: Instant, _ offset: Policy.ZoneOffset) {
         alerts.settle(at: now)
-        var messages = alerts.tellEnds(at: now, silences: [], offset: offset)
-        while alerts.hasNews(at: now, offset: offset) {
-            messages += alerts.tell(at: now, silences: [], offset: offset)
+        var messages = alerts.takeNotices(at: now, silences: [], offset: offset)
+        while alerts.hasDueMessages(at: now, offset: offset) {
+            messages += alerts.takeMessages(at: now, silences: [], offset: offset)
         }
         for message in messages {
             _ = queues[message.channelKey, default: ChannelQueue()].add(message)
@@ -78,12 +78,12 @@ extension RunConsequence {
     /// Infers the consequence of each finished run, using only the records in `runs`.
     package static func of(_ runs: [RunRecord]) -> [RunID: Self] {
         var consequences: [RunID: Self] = [:]
-        let instants = Dictionary(grouping: runs) {
+        let byTime = Dictionary(grouping: runs) {
             RunKey(job: $0.key.job, instant: $0.key.instant)
         }
-        for attempts in instants.values {
-            let lasts = Dictionary(grouping: attempts, by: \.key.shard).values.compactMap { part in
-                part.max { $0.key.attempt < $1.key.attempt }
+        for attempts in byTime.values {
+            let lasts = Dictionary(grouping: attempts, by: \.key.shard).values.compactMap { shard in
+                shard.max { $0.key.attempt < $1.key.attempt }
             }
             for run in attempts { consequences[run.id] = .attempt }
             for run in lasts { consequences[run.id] = .shardsPending }

@@ -41,10 +41,10 @@ private let waits = Duration.seconds(1)...Duration.seconds(30 * 86_400)
 extension PolicySpec: Document {
     package static let blank = Self()
 
-    package static let table = FieldTable<Self>(whatAndWho, whichJobs, timing)
+    package static let table = FieldTable<Self>(deliveryFields, selectorFields, timing)
         .requiring([\.kinds, \.channel])
 
-    private static let whatAndWho: [Field<Self>] = [
+    private static let deliveryFields: [Field<Self>] = [
         Field(
             "description",
             \.description,
@@ -89,7 +89,7 @@ extension PolicySpec: Document {
         ),
     ]
 
-    private static let whichJobs: [Field<Self>] = [
+    private static let selectorFields: [Field<Self>] = [
         Field(
             "jobs",
             \.jobs,
@@ -188,12 +188,12 @@ extension PolicySpec.Escalation: Document {
 
 extension Format<[Incident.Kind]> {
     fileprivate static var incidentKinds: Self {
-        let words = Incident.Kind.told.map(\.rawValue)
-        let kinds = Format<[String]>.names().converted { written, place in
+        let names = Incident.Kind.subscribable.map(\.rawValue)
+        let kinds = Format<[String]>.names().converted { written, location in
             written.compactMap { word in
-                let kind = Incident.Kind.told.first { $0.rawValue == word }
+                let kind = Incident.Kind.subscribable.first { $0.rawValue == word }
                 if kind == nil {
-                    place.reportInvalid(.string(word), write: "some of \(words.joined(separator: ", "))")
+                    location.reportInvalid(.string(word), write: "some of \(names.joined(separator: ", "))")
                 }
                 return kind
             }
@@ -201,17 +201,17 @@ extension Format<[Incident.Kind]> {
             $0.map(\.rawValue)
         }
         return kinds.described(
-            as: .oneOf([.word(words), .list(of: .word(words), count: words.count)])
+            as: .oneOf([.word(names), .list(of: .word(names), count: names.count)])
         )
     }
 }
 
 extension Format<String> {
     fileprivate static var zoneName: Self {
-        Self(.text(bytes: 256)) { value, place in
-            let isKnown = place.context.zones.map { $0.rules(named: value.string ?? "") != nil }
+        Self(.text(bytes: 256)) { value, location in
+            let isKnown = location.context.zones.map { $0.rules(named: value.string ?? "") != nil }
             guard let name = value.string, isKnown != false else {
-                place.reportInvalid(value, write: "a zone such as Europe/Berlin")
+                location.reportInvalid(value, write: "a zone such as Europe/Berlin")
                 return nil
             }
             return name
@@ -225,14 +225,14 @@ extension PolicySpec {
     /// Returns the policy spec suggested for a tenant's first channel, as a user would write it.
     ///
     /// - Returns: `nil` if the channel has no recipient.
-    package static func offer(
+    package static func suggested(
         for channel: ChannelSpec,
         called channelName: String,
         kinds: [Incident.Kind] = Incident.Kind.standard
     ) -> Value? {
         var fields: [String: Value] = [
             name(of: \.kinds): .of(kinds.map(\.rawValue)),
-            name(of: \.lateBy): .string(DurationText.format(Incident.lateness)),
+            name(of: \.lateBy): .string(DurationText.format(Incident.lateThreshold)),
             name(of: \.channel): .string(channelName),
         ]
         if channel.recipients.isEmpty, let type = channel.type, type.needsRecipient {
@@ -245,6 +245,6 @@ extension PolicySpec {
     /// The index of a default policy from 0.2.0, unless some policy alerts on store outages.
     package static func outdated(among policies: [Self]) -> Int? {
         guard !policies.contains(where: { $0.kinds.contains(.storeTrouble) }) else { return nil }
-        return policies.firstIndex { $0.kinds == Incident.Kind.earliest && $0.jobs == nil }
+        return policies.firstIndex { $0.kinds == Incident.Kind.legacyStandard && $0.jobs == nil }
     }
 }

@@ -28,15 +28,15 @@ package struct Silence: Equatable, Sendable {
         guard start ?? now <= now, now < until, tenant == incident.topic.tenant else {
             return false
         }
-        if subject.map(incident.topic.subject.fits) == true { return true }
+        if subject.map(incident.topic.subject.matchesPattern) == true { return true }
         if let since, since < incident.lastCauseAt ?? since { return false }
         // Every outage of all nodes has the same id, on which masters agree without a store.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }
-        // A master showed the incident under `seenID` before the notifier stored it.
+        // A master showed the incident under `provisionalID` before the notifier stored it.
         return self.incident != nil && incident.since <= since ?? .epoch
-            && self.incident == incident.seenID
+            && self.incident == incident.provisionalID
     }
 }
 

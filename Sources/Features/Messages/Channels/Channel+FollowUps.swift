@@ -13,23 +13,23 @@ package enum FollowUp: Sendable {
     package func outcome(first: Attempt, second: Attempt) -> Attempt {
         switch self {
         case .resend(_, let chat):
-            second.noting("the chat has moved, so write \(chat) as its id")
-        case .resolveTest where second.outcome == .sent: first.noting("triggered and resolved")
+            second.prefixing("the chat has moved, so write \(chat) as its id")
+        case .resolveTest where second.outcome == .sent: first.prefixing("triggered and resolved")
         case .resolveTest:
-            first.noting(
-                "resolve it by hand, since that has failed (\(second.answer.cut(to: 200)))"
+            first.prefixing(
+                "resolve it by hand, since that has failed (\(second.response.cut(to: 200)))"
             )
         }
     }
 }
 
 extension Channel {
-    /// The follow-up request, if any, that the response `answer` requires for `message`.
-    package func followUp(to answer: ChannelAnswer, for message: Message) -> FollowUp? {
-        if type == .telegram, let chat = answer.json["parameters"]?["migrate_to_chat_id"]?.integer {
+    /// The follow-up request, if any, that the response `response` requires for `message`.
+    package func followUp(to response: ChannelResponse, for message: Message) -> FollowUp? {
+        if type == .telegram, let chat = response.json["parameters"]?["migrate_to_chat_id"]?.integer {
             return .resend(telegram(message.document, to: "\(chat)"), toChat: "\(chat)")
         }
-        guard type == .pagerduty, message.isTest, outcome(answer).outcome == .sent else {
+        guard type == .pagerduty, message.isTest, outcome(response).outcome == .sent else {
             return nil
         }
         return .resolveTest(pagerDuty(message, action: .resolve))
@@ -44,9 +44,9 @@ extension Attempt {
         let ranks: [Outcome] = [.sent, .unknown, .later, .refused]
         let best = ranks.lazy.compactMap { rank in attempts.first { $0.outcome == rank } }.first
         guard let best else { return nil }
-        let takenCount = attempts.count { $0.outcome == .sent }
-        let count = "\(takenCount) of \(attempts.count) replicas took it"
-        self = attempts.count == 1 ? best : best.noting(count)
-        isHostFault = takenCount == 0 && attempts.contains(where: \.isHostFault)
+        let acceptedCount = attempts.count { $0.outcome == .sent }
+        let count = "\(acceptedCount) of \(attempts.count) replicas took it"
+        self = attempts.count == 1 ? best : best.prefixing(count)
+        isHostFailure = acceptedCount == 0 && attempts.contains(where: \.isHostFailure)
     }
 }

@@ -144,14 +144,14 @@ extension Channel {
             "ACS3-HMAC-SHA256\n\(Hashing.sha256(canonical.utf8Bytes).hexadecimal)".utf8Bytes,
             key: secret.utf8Bytes
         )
-        let words = [
+        let components = [
             "Credential=" + (spec.user ?? ""), "SignedHeaders=" + signed,
             "Signature=" + signature.hexadecimal,
         ]
         return ChannelRequest(
             url: "\(origin)\(path)?\(query)",
             headers: headers + [
-                ("Authorization", "ACS3-HMAC-SHA256 " + words.joined(separator: ","))
+                ("Authorization", "ACS3-HMAC-SHA256 " + components.joined(separator: ","))
             ]
         )
     }

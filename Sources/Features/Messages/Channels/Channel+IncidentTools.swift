@@ -45,9 +45,9 @@ extension Channel {
 extension Channel {
     private static let alertsPath = "/api/v2/alerts"
     /// How long an alert fires unless it is sent again.
-    private static let alertTerm = Duration.seconds(300)
+    private static let alertLifetime = Duration.seconds(300)
     /// How long an alert fires if a 0.2.0 notifier created it, since that never resends it.
-    private static let unrenewedAlertTerm = Duration.seconds(365 * 86_400)
+    private static let legacyAlertLifetime = Duration.seconds(365 * 86_400)
 
     /// Additional URLs for the same request, which counts as sent if any server accepts it.
     package var replicaURLs: [String] { spec.replicas.map { $0.ending(in: Self.alertsPath) } }
@@ -57,7 +57,7 @@ extension Channel {
         let written = min(now, message.created)
         let start = min(written, message.alert?.since ?? written)
         let end = message.alert.map { alert in
-            let term = alert.since == nil ? Self.unrenewedAlertTerm : Self.alertTerm
+            let term = alert.since == nil ? Self.legacyAlertLifetime : Self.alertLifetime
             // An end time in the future by Alertmanager's clock would not shorten the alert.
             return alert.isRecovery ? written : now.advanced(by: term)
         }

@@ -8,7 +8,7 @@ extension Channel {
     /// The shortest URL component to mask; shorter ones are words such as `https` and `send`.
     private static let shortestURLPart = 6
     /// The shortest base64 fragment to mask; shorter ones match by chance.
-    private static let shortestTrace = 4
+    private static let shortestFragment = 4
 
     /// A copy of the channel with its secrets masked, whose requests are safe to display.
     package var masked: Self {
@@ -20,12 +20,12 @@ extension Channel {
 
     private var maskedURL: String {
         // A channel's editor can reference any secret, so even the origin must be hidden.
-        if hasReferredURL { return Self.mask }
+        if isURLSecretReference { return Self.mask }
         return hasSecretURL ? "\(Self.origin(of: url))/\(Self.mask)" : url
     }
 
     /// Masks any secrets echoed in `text`, which comes from a provider or libcurl.
-    package func covered(_ text: String) -> String {
+    package func masking(_ text: String) -> String {
         let forms = Set((secretURLParts + [secret]).flatMap(Self.forms)).subtracting([""])
         // Masking a short secret inside a longer one first would expose the rest of the longer.
         let longestFirst = forms.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }
@@ -36,13 +36,13 @@ extension Channel {
         let origin = Self.origin(of: url)
         let parts = url.split { "/?&=:@".contains($0) }.map(String.init)
         let long = parts.filter { $0.count >= Self.shortestURLPart }
-        if hasReferredURL { return [url, origin] + long }
+        if isURLSecretReference { return [url, origin] + long }
         return hasSecretURL ? long.filter { !origin.contains($0) } : []
     }
 
     /// The encodings in which `secret` can appear in a request or be quoted in a response.
     private static func forms(of secret: String) -> [String] {
-        let traces = Base64.traces(of: secret.utf8Bytes).filter { $0.count >= shortestTrace }
+        let traces = Base64.traces(of: secret.utf8Bytes).filter { $0.count >= shortestFragment }
         return ([secret] + traces).flatMap { form in
             // PHP, for one, escapes the slashes in JSON.
             [form, form.inURL, form.inXML, form.inJSON, form.inJSON.replacing("/", with: "\\/")]

@@ -6,29 +6,29 @@ extension Channel {
     /// An outcome, and the number of seconds to pause the whole channel, if any.
     private typealias Verdict = (outcome: Attempt.Outcome, restSeconds: Int?)
 
-    /// Interprets the response `answer` as the result of a delivery attempt.
-    package func outcome(_ answer: ChannelAnswer) -> Attempt {
-        let body = answer.json
-        let verdict = verdict(answer, body)
+    /// Interprets the response `response` as the result of a delivery attempt.
+    package func outcome(_ response: ChannelResponse) -> Attempt {
+        let body = response.json
+        let verdict = verdict(response, body)
         var attempt = Attempt(
             verdict.outcome,
-            "\(answer.status) \(Self.gist(of: covered(answer.body)))"
+            "\(response.status) \(Self.gist(of: masking(response.body)))"
         )
         if verdict.outcome == .later {
             let asked =
-                answer.retryAfterSeconds
+                response.retryAfterSeconds
                 ?? body.text(at: "parameters.retry_after").flatMap { Int($0) }
             attempt.pause = (asked ?? verdict.restSeconds).map {
                 min(.seconds(max(1, $0)), ChannelQueue.longestWait)
             }
         }
         // Standard Webhooks 1.0.0, "Delivery success and failure".
-        attempt.isFinal = type == .webhook && answer.status == 410
+        attempt.isFinal = type == .webhook && response.status == 410
         let paths =
             spec.idPath.map { [$0] } ?? [
                 "sid", "BizId", "CallId", "result.message_id", "dedup_key",
             ]
-        attempt.providerID = covered(paths.lazy.compactMap(body.text(at:)).first ?? "").cut(to: 100)
+        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").cut(to: 100)
         return attempt
     }
 
@@ -40,8 +40,8 @@ extension Channel {
         return title.map { String($0.1) } ?? "(a web page)"
     }
 
-    private func verdict(_ answer: ChannelAnswer, _ body: Value) -> Verdict {
-        let status = answer.status
+    private func verdict(_ response: ChannelResponse, _ body: Value) -> Verdict {
+        let status = response.status
         // EX_TEMPFAIL of sysexits(3), and RFC 5321, 4.2.1.
         if type == .sendmail {
             return (status == 0 ? .sent : status == 75 ? .later : .refused, nil)
@@ -49,9 +49,9 @@ extension Channel {
         if type == .mail { return (status < 300 ? .sent : status < 500 ? .later : .refused, nil) }
         if status == 429 || body.text("Code").hasPrefix("Throttling") { return (.later, 60) }
         if let verdict = busyVerdict(body) { return verdict }
-        if status == 408 || status >= 500 || body.fits(spec.later) == true { return (.later, nil) }
+        if status == 408 || status >= 500 || body.matches(spec.later) == true { return (.later, nil) }
         guard (200...299).contains(status) else { return (.refused, nil) }
-        return (outcome(ofAccepted: answer, body), nil)
+        return (outcome(ofAccepted: response, body), nil)
     }
 
     /// Returns a retry verdict if `body` reports a temporary failure, whatever the HTTP status.
@@ -77,7 +77,7 @@ extension Channel {
     }
 
     /// Interprets a 2xx response, which proves nothing unless it is in the provider's format.
-    private func outcome(ofAccepted answer: ChannelAnswer, _ body: Value) -> Attempt.Outcome {
+    private func outcome(ofAccepted response: ChannelResponse, _ body: Value) -> Attempt.Outcome {
         switch type {
         case .dingtalk, .wecom, .feishu:
             return robotCode(in: body).map { $0 == 0 ? .sent : .refused } ?? .unknown
@@ -87,17 +87,17 @@ extension Channel {
         case .twilioSMS, .twilioCall: return body["sid"] == nil ? .unknown : .sent
         // Other servers implement these APIs too, and each reports success differently.
         case .slack, .pagerduty, .alertmanager:
-            if answer.isPage { return .unknown }
+            if response.isHTML { return .unknown }
             return body["ok"] == false ? .refused : .sent
         case .mail, .sendmail, .webhook, .teams, .http:
-            return body.fits(spec.success) == false ? .refused : .sent
+            return body.matches(spec.success) == false ? .refused : .sent
         }
     }
 }
 
 extension Value {
     /// Whether the value has the `wanted` string at each path; `nil` if `wanted` is `nil`.
-    fileprivate func fits(_ wanted: [String: String]?) -> Bool? {
+    fileprivate func matches(_ wanted: [String: String]?) -> Bool? {
         wanted?.allSatisfy { text(at: $0) == $1 }
     }
 }

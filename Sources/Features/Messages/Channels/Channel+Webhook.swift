@@ -5,7 +5,7 @@ internal import Sealing
 internal import Vocabulary
 
 extension Channel {
-    private static let webhookSecretMark = "whsec_"
+    private static let webhookSecretPrefix = "whsec_"
 
     func webhook(_ message: Message, _ now: Instant) -> ChannelRequest {
         let about = Value.sparse([
@@ -45,8 +45,8 @@ extension Channel {
     /// The reference libraries decode it even without its prefix or padding. Other receivers use
     /// such a string verbatim, and their signature is listed first.
     fileprivate static func webhookKeys(of word: Substring) -> [[UInt8]] {
-        let digits = word.trimmingPrefix(webhookSecretMark)
-        if word.hasPrefix(webhookSecretMark), let key = Base64.bytes(String(digits)) {
+        let digits = word.trimmingPrefix(webhookSecretPrefix)
+        if word.hasPrefix(webhookSecretPrefix), let key = Base64.bytes(String(digits)) {
             return [key]
         }
         return [Array(word.utf8), decoded(looseBase64: digits)].compactMap(\.self)

@@ -10,23 +10,23 @@ package struct Channel: Equatable, Sendable {
     /// The fields that may hold a ``SecretReference`` or be encrypted.
     package static let secretFields = ChannelSpec.table.names(with: .secret)
     /// The prefix of the placeholder that replaces an encrypted value in a secret field.
-    package static let sealedMark = "sealed:"
+    package static let encryptedPrefix = "sealed:"
     /// The stand-in ciphertext stored for a channel that arrived without its secrets.
     ///
     /// No key decrypts it, so notifiers of every release send nothing instead of the placeholders.
-    package static let lostSeal = "lost"
+    package static let lostCiphertext = "lost"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
     package static let sendmail = Self(type: .sendmail, spec: ChannelSpec(type: .sendmail))
 
     package let type: ChannelType
     package private(set) var spec: ChannelSpec
     /// Whether `url` was a secret reference; stays true after ``spec`` gets the resolved value.
-    let hasReferredURL: Bool
+    let isURLSecretReference: Bool
 
     init(type: ChannelType, spec: ChannelSpec) {
         self.type = type
         self.spec = spec
-        hasReferredURL = spec.url.map(SecretReference.isMeant) == true
+        isURLSecretReference = spec.url.map(SecretReference.isMeant) == true
     }
 
     var url: String { spec.url ?? type.standardURL }
@@ -34,12 +34,12 @@ package struct Channel: Equatable, Sendable {
     var rate: Int { spec.rate ?? type.standardRate }
     package var language: MessageLanguage { spec.language }
     /// Whether this is a mail channel that requires an encrypted connection.
-    package var demandsTLS: Bool {
+    package var requiresTLS: Bool {
         type == .mail && spec.startsTLS ?? (spec.user != nil || spec.authorities != nil)
     }
     /// Whether this is a mail channel that tries STARTTLS but also sends without it.
     package var prefersTLS: Bool {
-        type == .mail && spec.startsTLS == nil && !demandsTLS
+        type == .mail && spec.startsTLS == nil && !requiresTLS
             && url.lowercased().hasPrefix("smtp://")
     }
     /// The sender of the channel's mail, or `nil` to let the mailer choose.
@@ -58,11 +58,11 @@ package struct Channel: Equatable, Sendable {
     /// The raw specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
         let free = ChannelSpec.table.names(with: .keepsEncryptedValues) + [ChannelSpec.name(of: \.startsTLS)]
-        func way(of spec: Value) -> [String: Value]? {
+        func transport(of spec: Value) -> [String: Value]? {
             spec.object?.filter { !free.contains($0.key) }
         }
-        let losesTLS = Self(former)?.demandsTLS == true && Self(spec)?.demandsTLS != true
-        return way(of: spec) == way(of: former) && !losesTLS
+        let losesTLS = Self(former)?.requiresTLS == true && Self(spec)?.requiresTLS != true
+        return transport(of: spec) == transport(of: former) && !losesTLS
     }
 
     /// Returns `wanted` or the default recipients; `[""]` stands for a channel's only audience.
@@ -135,13 +135,13 @@ extension Channel {
     }
 
     /// The fields of `spec` that hold a placeholder for an encrypted value.
-    package static func sealedFields(in spec: Value) -> [String] {
-        secretFields.filter { spec[$0]?.string?.hasPrefix(sealedMark) == true }
+    package static func encryptedFields(in spec: Value) -> [String] {
+        secretFields.filter { spec[$0]?.string?.hasPrefix(encryptedPrefix) == true }
     }
 
     /// The secret fields of a stored channel that arrived without their values.
     package static func missingSecrets(inStored body: Value) -> [String] {
-        body["sealed"]?.string == lostSeal ? sealedFields(in: body["spec"] ?? .null) : []
+        body["sealed"]?.string == lostCiphertext ? encryptedFields(in: body["spec"] ?? .null) : []
     }
 
     /// Decodes a validated spec, or returns `nil` if this release does not support its type.

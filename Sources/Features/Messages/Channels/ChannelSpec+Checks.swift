@@ -30,10 +30,10 @@ extension ChannelSpec {
     /// Requires `{{secret}}` in the `Authorization` header.
     ///
     /// A channel has only one secret, so a second credential for a proxy could not be hidden.
-    static func checkHeaders(_ headers: Value, at place: Place) {
+    static func checkHeaders(_ headers: Value, at location: Place) {
         for (name, text) in (headers.object ?? [:]).sorted(by: { $0.key < $1.key })
         where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
-            place.report(Reasons.messages.channelSecretExposed(name, "{{secret}}"))
+            location.report(Reasons.messages.channelSecretExposed(name, "{{secret}}"))
         }
     }
 }
@@ -41,37 +41,37 @@ extension ChannelSpec {
 extension Format<String> {
     /// A URL with one of `schemes`, or a string that starts with one of `others`.
     static func address(schemes: [String], or others: [String] = []) -> Self {
-        secretText(bytes: 4_096).checked { url, place in
+        secretText(bytes: 4_096).checked { url, location in
             let isAddress =
                 schemes.contains { url.hasPrefix($0) && url != $0 }
                 && url.utf8.allSatisfy { $0 > 0x20 }
             guard !isAddress, !others.contains(where: url.hasPrefix) else { return }
-            place.report(Reasons.messages.addressInvalid(schemes[0]))
+            location.report(Reasons.messages.addressInvalid(schemes[0]))
         }
     }
 
     /// A channel's destination: a URL, a secret reference, or an encrypted URL's placeholder.
     static func channelURL(schemes: [String]) -> Self {
-        address(schemes: schemes, or: SecretReference.marks + [Channel.sealedMark])
+        address(schemes: schemes, or: SecretReference.marks + [Channel.encryptedPrefix])
             .orSecretReference
             .templates(Channel.parse)
     }
 
     /// The URL of an additional server, which is not encrypted and so must not contain a secret.
     static var replicaURL: Self {
-        address(schemes: ChannelSpec.webSchemes).checked { url, place in
-            if Channel.mayHoldSecret(url) { place.report(Reasons.messages.replicaWithSecret()) }
+        address(schemes: ChannelSpec.webSchemes).checked { url, location in
+            if Channel.mayHoldSecret(url) { location.report(Reasons.messages.replicaWithSecret()) }
         }
     }
 
     /// This format, with a check that anything starting like a secret reference is a valid one.
     var orSecretReference: Self {
-        inspected { value, place in
+        inspected { value, location in
             guard let text = value.string, SecretReference.isMeant(by: text),
                 SecretReference(text: text) == nil
             else { return }
-            place.report(
-                Reasons.messages.secretPlaceInvalid()
+            location.report(
+                Reasons.messages.secretReferenceInvalid()
             )
         }
     }

@@ -55,7 +55,7 @@ extension ChannelSpec: Document {
     package static let blank = Self()
 
     /// The fields of all types.
-    package static let table = FieldTable<Self>(ofEveryType, ofSomeTypes, ofHTTP).checked(check)
+    package static let table = FieldTable<Self>(commonFields, typeSpecificFields, httpFields).checked(check)
 
     /// A format that accepts the fields of the spec's type, or only the common ones without a type.
     package static let format: Format<Self> = {
@@ -69,9 +69,9 @@ extension ChannelSpec: Document {
         }
         return Format(
             .variants(key: key, variants),
-            read: { value, place in
+            read: { value, location in
                 let type = value[key]?.string.flatMap(ChannelType.init)
-                return (type.flatMap { formats[$0] } ?? untyped).read(value, place)
+                return (type.flatMap { formats[$0] } ?? untyped).read(value, location)
             },
             write: table.format.write
         )
@@ -81,10 +81,10 @@ extension ChannelSpec: Document {
         let foreign = ChannelType.allCases.flatMap(\.ownFields).filter {
             type?.ownFields.contains($0) != true
         }
-        return table.without(foreign).requiring([\Self.type] + (type?.neededFields ?? []))
+        return table.without(foreign).requiring([\Self.type] + (type?.requiredFields ?? []))
     }
 
-    private static let ofEveryType: [Field<Self>] = [
+    private static let commonFields: [Field<Self>] = [
         Field("type", \.type, .oneOfCases, help: "What is at the other end."),
         Field(
             "description",
@@ -169,7 +169,7 @@ extension ChannelSpec: Document {
         ),
     ]
 
-    private static let ofSomeTypes: [Field<Self>] = [
+    private static let typeSpecificFields: [Field<Self>] = [
         Field(
             "authorities",
             \.authorities,
@@ -208,20 +208,20 @@ extension ChannelSpec: Document {
         Field(
             "variables",
             \.variables,
-            .labelledTexts.templates(Channel.parse),
+            .stringMap.templates(Channel.parse),
             help: "The values for that template.",
             example: ["job": "{{title}}"]
         ),
     ]
 
-    private static let ofHTTP: [Field<Self>] = [
+    private static let httpFields: [Field<Self>] = [
         Field("method", \.method, .oneOfCases, [.keepsEncryptedValues], help: "The request's method.").known(
             as: "verb"
         ),
         Field(
             "headers",
             \.headers,
-            .labelledTexts.templates(Channel.parse).inspected(checkHeaders),
+            .stringMap.templates(Channel.parse).inspected(checkHeaders),
             help: "The request's headers. `Authorization` has to have `{{secret}}` in it.",
             example: ["Authorization": "Bearer {{secret}}"]
         ),
@@ -245,7 +245,7 @@ extension ChannelSpec: Document {
         Field(
             "success",
             \.success,
-            .labelledTexts,
+            .stringMap,
             [.keepsEncryptedValues],
             help: "What a JSON answer has at each path if the message was taken.",
             example: ["result.code": "0"]
@@ -254,7 +254,7 @@ extension ChannelSpec: Document {
         Field(
             "later",
             \.later,
-            .labelledTexts,
+            .stringMap,
             [.keepsEncryptedValues],
             help: "What a JSON answer has at each path if it is to be tried again.",
             example: ["result.code": "429"]
@@ -311,7 +311,7 @@ extension ChannelType {
     }
 
     /// The fields that this type requires.
-    fileprivate var neededFields: [PartialKeyPath<ChannelSpec>] {
+    fileprivate var requiredFields: [PartialKeyPath<ChannelSpec>] {
         switch self {
         case .sendmail: []
         case .mail: [\.url, \.sender]

@@ -21,12 +21,12 @@ struct MailText {
             document.title = ""
         }
         let html = "<div style=\"white-space: pre-wrap\">\(Markup.html.text(of: document))</div>"
-        let words = Self.multipart(
+        let content = Self.multipart(
             "alternative",
             [Self.part("plain", document.plainText), Self.part("html", html)]
         )
         let body =
-            document.attachment.isEmpty ? words : Self.multipart("mixed", [words, attachment])
+            document.attachment.isEmpty ? content : Self.multipart("mixed", [content, attachment])
         return (headers + body + [""]).joined(separator: "\r\n").utf8Bytes
     }
 

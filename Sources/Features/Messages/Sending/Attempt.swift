@@ -18,11 +18,11 @@ package struct Attempt: Equatable, Sendable {
 
     package private(set) var outcome: Outcome
     /// The provider's response, or the reason there was none.
-    package private(set) var answer: String
+    package private(set) var response: String
     /// The delay that the provider requested before the next request.
     package var pause: Duration?
     /// Whether the sending node caused the failure, so that another node might succeed.
-    package var isHostFault = false
+    package var isHostFailure = false
     /// Whether a node or its runner was too slow, which is not the channel's fault.
     package var isHeldUp = false
     /// Whether the provider reported that the address is permanently gone.
@@ -31,15 +31,15 @@ package struct Attempt: Equatable, Sendable {
     /// The request with its secrets masked; set only for test messages.
     package var request = ""
 
-    package init(_ outcome: Outcome, _ answer: String) {
+    package init(_ outcome: Outcome, _ response: String) {
         self.outcome = outcome
-        self.answer = Self.abridged(answer)
+        self.response = Self.abridged(response)
     }
 
     /// Returns an attempt that failed because of a fault on the sending node.
-    package static func hostFault(_ outcome: Outcome, _ answer: String) -> Self {
-        var attempt = Self(outcome, answer)
-        attempt.isHostFault = true
+    package static func hostFailure(_ outcome: Outcome, _ response: String) -> Self {
+        var attempt = Self(outcome, response)
+        attempt.isHostFailure = true
         return attempt
     }
 
@@ -50,14 +50,14 @@ package struct Attempt: Equatable, Sendable {
         return attempt
     }
 
-    /// Returns a copy with `remark` prepended to `answer`.
-    package func noting(_ remark: String) -> Self {
+    /// Returns a copy with `remark` prepended to `response`.
+    package func prefixing(_ remark: String) -> Self {
         var attempt = self
-        attempt.answer = Self.abridged("\(remark): \(answer)")
+        attempt.response = Self.abridged("\(remark): \(response)")
         return attempt
     }
 
-    private static func abridged(_ answer: String) -> String { answer.cut(to: 400).oneLine }
+    private static func abridged(_ response: String) -> String { response.cut(to: 400).oneLine }
 }
 
 extension Attempt: Document {
@@ -66,16 +66,16 @@ extension Attempt: Document {
     /// The fields of an attempt as a runner reports it.
     package static let table = FieldTable<Self>([
         Field("outcome", \.outcome, .enumeration, help: "How it has ended.").alwaysEncoded,
-        Field("answer", \.answer, answerFormat, help: "What the provider said."),
+        Field("answer", \.response, responseFormat, help: "What the provider said."),
         Field("pause", \.pause, pauseFormat, help: "How long the provider wants quiet."),
-        Field("host_fault", \.isHostFault, .flag, help: "Whether another node might do."),
+        Field("host_fault", \.isHostFailure, .flag, help: "Whether another node might do."),
         Field("held_up", \.isHeldUp, .flag, help: "Whether it was too slow itself."),
         Field("final", \.isFinal, .flag, help: "Whether the address is gone for good."),
         Field("provider_id", \.providerID, .anyText, help: "What the provider calls the message."),
         Field("request", \.request, .anyText, help: "What a test has sent."),
     ])
 
-    private static let answerFormat = Format.anyText.mapped(abridged, back: \.self)
+    private static let responseFormat = Format.anyText.mapped(abridged, back: \.self)
     private static let pauseFormat = Format.duration(in: .zero ... .seconds(Int32.max))
 
     /// Decodes ``value``, using defaults for unreadable fields.

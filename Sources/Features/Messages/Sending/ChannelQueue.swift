@@ -12,56 +12,56 @@ package struct ChannelQueue: Sendable {
     static let longestWait = Duration.seconds(3_600)
     private static let digestLimit = 250
     /// The bytes that a digest needs for its title, its fields and its link.
-    private static let digestFrame = 600
+    private static let digestOverhead = 600
     private static let backoff = [5, 30, 120, 600, 1_800, 3_600]
     /// The longest retry delay for an alert, unless the provider requests a longer one.
     private static let alertBackoff = Duration.seconds(300)
     /// The time after a call or SMS during which further alerts for that phone are batched.
-    private static let ringPause = Duration.seconds(180)
+    private static let phoneBatchWindow = Duration.seconds(180)
     /// The rate limit window, padded because the provider's starts only when the request arrives.
-    private static let minute = Duration.seconds(62)
+    private static let rateWindow = Duration.seconds(62)
 
     package var messages: [Message] = []
     private var starts: [Instant]
-    private var restsUntil: Instant
+    private var pausedUntil: Instant
     /// When each phone number last received an alert.
-    private var rung: [String: Instant]
+    private var lastPhoneAlerts: [String: Instant]
     /// When a successful delivery last made the failed messages due again.
-    private var revived = Instant.epoch
+    private var lastRetryAll = Instant.epoch
     /// The ids of messages withdrawn while their request was in flight.
     private var unwanted: Set<String> = []
     /// Rejected closing messages requeued behind newer ones, and dropped if those are sent.
     private var overtaken: Set<String> = []
 
-    /// Creates a queue that resumes from the ``pace`` of an earlier one.
-    package init(pace: Value = .null) {
-        starts = pace.items("starts").compactMap(\.integer).map(Instant.init(unixMilliseconds:))
-        restsUntil = pace["rests_until"]?.instant ?? .epoch
-        rung = pace["rung"]?.object?.compactMapValues(\.instant) ?? [:]
+    /// Creates a queue that resumes from the ``sendRate`` of an earlier one.
+    package init(sendRate: Value = .null) {
+        starts = sendRate.items("starts").compactMap(\.integer).map(Instant.init(unixMilliseconds:))
+        pausedUntil = sendRate["rests_until"]?.instant ?? .epoch
+        lastPhoneAlerts = sendRate["rung"]?.object?.compactMapValues(\.instant) ?? [:]
     }
 
     /// The serialized state of the channel's rate limiter.
-    package var pace: Value {
-        let pace: Value = [
+    package var sendRate: Value {
+        let sendRate: Value = [
             "starts": .array(starts.map { .integer($0.unixMilliseconds) }),
-            "rests_until": .of(restsUntil),
+            "rests_until": .of(pausedUntil),
         ]
-        return rung.isEmpty ? pace : pace.with(["rung": .object(rung.mapValues { .of($0) })])
+        return lastPhoneAlerts.isEmpty ? sendRate : sendRate.with(["rung": .object(lastPhoneAlerts.mapValues { .of($0) })])
     }
 
     /// Whether the rate limiter's state has expired, so that it delays no message.
-    package func isRested(at now: Instant) -> Bool {
-        !Self.holds(until: restsUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
-            && !rung.values.contains { Self.holds(until: $0.advanced(by: Self.ringPause), at: now) }
+    package func isLimiterIdle(at now: Instant) -> Bool {
+        !Self.isPending(until: pausedUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
+            && !lastPhoneAlerts.values.contains { Self.isPending(until: $0.advanced(by: Self.phoneBatchWindow), at: now) }
     }
 
-    private static func holds(until end: Instant, at now: Instant) -> Bool {
+    private static func isPending(until end: Instant, at now: Instant) -> Bool {
         now < end && end <= now.advanced(by: longestWait)
     }
 
     /// Whether a request that began at `start` counts towards the rate.
     private static func counts(_ start: Instant, at now: Instant) -> Bool {
-        now < start.advanced(by: minute) && start <= now.advanced(by: minute)
+        now < start.advanced(by: rateWindow) && start <= now.advanced(by: rateWindow)
     }
 
     /// The messages in the request that is in flight.
@@ -76,8 +76,8 @@ package struct ChannelQueue: Sendable {
     package mutating func add(_ message: Message) -> [Message] {
         defer { messages.append(message) }
         guard message.isOfIncident, !message.isRefresh, hasFailures else { return [] }
-        let line = message.line
-        return change(where: { $0.tries > 0 && $0.state == .waiting && $0.line == line }) {
+        let orderingKey = message.orderingKey
+        return change(where: { $0.tries > 0 && $0.state == .waiting && $0.orderingKey == orderingKey }) {
             if $0.wasRefused, $0.alert?.isRecovery != true {
                 $0.state = .refused
             } else {
@@ -91,12 +91,12 @@ package struct ChannelQueue: Sendable {
         guard !messages.contains(where: { $0.state == .sending }),
             let due = heads.map({ dueTime(of: messages[$0], at: now) }).min()
         else { return nil }
-        let turn = starts.count >= channel.rate ? starts.first?.advanced(by: Self.minute) : nil
-        let gap = Self.countsSeconds(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
-        return [due, restsUntil, turn, gap].compactMap(\.self).max()
+        let turn = starts.count >= channel.rate ? starts.first?.advanced(by: Self.rateWindow) : nil
+        let gap = Self.limitsPerSecond(channel) ? starts.last?.advanced(by: .seconds(1)) : nil
+        return [due, pausedUntil, turn, gap].compactMap(\.self).max()
     }
 
-    private static func countsSeconds(_ channel: Channel) -> Bool {
+    private static func limitsPerSecond(_ channel: Channel) -> Bool {
         channel.type.medium == .chat && channel.rate <= 60
     }
 
@@ -105,12 +105,12 @@ package struct ChannelQueue: Sendable {
     /// An alert is merged with the other alerts for its recipient, even those not yet due.
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
         starts.removeAll { !Self.counts($0, at: now) }
-        if !Self.holds(until: restsUntil, at: now) { restsUntil = .epoch }
-        rung = rung.filter { Self.holds(until: $1.advanced(by: Self.ringPause), at: now) }
+        if !Self.isPending(until: pausedUntil, at: now) { pausedUntil = .epoch }
+        lastPhoneAlerts = lastPhoneAlerts.filter { Self.isPending(until: $1.advanced(by: Self.phoneBatchWindow), at: now) }
         let isTooSoon =
-            Self.countsSeconds(channel)
+            Self.limitsPerSecond(channel)
             && starts.last.map { now < $0.advanced(by: .seconds(1)) } == true
-        guard now >= restsUntil, starts.count < channel.rate, !isTooSoon,
+        guard now >= pausedUntil, starts.count < channel.rate, !isTooSoon,
             !messages.contains(where: { $0.state == .sending }), let first = firstDue(at: now)
         else { return nil }
         let chosen =
@@ -119,25 +119,25 @@ package struct ChannelQueue: Sendable {
         for index in chosen { messages[index].state = .sending }
         starts.append(now)
         return Delivery(
-            AlertWords(language: channel.language).merging(chosen.map { messages[$0] }),
+            AlertRenderer(language: channel.language).merging(chosen.map { messages[$0] }),
             by: channel
         )
     }
 
     /// The indices of the messages that are not blocked by an earlier one.
     private var heads: [Int] {
-        var lines: Set<Message.Line> = []
+        var keys: Set<Message.Line> = []
         return messages.indices.filter {
-            !messages[$0].isOfIncident || lines.insert(messages[$0].line).inserted
+            !messages[$0].isOfIncident || keys.insert(messages[$0].orderingKey).inserted
         }
     }
 
     private func dueTime(of message: Message, at now: Instant) -> Instant {
         // Before the first attempt, `due` is just the time on the submitter's clock.
         guard message.isOfIncident || message.tries > 0 else { return now }
-        let quiet = message.isOfIncident ? rung[message.address.recipient] : nil
-        let ends = [message.due, quiet?.advanced(by: Self.ringPause)].compactMap(\.self)
-        return ends.filter { Self.holds(until: $0, at: now) }.max() ?? now
+        let quiet = message.isOfIncident ? lastPhoneAlerts[message.address.recipient] : nil
+        let ends = [message.due, quiet?.advanced(by: Self.phoneBatchWindow)].compactMap(\.self)
+        return ends.filter { Self.isPending(until: $0, at: now) }.max() ?? now
     }
 
     /// The index of the next due message: new alerts first, then failed alerts, then the rest.
@@ -151,7 +151,7 @@ package struct ChannelQueue: Sendable {
 
     /// Selects as many alerts for `address` as one digest can name; phones get only a count.
     private func digest(for address: MessageAddress, _ channel: Channel) -> [Int] {
-        var room = channel.type.medium.rings ? Int.max : channel.type.textLimit - Self.digestFrame
+        var capacity = channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
         var last: Message.Alert?
         let heads = overtaken.isEmpty ? [] : Set(heads)
         let alerts = messages.indices.filter {
@@ -164,10 +164,10 @@ package struct ChannelQueue: Sendable {
                 let beginsLine =
                     alert?.kind != last?.kind || alert?.ending != last?.ending
                     || alert?.isRecovery != last?.isRecovery || alert?.remaining != last?.remaining
-                let words = !beginsLine ? 2 : alert?.isRecovery == true ? 64 : 24
-                room -= (alert?.subject.utf8.count ?? 0) + words
+                let overhead = !beginsLine ? 2 : alert?.isRecovery == true ? 64 : 24
+                capacity -= (alert?.subject.utf8.count ?? 0) + overhead
                 last = alert
-                return room >= 0
+                return capacity >= 0
             }
         )
     }
@@ -178,36 +178,36 @@ package struct ChannelQueue: Sendable {
         of type: ChannelType?,
         at now: Instant
     ) -> [Message] {
-        if let pause = attempt.pause { restsUntil = now.advanced(by: pause) }
-        let rings = type?.medium.rings == true
-        if rings, attempt.outcome == .sent, let alert = sending.first(where: \.isBadNews) {
-            rung[alert.address.recipient] = now
+        if let pause = attempt.pause { pausedUntil = now.advanced(by: pause) }
+        let isPhone = type?.medium.isPhone == true
+        if isPhone, attempt.outcome == .sent, let alert = sending.first(where: \.isFiringAlert) {
+            lastPhoneAlerts[alert.address.recipient] = now
         }
         let unwanted = exchange(&unwanted, with: [])
-        let inTheWay = attempt.outcome == .refused ? sendingEndsBeforeNews : []
+        let blocking = attempt.outcome == .refused ? blockingClosings : []
         let ended = change(where: { $0.state == .sending }) { message in
-            message.take(attempt, rings: rings)
+            message.record(attempt, isPhone: isPhone)
             message.due = now.advanced(by: attempt.pause ?? Self.backoff(of: message, attempt))
             if message.state == .waiting, unwanted.contains(message.id) {
                 message.state = .withdrawn
             }
         }
         messages =
-            messages.filter { !inTheWay.contains($0.id) }
-            + messages.filter { inTheWay.contains($0.id) }
+            messages.filter { !blocking.contains($0.id) }
+            + messages.filter { blocking.contains($0.id) }
         // A tool that tracks incidents separately needs every closing message, in any order.
-        if type?.keepsIncidents != true { overtaken.formUnion(inTheWay) }
-        let outdated = [.sent, .unknown].contains(attempt.outcome) ? dropEnds(behind: ended) : []
-        if attempt.outcome == .sent { revive(at: now) }
+        if type?.keepsIncidents != true { overtaken.formUnion(blocking) }
+        let outdated = [.sent, .unknown].contains(attempt.outcome) ? dropClosings(behind: ended) : []
+        if attempt.outcome == .sent { retryAfterSuccess(at: now) }
         return ended + outdated
     }
 
-    /// Drops and returns the closing messages that `news` has superseded.
-    private mutating func dropEnds(behind news: [Message]) -> [Message] {
+    /// Drops and returns the closing messages that `newer` has superseded.
+    private mutating func dropClosings(behind newer: [Message]) -> [Message] {
         guard !overtaken.isEmpty else { return [] }
-        let lines = Set(news.map(\.line))
-        let outdated = overtaken.subtracting(news.map(\.id))
-        let dropped = change(where: { outdated.contains($0.id) && lines.contains($0.line) }) {
+        let keys = Set(newer.map(\.orderingKey))
+        let outdated = overtaken.subtracting(newer.map(\.id))
+        let dropped = change(where: { outdated.contains($0.id) && keys.contains($0.orderingKey) }) {
             $0.state = .refused
         }
         overtaken.formIntersection(messages.map(\.id))
@@ -215,29 +215,29 @@ package struct ChannelQueue: Sendable {
     }
 
     /// The ids of in-flight closing messages that block newer messages about their subjects.
-    private var sendingEndsBeforeNews: Set<String> {
-        let news = Set(messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.line))
+    private var blockingClosings: Set<String> {
+        let newer = Set(messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.orderingKey))
         return Set(
-            sending.filter { $0.alert?.isRecovery == true && news.contains($0.line) }.map(\.id)
+            sending.filter { $0.alert?.isRecovery == true && newer.contains($0.orderingKey) }.map(\.id)
         )
     }
 
     private static func backoff(of message: Message, _ attempt: Attempt) -> Duration {
         let wait = Duration.seconds(backoff[min(message.tries, backoff.count) - 1])
-        return message.isOfIncident || attempt.isHostFault ? min(wait, alertBackoff) : wait
+        return message.isOfIncident || attempt.isHostFailure ? min(wait, alertBackoff) : wait
     }
 
     /// Makes the failed messages due, now that the channel accepts messages again.
     ///
     /// Acts at most once a minute, so an address that always fails cannot use every other request.
-    private mutating func revive(at now: Instant) {
-        guard hasFailures, !Self.counts(revived, at: now) else { return }
-        revived = now
-        hurry(at: now)
+    private mutating func retryAfterSuccess(at now: Instant) {
+        guard hasFailures, !Self.counts(lastRetryAll, at: now) else { return }
+        lastRetryAll = now
+        retryNow(at: now)
     }
 
     /// Makes all failed messages due immediately.
-    package mutating func hurry(at now: Instant) {
+    package mutating func retryNow(at now: Instant) {
         for index in messages.indices where messages[index].tries > 0 {
             messages[index].due = min(now, messages[index].due)
         }
@@ -252,7 +252,7 @@ package struct ChannelQueue: Sendable {
         of type: ChannelType?
     ) -> [Message] {
         change(where: { message in
-            message.state == .waiting && message.isBadNews
+            message.state == .waiting && message.isFiringAlert
                 && (message.wasRefused && closed.contains(message.thread)
                     || type?.medium == .call && settled.contains(message.thread))
         }) { $0.state = $0.wasRefused ? .refused : .withdrawn }
@@ -265,7 +265,7 @@ package struct ChannelQueue: Sendable {
             message.state == .waiting && oldest.map { message.created < $0 } != false
         }) {
             $0.state = type == nil ? .refused : .expired
-            if type == nil { $0.answer = "there is no channel \($0.address.channel)" }
+            if type == nil { $0.response = "there is no channel \($0.address.channel)" }
         }
     }
 
@@ -279,14 +279,14 @@ package struct ChannelQueue: Sendable {
 
     /// Updates and returns the matching messages, up to as many as fit in one commit.
     private mutating func change(
-        where isMeant: (Message) -> Bool,
+        where matches: (Message) -> Bool,
         _ change: (inout Message) -> Void
     ) -> [Message] {
-        let meant = messages.indices.filter { isMeant(messages[$0]) }.prefix(Self.digestLimit)
-        guard !meant.isEmpty else { return [] }
-        for index in meant { change(&messages[index]) }
+        let matching = messages.indices.filter { matches(messages[$0]) }.prefix(Self.digestLimit)
+        guard !matching.isEmpty else { return [] }
+        for index in matching { change(&messages[index]) }
         defer { messages.removeAll(where: \.state.isFinal) }
-        return meant.map { messages[$0] }
+        return matching.map { messages[$0] }
     }
 }
 
@@ -298,14 +298,14 @@ extension Message {
         let recipient: String
     }
 
-    fileprivate var line: Line {
+    fileprivate var orderingKey: Line {
         Line(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
-    /// Records an attempt's result; `rings` means each attempt may ring a phone and costs money.
-    fileprivate mutating func take(_ attempt: Attempt, rings: Bool) {
+    /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.
+    fileprivate mutating func record(_ attempt: Attempt, isPhone: Bool) {
         tries += 1
-        answer = attempt.answer
+        response = attempt.response
         wasRefused = attempt.outcome == .refused
         let isOnce = isTest || isRefresh
         switch attempt.outcome {
@@ -314,16 +314,16 @@ extension Message {
         case .later: state = isOnce ? .expired : .waiting
         case .unknown:
             // A duplicate alert is better than none, but other duplicates only cost money.
-            let isLast = isOnce || rings && !isOfIncident
-            let isWornOut = tries > 3 && mayBeSent && (rings || !isOfIncident)
-            state = isLast || isWornOut ? .unknown : .waiting
+            let isLast = isOnce || isPhone && !isOfIncident
+            let isExhausted = tries > 3 && mayBeSent && (isPhone || !isOfIncident)
+            state = isLast || isExhausted ? .unknown : .waiting
             if state == .waiting { mayBeSent = true }
         }
     }
 }
 
 extension ChannelType.Medium {
-    fileprivate var rings: Bool { self == .sms || self == .call }
+    fileprivate var isPhone: Bool { self == .sms || self == .call }
 }
 
 extension ChannelType {

@@ -69,7 +69,7 @@ package struct Mailing {
         var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
         if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
         var messages: [Message] = []
-        var filler = TextFiller(limit: limit, excess: Self.tooMuch(limit))
+        var filler = TextFiller(limit: limit, limitError: Self.totalTooLarge(limit))
         for cells in columns.isEmpty
             ? [[]] : table.dropFirst().map({ row in columns.map { row[$0] } })
         {
@@ -131,7 +131,7 @@ package struct Mailing {
         return names.indices.filter { named.contains(names[$0]) }
     }
 
-    private static func tooMuch(_ limit: Int) -> TaskTemplate.ValidationError {
+    private static func totalTooLarge(_ limit: Int) -> TaskTemplate.ValidationError {
         .init(
             detail: "for all recipients, the messages come to more than \(SizeText.format(limit)); "
                 + "write to fewer, or send a link"

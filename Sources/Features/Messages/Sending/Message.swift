@@ -94,7 +94,7 @@ package struct Message: Equatable, Sendable {
     /// Whether this only keeps an alert from expiring; if so, it is tried once and never stored.
     package var isRefresh = false
     /// The response to the last attempt.
-    package var answer = ""
+    package var response = ""
     /// The callback URL for the provider's delivery receipt; never stored.
     package var receiptURL = ""
 
@@ -114,8 +114,8 @@ package struct Message: Equatable, Sendable {
         due = now
     }
 
-    package static func id(of words: [String]) -> String {
-        String(Hashing.digest(JSON.bytes(.of(words))).description.prefix(20))
+    package static func id(of components: [String]) -> String {
+        String(Hashing.digest(JSON.bytes(.of(components))).description.prefix(20))
     }
 
     package var channelKey: ObjectKey {
@@ -146,7 +146,7 @@ package struct Message: Equatable, Sendable {
     }
 
     /// Whether a run before `run` definitely failed to deliver this message.
-    package func beginsAnew(in run: String) -> Bool {
+    package func needsResend(in run: String) -> Bool {
         self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)
     }
 
@@ -157,7 +157,7 @@ package struct Message: Equatable, Sendable {
     package var isOfIncident: Bool { alert?.isOfRun == false }
 
     /// Whether the message reports a problem, rather than a closing, acknowledgement or refresh.
-    package var isBadNews: Bool {
+    package var isFiringAlert: Bool {
         isOfIncident && alert?.isRecovery == false && alert?.isAcknowledgement == false
             && !isRefresh
     }
@@ -199,7 +199,7 @@ extension Message: Document {
         Field("tries", \.tries, .anyInteger, help: "How often it was tried.").alwaysEncoded,
         Field("possibly_sent_before", \.mayBeSent, .flag, help: "Whether a try may have arrived."),
         Field("refused", \.wasRefused, .flag, help: "Whether the last try was refused."),
-        Field("answer", \.answer, .anyText, help: "The answer to the last try."),
+        Field("answer", \.response, .anyText, help: "The answer to the last try."),
         Field("receipt", \.receiptURL, .anyText, help: "Where its delivery can be told."),
     ]
 
@@ -285,7 +285,7 @@ package struct Delivery: Equatable, Sendable {
     }
 
     /// The attempt to report if the deadline has passed at `now`; otherwise `nil`.
-    package func lapse(at now: MonotonicInstant) -> Attempt? {
+    package func expiredAttempt(at now: MonotonicInstant) -> Attempt? {
         guard let deadline, now >= deadline else { return nil }
         return Attempt(.later, "it was held up for so long that another node may be the courier")
             .heldUp

@@ -6,18 +6,18 @@ package import Vocabulary
 extension OpenedSecrets {
     private static let field = "secrets"
 
-    /// Extracts the secrets that ``added(to:)`` put into `word`.
-    package init(in word: Value) {
-        let values = (word[Self.field]?.object ?? [:]).compactMapValues { value in
+    /// Extracts the secrets that ``added(to:)`` put into `message`.
+    package init(in message: Value) {
+        let values = (message[Self.field]?.object ?? [:]).compactMapValues { value in
             value.string.flatMap(Base64.bytes).map { String(decoding: $0, as: UTF8.self) }
         }
         self.init(values)
     }
 
-    /// Adds the secrets to `word` in base64, since escaping could make a line six times as long.
-    package func added(to word: Value) -> Value {
-        guard !values.isEmpty else { return word }
+    /// Adds the secrets to `message` in base64, since escaping could make a line six times as long.
+    package func added(to message: Value) -> Value {
+        guard !values.isEmpty else { return message }
         let encoded = values.mapValues { Value.string(Base64.text(Array($0.utf8))) }
-        return word.with([Self.field: .object(encoded)])
+        return message.with([Self.field: .object(encoded)])
     }
 }

@@ -38,12 +38,12 @@ struct Markup: Sendable {
     func text(of document: MessageDocument, limit: Int = .max) -> String {
         var document = document
         while true {
-            let text = whole(document)
+            let text = render(document)
             guard text.utf8.count > limit, document.shorten() else { return text }
         }
     }
 
-    private func whole(_ document: MessageDocument) -> String {
+    private func render(_ document: MessageDocument) -> String {
         var lines = [wrap(document.title.oneLine, in: bold), escape(document.text)]
         lines += document.fields.map { escape("\($0.name): \($0.value)") }
         if document.attachment.isEmpty { lines.append(table(document.table)) }
@@ -52,8 +52,8 @@ struct Markup: Sendable {
         return lines.filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
-    private func wrap(_ text: String, in marks: (String, String)) -> String {
-        text.isEmpty ? "" : marks.0 + escape(text) + marks.1
+    private func wrap(_ text: String, in delimiters: (String, String)) -> String {
+        text.isEmpty ? "" : delimiters.0 + escape(text) + delimiters.1
     }
 
     private func table(_ rows: [[String]]) -> String {

@@ -42,7 +42,7 @@ package struct MessageTemplate: Sendable {
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
     ) throws(TaskTemplate.ValidationError) -> MessageDocument {
-        var filler = TextFiller(limit: limit, excess: Mailing.tooLong)
+        var filler = TextFiller(limit: limit, limitError: Mailing.tooLong)
         func fill(_ text: String) throws(TaskTemplate.ValidationError) -> String {
             try filler.fill(text, with: values)
         }

@@ -56,14 +56,14 @@ extension TemplateParts: Document {
         Field(
             "fields",
             \.fields,
-            .labelledTexts.templates(),
+            .stringMap.templates(),
             help: "Labels with their values. One whose value comes out empty is left out.",
             example: ["Node": "{{node}}"]
         ),
         Field(
             "links",
             \.links,
-            .labelledTexts.templates(),
+            .stringMap.templates(),
             help: "Labels with their addresses, in which values are percent-encoded.",
             example: ["Runbook": "https://wiki.example.com/jobs/{{job}}"]
         ),
@@ -81,11 +81,11 @@ extension TemplateParts {
     /// The format of a translation, in which `null` removes a part of the base template.
     fileprivate static let translation = Format<Self>(
         format.shape,
-        read: { value, place in
+        read: { value, location in
             let nulls = (value.object ?? [:]).filter { $1 == .null }
             let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
             let blanks = (empty.encoded.object ?? [:]).filter { nulls[$0.key] != nil }
-            return format.read(blanks.isEmpty ? value : value.with(blanks), place)
+            return format.read(blanks.isEmpty ? value : value.with(blanks), location)
         },
         write: format.write
     )

@@ -5,12 +5,12 @@ internal import Vocabulary
 /// Renders templates against a shared byte budget.
 struct TextFiller {
     private var budget: ByteBudget
-    private let excess: TaskTemplate.ValidationError
+    private let limitError: TaskTemplate.ValidationError
 
-    /// Creates a budget of `limit` bytes; exceeding it throws `excess`.
-    init(limit: Int, excess: TaskTemplate.ValidationError) {
+    /// Creates a budget of `limit` bytes; exceeding it throws `limitError`.
+    init(limit: Int, limitError: TaskTemplate.ValidationError) {
         budget = ByteBudget(limit)
-        self.excess = excess
+        self.limitError = limitError
     }
 
     /// Renders `text` with `values`, never building more than the remaining budget allows.
@@ -19,16 +19,16 @@ struct TextFiller {
         with values: [String: String],
         escape: (String) -> String = { $0 }
     ) throws(TaskTemplate.ValidationError) -> String {
-        let room = budget.remaining
+        let remaining = budget.remaining
         let filled: String
         do throws(TaskTemplate.ValidationError) {
             filled = try MessageTemplate.parse(text).filled(
                 with: values,
-                limit: room,
+                limit: remaining,
                 escape: escape
             )
         } catch {
-            throw error == .exceeding(room) ? excess : error
+            throw error == .exceeding(remaining) ? limitError : error
         }
         try spend(filled.utf8.count)
         return filled
@@ -36,6 +36,6 @@ struct TextFiller {
 
     /// Charges the budget for bytes that were produced elsewhere.
     mutating func spend(_ bytes: Int) throws(TaskTemplate.ValidationError) {
-        guard budget.spend(bytes) else { throw excess }
+        guard budget.spend(bytes) else { throw limitError }
     }
 }

@@ -139,7 +139,7 @@ struct ObligationFinder {
                 of: job.key,
                 uid: job.uid,
                 spec,
-                cause: Reasons.overdue.givenBack(last.ending.reason)
+                cause: Reasons.overdue.returned(last.ending.reason)
             )
         }
     }

@@ -47,7 +47,7 @@ struct OverdueWatch {
             )
             incident.job = first.uid
             incident[.run] = first.run?.text
-            alerts.raise(incident, saying: first.reason, causes: [first.reason.code], at: now)
+            alerts.raise(incident, because: first.reason, causes: [first.reason.code], at: now)
         }
         // A new notifier cannot tell yet whether what its predecessor has listed is still overdue.
         let listed = Set(

@@ -81,12 +81,12 @@ package struct IncidentView: Payload {
         rounds = incident.rounds
         policies = incident.progress.mapValues(Escalation.init)
         notified = incident.listeners.map(Listener.init)
-        unnotified = incident.untold.map(Listener.init)
-        isFull = incident.isFull
+        unnotified = incident.pendingListeners.map(Listener.init)
+        isFull = incident.isAudienceFull
         self.silence = silence.map(SilenceView.init)
         isUnstable = incident.isUnstable
         isPaused = incident.isPaused
-        healthySince = incident.wellSince
+        healthySince = incident.healthySince
     }
 
     /// Why it was opened.
@@ -144,7 +144,7 @@ extension IncidentView {
 
         init(_ progress: Incident.Progress) {
             levels = progress.levels
-            notified = progress.toldAt
+            notified = progress.notifiedAt
         }
 
         package static let table = FieldTable<Self>([

@@ -52,7 +52,7 @@ package struct MessageView: Payload {
         due = message.state == .waiting ? message.due : nil
         tries = message.tries
         mayBeSent = message.mayBeSent
-        response = message.answer
+        response = message.response
         if !message.isPrivate { document = MessageDocumentView(message.document) }
         title = document.title
         rows = exchange(&document.cells, with: []).dropFirst().count
@@ -139,7 +139,7 @@ extension MessageView {
             began = time
             self.node = node
             outcome = OpenEnum(attempt.outcome)
-            response = attempt.answer
+            response = attempt.response
             pause = attempt.pause
             providerID = attempt.providerID
             request = attempt.request

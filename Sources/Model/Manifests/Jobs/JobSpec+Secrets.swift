@@ -10,7 +10,7 @@ extension Format<[String: SecretReference]> {
         let texts = Format<[String: String]>.map(
             of: .looseText(bytes: Limits.pathBytes).checked { text, location in
                 if SecretReference(text: text) == nil {
-                    location.report(Reasons.messages.secretPlaceInvalid())
+                    location.report(Reasons.messages.secretReferenceInvalid())
                 }
             },
             count: Limits.secrets

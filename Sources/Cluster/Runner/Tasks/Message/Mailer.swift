@@ -21,7 +21,7 @@ struct Mailer: Sendable {
     /// Makes one attempt to pass `text`, the complete mail for `message`, to sendmail.
     func send(_ text: [UInt8], of message: Message) async -> Attempt {
         guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
-            return .hostFault(
+            return .hostFailure(
                 .refused,
                 "this host has no sendmail; install one, or add a channel of type mail"
             )
@@ -34,7 +34,7 @@ struct Mailer: Sendable {
                     command.input = text.filter { $0 != 0x0D }
                     try run(command, at: tenantHost) { continuation.resume(returning: $0) }
                 } catch {
-                    continuation.resume(returning: .hostFault(.later, "\(error)"))
+                    continuation.resume(returning: .hostFailure(.later, "\(error)"))
                 }
             }
         }
@@ -84,7 +84,7 @@ struct Mailer: Sendable {
                 return done(Attempt(.unknown, "sendmail did not end by itself"))
             }
             let words = String(decoding: said.withLock(\.self), as: UTF8.self)
-            done(Channel.sendmail.outcome(ChannelAnswer(status: Int(code), body: words)))
+            done(Channel.sendmail.outcome(ChannelResponse(status: Int(code), body: words)))
         }.child
         running.withLock { $0 = child }
         watch(child.processID, true)

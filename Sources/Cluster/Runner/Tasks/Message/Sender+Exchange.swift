@@ -75,7 +75,7 @@ extension Sender {
             )
             envelope.login = channel.spec.user.map { ($0, channel.secret) }
             envelope.clientName = sender.hostName
-            if channel.demandsTLS { envelope.startTLS = .required }
+            if channel.requiresTLS { envelope.startTLS = .required }
             if channel.prefersTLS { envelope.startTLS = .whereOffered }
             var first = call(request)
             first.mail = envelope
@@ -88,11 +88,11 @@ extension Sender {
             var second = call(request)
             second.mail = envelope
             // Skip the deadline: the attempt began in time, and a hung handshake always exceeds it.
-            return attempt(of: await perform(second)).noting("in clear, since STARTTLS has failed")
+            return attempt(of: await perform(second)).prefixing("in clear, since STARTTLS has failed")
         }
 
         private func sendUnlessLate(_ call: HTTPCall) async -> Attempt {
-            if let lapse = delivery.lapse(at: SystemClock.monotonic) { return lapse }
+            if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
             return attempt(of: await perform(call))
         }
 
@@ -115,14 +115,14 @@ extension Sender {
             .seconds(max(1, SystemClock.monotonic.duration(to: end).inSeconds.rounded()))
         }
 
-        private func perform(_ call: HTTPCall) async -> Result<ChannelAnswer, HTTPClientError> {
+        private func perform(_ call: HTTPCall) async -> Result<ChannelResponse, HTTPClientError> {
             // Use a new connection each time: if a reused one breaks, libcurl silently resends.
             let client = HTTPClient()
             defer { withExtendedLifetime(client) {} }
             do throws(HTTPClientError) {
                 let answer = try await client.send(call)
                 return .success(
-                    ChannelAnswer(
+                    ChannelResponse(
                         status: answer.status,
                         body: String(decoding: answer.body.prefix(16_384), as: UTF8.self),
                         retryAfter: answer.header("retry-after"),
@@ -134,10 +134,10 @@ extension Sender {
             }
         }
 
-        private func attempt(of result: Result<ChannelAnswer, HTTPClientError>) -> Attempt {
+        private func attempt(of result: Result<ChannelResponse, HTTPClientError>) -> Attempt {
             switch result {
             case .success(let answer): channel.outcome(answer)
-            case .failure(let error): Attempt(error.kind, channel.covered("\(error)"))
+            case .failure(let error): Attempt(error.kind, channel.masking("\(error)"))
             }
         }
     }
@@ -147,9 +147,9 @@ extension Attempt {
     /// The outcome of an attempt whose request got no response.
     init(_ problem: HTTPClientError.Kind, _ words: String) {
         switch problem {
-        case .forbiddenAddress: self = .hostFault(.refused, words)
+        case .forbiddenAddress: self = .hostFailure(.refused, words)
         // A firewall that drops a closed network's outbound traffic appears as a timeout.
-        case .cannotResolve, .noRoute, .connectTimedOut: self = .hostFault(.later, words)
+        case .cannotResolve, .noRoute, .connectTimedOut: self = .hostFailure(.later, words)
         case .cannotConnect, .notTrusted, .offeredTLSFailed: self.init(.later, words)
         case .timedOut, .broken, .tooLarge, .cancelled: self.init(.unknown, words)
         case .malformedURL, .unsupportedScheme, .unsendable, .unusableCertificate,

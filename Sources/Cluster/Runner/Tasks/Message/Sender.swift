@@ -40,12 +40,12 @@ struct Sender: Sendable {
             }
         } catch {
             let isTheHosts = error is SecretResolver.Failure || error is SpawnError
-            return isTheHosts ? .hostFault(.later, "\(error)") : Attempt(.refused, "\(error)")
+            return isTheHosts ? .hostFailure(.later, "\(error)") : Attempt(.refused, "\(error)")
         }
         let channel = delivery.channel
         let now = SystemClock.wall
         let request = channel.request(message, at: now, sheet: sheet)
-        if let lapse = delivery.lapse(at: SystemClock.monotonic) { return lapse }
+        if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
         var attempt =
             channel.type == .sendmail
             ? await mailer?.send(request.body, of: message) ?? Attempt(.later, "it needs a node")

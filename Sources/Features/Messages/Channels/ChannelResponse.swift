@@ -4,7 +4,7 @@ internal import Documents
 package import Vocabulary
 
 /// A provider's response to a delivery request.
-package struct ChannelAnswer: Sendable {
+package struct ChannelResponse: Sendable {
     /// The HTTP or SMTP status, or sendmail's exit code.
     package let status: Int
     package let body: String
@@ -26,5 +26,5 @@ package struct ChannelAnswer: Sendable {
     var json: Value { JSON.parseIfValid(body.utf8Bytes) ?? .null }
 
     /// Whether the body is HTML, such as a proxy's page or a sign-in page.
-    var isPage: Bool { body.first { !$0.isWhitespace && $0 != "\u{FEFF}" } == "<" }
+    var isHTML: Bool { body.first { !$0.isWhitespace && $0 != "\u{FEFF}" } == "<" }
 }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// Renders alerts in English or Chinese.
-package struct AlertWords {
+package struct AlertRenderer {
     /// The size limit in bytes for an alert's text, which is copied for each recipient.
     package static let byteLimit = 64 << 10
 
@@ -18,7 +18,7 @@ package struct AlertWords {
         self.origin = origin
     }
 
-    private func say(_ english: String, _ chinese: String) -> String {
+    private func localized(_ english: String, _ chinese: String) -> String {
         isChinese ? chinese : english
     }
 
@@ -28,46 +28,46 @@ package struct AlertWords {
     }
 
     private func state(_ ending: Incident.Ending, remaining: Incident.Kind?) -> String {
-        ending == .recovered && remaining == nil ? say("RECOVERED", "已恢复") : say("CLOSED", "已关闭")
+        ending == .recovered && remaining == nil ? localized("RECOVERED", "已恢复") : localized("CLOSED", "已关闭")
     }
 
     /// The title suffix that says which incident closed.
     ///
     /// A job or member may have several incidents, and an SMS shows only the title.
-    private func ended(_ kind: Incident.Kind, remaining: Incident.Kind?) -> String {
+    private func closedSuffix(_ kind: Incident.Kind, remaining: Incident.Kind?) -> String {
         guard [.job, .member].contains(kind.subject) else { return "" }
-        let still = remaining.map { say(", still \(state($0))", "；仍然：\(state($0))") } ?? ""
-        return say(" (was \(state(kind))\(still))", "（此前：\(state(kind))\(still)）")
+        let still = remaining.map { localized(", still \(state($0))", "；仍然：\(state($0))") } ?? ""
+        return localized(" (was \(state(kind))\(still))", "（此前：\(state(kind))\(still)）")
     }
 
     private func state(_ kind: Incident.Kind, isUnstable: Bool = false) -> String {
-        if isUnstable { return say("UNSTABLE", "不稳定") }
+        if isUnstable { return localized("UNSTABLE", "不稳定") }
         return switch kind {
-        case .failed: say("FAILED", "失败")
-        case .lost: say("LOST", "丢失")
-        case .timers: say("TIMERS", "定时器异常")
-        case .overdue: say("OVERDUE", "逾期")
-        case .refused, .declarationRefused: say("REFUSED", "被拒绝")
-        case .late: say("LATE", "延迟")
-        case .notStarted: say("NOT STARTED", "未启动")
-        case .tooLong: say("TOO LONG", "运行过久")
-        case .noNode: say("NO NODE", "无可用节点")
-        case .nodeDown: say("NODE DOWN", "节点故障")
-        case .runnerSilent: say("RUNNER SILENT", "运行进程无响应")
-        case .sessionLost: say("SESSION LOST", "会话丢失")
-        case .clockOff: say("CLOCK OFF", "时钟偏差")
-        case .listDiverged: say("LIST DIVERGED", "列表不一致")
-        case .storeTrouble: say("STORE TROUBLE", "存储故障")
-        case .unreadable: say("UNREADABLE", "无法读取")
-        case .approval: say("APPROVAL", "待审批")
-        case .noWorker: say("NO WORKER", "无 Worker")
-        case .diskFull: say("DISK FULL", "磁盘已满")
-        case .endsLate: say("ENDS LATE", "结束未记录")
-        case .checkFailed: say("CHECK FAILED", "检查未通过")
-        case .channelTrouble: say("CHANNEL TROUBLE", "渠道故障")
-        case .succeeded: say("SUCCEEDED", "成功")
-        case .killed: say("KILLED", "已终止")
-        case .memberTrouble, .notifierTrouble, .valueMissing, .restore: say("TROUBLE", "故障")
+        case .failed: localized("FAILED", "失败")
+        case .lost: localized("LOST", "丢失")
+        case .timers: localized("TIMERS", "定时器异常")
+        case .overdue: localized("OVERDUE", "逾期")
+        case .refused, .declarationRefused: localized("REFUSED", "被拒绝")
+        case .late: localized("LATE", "延迟")
+        case .notStarted: localized("NOT STARTED", "未启动")
+        case .tooLong: localized("TOO LONG", "运行过久")
+        case .noNode: localized("NO NODE", "无可用节点")
+        case .nodeDown: localized("NODE DOWN", "节点故障")
+        case .runnerSilent: localized("RUNNER SILENT", "运行进程无响应")
+        case .sessionLost: localized("SESSION LOST", "会话丢失")
+        case .clockOff: localized("CLOCK OFF", "时钟偏差")
+        case .listDiverged: localized("LIST DIVERGED", "列表不一致")
+        case .storeTrouble: localized("STORE TROUBLE", "存储故障")
+        case .unreadable: localized("UNREADABLE", "无法读取")
+        case .approval: localized("APPROVAL", "待审批")
+        case .noWorker: localized("NO WORKER", "无 Worker")
+        case .diskFull: localized("DISK FULL", "磁盘已满")
+        case .endsLate: localized("ENDS LATE", "结束未记录")
+        case .checkFailed: localized("CHECK FAILED", "检查未通过")
+        case .channelTrouble: localized("CHANNEL TROUBLE", "渠道故障")
+        case .succeeded: localized("SUCCEEDED", "成功")
+        case .killed: localized("KILLED", "已终止")
+        case .memberTrouble, .notifierTrouble, .valueMissing, .restore: localized("TROUBLE", "故障")
         }
     }
 
@@ -101,7 +101,7 @@ package struct AlertWords {
         }
         let document =
             template.flatMap(filled) ?? filled(standardTemplate(for: incident, isNotice: isNotice))
-        return placing(
+        return addingOrigin(
             document ?? MessageDocument(title: incident.topic.subject),
             incident,
             isOpen: !isNotice && incident.closed == nil
@@ -113,13 +113,13 @@ package struct AlertWords {
         let isKept =
             !isNotice && incident.topic.kind != .storeTrouble
             && incident.topic.subject != Incident.nodesSubject
-        let calm = incident.calm.map(DurationText.format)
-        let spared = say(
+        let settleTime = incident.settleTime.map(DurationText.format)
+        let inhibitionNote = localized(
             "The jobs that this stops get no alerts of their own; `rota status` names them.",
             "受此影响的任务不会单独告警，可用 `rota status` 查看。"
         )
-        let unstable = calm.map {
-            say(
+        let unstable = settleTime.map {
+            localized(
                 "It comes and goes. You hear again once it has been well for \($0).",
                 "反复出现；连续正常 \($0) 后再通知。"
             )
@@ -127,34 +127,34 @@ package struct AlertWords {
         return MessageTemplate(
             TemplateParts(
                 title: "{{state}} {{subject}}: {{reason}}",
-                text: unstable ?? (isKept && incident.topic.kind.speaksForJobs ? spared : nil),
+                text: unstable ?? (isKept && incident.topic.kind.inhibitsJobAlerts ? inhibitionNote : nil),
                 fields: [
-                    say("Node", "节点"): "{{node}}", say("Owner", "负责人"): "{{owner}}",
-                    say("Run", "运行"): "{{run}}", say("Since", "开始于"): "{{since}}",
-                    acknowledging: isKept
+                    localized("Node", "节点"): "{{node}}", localized("Owner", "负责人"): "{{owner}}",
+                    localized("Run", "运行"): "{{run}}", localized("Since", "开始于"): "{{since}}",
+                    ackLabel: isKept
                         ? Self.acknowledgement(of: "{{incident}}", in: incident.topic.tenant) : "",
                 ]
             )
         )
     }
 
-    private static func acknowledgement(of word: String, in tenant: String) -> String {
-        "rota incident ack \(word)"
+    private static func acknowledgement(of id: String, in tenant: String) -> String {
+        "rota incident ack \(id)"
             + (tenant == ObjectKey.standardTenant ? "" : " --tenant \(tenant)")
     }
 
-    private var acknowledging: String { say("To acknowledge", "确认") }
-    private var console: String { say("Console", "控制台") }
-    private var places: [String] { [say("Cluster", "集群"), say("Tenant", "租户")] }
+    private var ackLabel: String { localized("To acknowledge", "确认") }
+    private var console: String { localized("Console", "控制台") }
+    private var originLabels: [String] { [localized("Cluster", "集群"), localized("Tenant", "租户")] }
 
     /// Adds the cluster, tenant and console link of `incident` to `document`.
-    private func placing(
+    private func addingOrigin(
         _ document: MessageDocument,
         _ incident: Incident,
         isOpen: Bool
     ) -> MessageDocument {
         var document = document
-        for (name, value) in zip(places, [origin.cluster, incident.topic.tenant])
+        for (name, value) in zip(originLabels, [origin.cluster, incident.topic.tenant])
         where !value.isEmpty && !document.fields.contains(where: { $0.name == name }) {
             document.fields.append(.init(name, value))
         }
@@ -165,9 +165,9 @@ package struct AlertWords {
     }
 
     /// Renders the closing message for `incident`; `remaining` is another open problem of its job.
-    func end(of incident: Incident, remaining: Incident.Kind? = nil) -> MessageDocument {
+    func closingDocument(of incident: Incident, remaining: Incident.Kind? = nil) -> MessageDocument {
         let topic = incident.topic
-        let end = incident.wellSince ?? incident.closed ?? incident.since
+        let end = incident.healthySince ?? incident.closed ?? incident.since
         let lasted = DurationText.format(
             .seconds(max(1, end.unixSeconds - incident.since.unixSeconds))
         )
@@ -175,35 +175,35 @@ package struct AlertWords {
         let text =
             switch ending {
             case .recovered where !topic.kind.isOfJob:
-                say("It was well again \(lasted) after this was noticed.", "发现后 \(lasted) 恢复。")
+                localized("It was well again \(lasted) after this was noticed.", "发现后 \(lasted) 恢复。")
             case .recovered where remaining != nil:
-                say("That is over after \(lasted).", "历时 \(lasted)。")
-            case .recovered: say("It has recovered after \(lasted).", "历时 \(lasted)。")
+                localized("That is over after \(lasted).", "历时 \(lasted)。")
+            case .recovered: localized("It has recovered after \(lasted).", "历时 \(lasted)。")
             case .ended where [.refused, .declarationRefused].contains(topic.kind):
-                say("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
-            case .ended where topic.kind == .restore: say("It was acknowledged.", "已被确认。")
+                localized("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
+            case .ended where topic.kind == .restore: localized("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
-                say("It was acknowledged. Missed alerts are not sent.", "已被确认。漏发的告警不会补发。")
+                localized("It was acknowledged. Missed alerts are not sent.", "已被确认。漏发的告警不会补发。")
             case .ended where topic.kind == .checkFailed:
-                say("The member can no longer be checked.", "已无法再检查该成员。")
+                localized("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:
-                incident[.end].map { say("The run has ended as \($0).", "运行已结束：\($0)。") }
-                    ?? say("Nothing waits to start any more.", "已没有等待启动的运行。")
-            case .paused: say("The job was paused.", "任务已暂停。")
+                incident[.end].map { localized("The run has ended as \($0).", "运行已结束：\($0)。") }
+                    ?? localized("Nothing waits to start any more.", "已没有等待启动的运行。")
+            case .paused: localized("The job was paused.", "任务已暂停。")
             case .deleted: deletion(of: topic.kind.subject)
             }
         let title =
             "\(state(ending, remaining: remaining)) \(topic.subject)"
-            + ended(topic.kind, remaining: remaining)
-        return placing(MessageDocument(title: title, text: text), incident, isOpen: false)
+            + closedSuffix(topic.kind, remaining: remaining)
+        return addingOrigin(MessageDocument(title: title, text: text), incident, isOpen: false)
     }
 
     private func deletion(of subject: Incident.Kind.Subject) -> String {
         switch subject {
-        case .job: say("The job was deleted.", "任务已删除。")
-        case .app: say("No job needs the app any more.", "已没有任务需要此应用。")
-        case .channel: say("The channel was deleted.", "渠道已删除。")
-        case .member, .cluster: say("It is no part of the cluster any more.", "它已不在集群中。")
+        case .job: localized("The job was deleted.", "任务已删除。")
+        case .app: localized("No job needs the app any more.", "已没有任务需要此应用。")
+        case .channel: localized("The channel was deleted.", "渠道已删除。")
+        case .member, .cluster: localized("It is no part of the cluster any more.", "它已不在集群中。")
         }
     }
 
@@ -214,10 +214,10 @@ package struct AlertWords {
             let alerts = messages.compactMap(\.alert)
             var lines: [(state: String, subjects: [String])] = []
             for alert in alerts {
-                let words =
+                let label =
                     state(of: alert)
-                    + (alert.isRecovery ? ended(alert.kind, remaining: alert.remaining) : "")
-                if lines.last?.state != words { lines.append((words, [])) }
+                    + (alert.isRecovery ? closedSuffix(alert.kind, remaining: alert.remaining) : "")
+                if lines.last?.state != label { lines.append((label, [])) }
                 lines[lines.count - 1].subjects.append(alert.subject)
             }
             let counts = Dictionary(alerts.map { (state(of: $0), 1) }, uniquingKeysWith: +).sorted {
@@ -234,14 +234,14 @@ package struct AlertWords {
                 title: counts.map { "\($1) \($0)" }.joined(separator: ", "),
                 text: text.joined(separator: "\n")
             )
-            merged.document.fields = messages[0].document.fields.filter { places.contains($0.name) }
+            merged.document.fields = messages[0].document.fields.filter { originLabels.contains($0.name) }
             if let overview = alerts.last?.overview, !overview.isEmpty {
                 merged.document.links.append(.init(console, overview))
             }
             if messages.count <= Self.detailLimit {
                 addDetails(of: messages, to: &merged.document)
-            } else if let last = messages.last(where: \.isBadNews) {
-                addWays(from: last, to: &merged.document)
+            } else if let last = messages.last(where: \.isFiringAlert) {
+                addAckCommand(from: last, to: &merged.document)
             }
             merged.document.people = Array(
                 Set(messages.flatMap(\.document.people)).sorted().prefix(10)
@@ -251,15 +251,15 @@ package struct AlertWords {
         }
         if merged.mayBeSent {
             merged.document.title =
-                merged.document.title.cut(to: 220) + say(" (possibly sent before)", "（可能已发送过）")
+                merged.document.title.cut(to: 220) + localized(" (possibly sent before)", "（可能已发送过）")
         }
         return merged
     }
 
     /// Adds a generic acknowledgement command to a digest that only has room for names.
-    private func addWays(from message: Message, to digest: inout MessageDocument) {
+    private func addAckCommand(from message: Message, to digest: inout MessageDocument) {
         digest.fields.append(
-            .init(acknowledging, Self.acknowledgement(of: "NAME", in: message.tenant))
+            .init(ackLabel, Self.acknowledgement(of: "NAME", in: message.tenant))
         )
     }
 
@@ -268,7 +268,7 @@ package struct AlertWords {
         for message in messages {
             guard let alert = message.alert, !over.contains(alert.incident) else { continue }
             let document = message.document
-            digest.fields += document.fields.filter { $0.name == acknowledging }
+            digest.fields += document.fields.filter { $0.name == ackLabel }
                 .map { .init("\($0.name) \(alert.subject)", $0.value) }
             digest.links += document.links.map { .init("\($0.name) \(alert.subject)", $0.value) }
         }
