@@ -31,7 +31,7 @@ extension NodeParts: NotifierHost {
     }
 
     func wakeNotifier() async {
-        notifierWakeUp.ring()
+        notifierWakeUp.signal()
         await gossip.send(.notifier, to: nil)
     }
 

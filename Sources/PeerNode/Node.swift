@@ -229,7 +229,7 @@ extension NodeParts {
             )
         case .signal(.ran(let lastNodes), from: _): await dispatcher.ran(lastNodes)
         case .signal(.triggers, from: _): triggerWatch.refresh()
-        case .signal(.notifier, from: _): notifierWakeUp.ring()
+        case .signal(.notifier, from: _): notifierWakeUp.signal()
         case .signal(.timers(let hint), from: _): await dispatcher.timers(.hint(hint))
         }
     }

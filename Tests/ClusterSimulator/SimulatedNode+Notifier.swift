@@ -12,7 +12,7 @@ import API
 
 extension SimulatedNode {
     func beginNotifier() {
-        notifier = NotifierMachine(name, life: "\(name).\(life)", at: monotonic) { _, _ in 0 }
+        notifier = NotifierMachine(name, instanceID: "\(name).\(life)", at: monotonic) { _, _ in 0 }
         notifierWake = nil
         tellNotifier(.woke(world.gossipMembers, world.alerting?.rules))
     }
@@ -32,10 +32,10 @@ extension SimulatedNode {
         switch action {
         case .readLeadership: read { [world] in .leadership(world.leadership) }
         case .load: read { [world] in .recoveredState(world.recoveredState) }
-        case .look(let look): read { [world] in .input(world.input(for: look)) }
+        case .readRound(let look): read { [world] in .input(world.input(for: look)) }
         case .commit(let writes): commit(writes)
         case .send(let delivery, _, let sender): send(delivery, by: sender)
-        case .note(let note):
+        case .log(let note):
             guard case .began = note else { return }
             world.say("\(name) is the courier")
             world.alerting?.shifts.append(world.now)
@@ -45,7 +45,7 @@ extension SimulatedNode {
     private func read(_ question: @escaping () -> NotifierMachine.Event) {
         var answer: NotifierMachine.Event?
         ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
-            guard case .done = reply, let answer else { return tellNotifier(.unread("\(reply)")) }
+            guard case .done = reply, let answer else { return tellNotifier(.readFailed("\(reply)")) }
             tellNotifier(answer)
         }
     }
@@ -77,7 +77,7 @@ extension SimulatedNode {
                     alerting.request(message, from: index)
                 } else { (Attempt(.later, "too late"), Int64(1)) }
             world.after(wait, on: self, "tried") { [unowned self] in
-                tellNotifier(.answered(sender, channel: message.channelKey, attempt))
+                tellNotifier(.responded(sender, channel: message.channelKey, attempt))
             }
             reach(.afterDelivery, oneIn: 60)
         }
@@ -101,7 +101,7 @@ extension World {
 
     fileprivate var leadership: Leadership {
         let living = store.model.sessions.filter { $0.isLive && !$0.isGone }.map(\.node.name.text)
-        return Leadership(record: store.model.ledger[MessageKeys.notifier], living: Set(living))
+        return Leadership(record: store.model.ledger[MessageKeys.notifier], liveNodes: Set(living))
     }
 
     var storedIncidents: [Incident] {
@@ -134,7 +134,7 @@ extension World {
     fileprivate func input(for look: RoundRequest) -> RoundInput {
         var input = RoundInput(rules: alerting?.rules ?? MessageRules())
         let events = alerting?.events ?? []
-        let first = look.place.position.flatMap { seen in events.lastIndex { $0.position <= seen } }
+        let first = look.checkpoint.position.flatMap { seen in events.lastIndex { $0.position <= seen } }
         input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map {
             batch in
             RoundInput.Batch(
@@ -166,7 +166,7 @@ extension World {
             var seen = JobSnapshot(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)
             if seen.due != nil || incidents.contains(where: { $0.topic == .init(.noNode, of: key) })
             {
-                seen.place(among: gossipMembers)
+                seen.checkPlacement(among: gossipMembers)
             }
             snapshot.jobs.append(seen)
         }

@@ -46,7 +46,7 @@ extension World {
                 starts: [],
                 at: storeClock
             )
-            snapshot.timers = TimerTrouble(timers, of: job, at: storeClock)
+            snapshot.timers = TimerIncident(timers, of: job, at: storeClock)
             return snapshot
         }
     }

@@ -103,7 +103,7 @@ import Vocabulary
         let run = try #require(try await desk.yard.store.run(leavePod(desk).1.run))
         let now = try #require(run.values.pod?.leftAt).advanced(by: .seconds(seconds))
         var alerts = AlertMachine([])
-        alerts.saw(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
+        alerts.record(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
         #expect(alerts.incidents.count == count)
         try await desk.yard.end()
     }

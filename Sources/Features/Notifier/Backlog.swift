@@ -25,7 +25,7 @@ package struct Backlog {
 
     func contains(_ message: Message) -> Bool { sizes[message.id] != nil }
 
-    func hasRoom(for message: Message) -> Bool {
+    func hasCapacity(for message: Message) -> Bool {
         totals[Account(of: message), default: 0] < limit
     }
 

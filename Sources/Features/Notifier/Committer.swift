@@ -26,13 +26,13 @@ struct Committer {
         /// The same commit is to be tried again after a pause.
         case stuck(StoreError)
         /// Another node is the notifier now.
-        case relieved
+        case deposed
     }
 
     /// A commit whose outcome is not known yet.
     private struct Commit {
         let changes: ArraySlice<LedgerChange>
-        let place: NotifierRecord.Place
+        let checkpoint: NotifierRecord.Place
         let record: [UInt8]
 
         var size: Int { changes.reduce(0) { $0 + $1.size } }
@@ -44,7 +44,7 @@ struct Committer {
     var pending = PendingChanges()
     /// The record for the next commit; its event position advances with the committed changes.
     var record: NotifierRecord
-    var notes: [NotifierLogEvent] = []
+    var logEvents: [NotifierLogEvent] = []
     /// The commit size limit, halved whenever the store rejects a commit as too large.
     private(set) var limit = CommitLimit()
     private var stored: [UInt8]?
@@ -58,32 +58,32 @@ struct Committer {
 
     /// Returns the next commit, which always writes the record and is repeated until decided.
     ///
-    /// `turn` distinguishes it from every other commit of any notifier.
-    mutating func writes(turn: String) -> [LedgerWrite] {
-        let commit = open ?? prepare(turn: turn)
+    /// `commitID` distinguishes it from every other commit of any notifier.
+    mutating func writes(commitID: String) -> [LedgerWrite] {
+        let commit = open ?? prepare(commitID: commitID)
         open = commit
         return [.expect(MessageKeys.notifier, stored), .put(MessageKeys.notifier, commit.record)]
             + commit.changes.flatMap(\.writes)
     }
 
-    private func prepare(turn: String) -> Commit {
+    private func prepare(commitID: String) -> Commit {
         let changes = pending.next(within: limit)
         var next = record
-        next.place = changes.compactMap(\.place).last ?? record.place
+        next.place = changes.compactMap(\.checkpoint).last ?? record.place
         next.paces = Self.smallest(of: record.paces, within: limit.bytes / 8)
-        return Commit(changes: changes, place: next.place, record: next.bytes(turn: turn))
+        return Commit(changes: changes, checkpoint: next.place, record: next.bytes(turn: commitID))
     }
 
-    /// Handles the store's response to ``writes(turn:)``.
+    /// Handles the store's response to ``writes(commitID:)``.
     ///
     /// Retries never stop, because recent provider responses are recorded nowhere else. A change
     /// that is too large by itself is set aside, and this is reported to its tenant.
-    mutating func hear(_ result: CommitResult, at now: Instant) -> Progress {
+    mutating func handle(_ result: CommitResult, at now: Instant) -> Progress {
         guard let commit = open else { return .done }
         switch result {
         case .done: break
         // The record may be from this very commit, if its response was lost.
-        case .changed(let record): if record != commit.record { return .relieved }
+        case .changed(let record): if record != commit.record { return .deposed }
         case .failed(let error):
             guard case .tooLarge = error, commit.size > Self.smallChange else {
                 return .stuck(error)
@@ -98,28 +98,28 @@ struct Committer {
         }
         open = nil
         stored = commit.record
-        record.place = commit.place
+        record.place = commit.checkpoint
         pending.removeFirst(commit.changes.count)
         return pending.changes.isEmpty ? .done : .more
     }
 
     /// Queues `changes` to be stored together with the position of the events that caused them.
-    mutating func move(to place: NotifierRecord.Place, with changes: [LedgerChange]) {
+    mutating func move(to checkpoint: NotifierRecord.Place, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
-            pending.add(together: changes + [LedgerChange(tenant: "", writes: [], place: place)])
+            pending.add(together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)])
         } else {
-            record.place = place
+            record.place = checkpoint
         }
     }
 
     private mutating func setAside(_ change: LedgerChange, at now: Instant) {
         let size = SizeText.format(change.size)
-        let what =
+        let reason =
             change.substitute == nil
             ? Reasons.omissions.incidentRefused(size)
             : Reasons.omissions.messageRefused(size)
-        notes.append(.setAside(tenant: change.tenant, why: what.text))
-        record.note(omission: what, in: change.tenant, at: now)
+        logEvents.append(.setAside(tenant: change.tenant, why: reason.text))
+        record.note(omission: reason, in: change.tenant, at: now)
         pending.setFirstAside()
     }
 
@@ -127,13 +127,13 @@ struct Committer {
     ///
     /// These belong to the slowest channels, whose providers are the strictest.
     private static func smallest(of paces: [String: Value], within limit: Int) -> [String: Value] {
-        var room = limit
+        var remaining = limit
         var kept: [String: Value] = [:]
         let sizes = paces.map {
             (size: $0.utf8.count + 4 + JSON.bytes($1).count, key: $0)
         }
-        for (size, key) in sizes.sorted(by: <) where size <= room {
-            room -= size
+        for (size, key) in sizes.sorted(by: <) where size <= remaining {
+            remaining -= size
             kept[key] = paces[key]
         }
         return kept

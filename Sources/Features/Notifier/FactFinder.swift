@@ -10,7 +10,7 @@ package import Vocabulary
 
 /// Turns events and records of runs into facts, for the notifier and for masters alike.
 package struct FactFinder: Sendable {
-    private typealias Known = [UID: (record: ObjectRecord, job: Job)?]
+    private typealias KnownJobs = [UID: (record: ObjectRecord, job: Job)?]
 
     /// The number of jobs per store query.
     private static let page = 500
@@ -32,10 +32,10 @@ package struct FactFinder: Sendable {
         _ rules: MessageRules
     ) async throws(StoreError) -> [RoundInput.Batch] {
         let all = events.flatMap(\.events)
-        let wanted = watched.union(all.filter(\.isTrouble).map(\.name))
-        let passed = all.compactMap(\.passedStep)
+        let wanted = watched.union(all.filter(\.mayOpenIncident).map(\.name))
+        let passed = all.compactMap(\.skippedStep)
         let steps = Dictionary(zip(passed, try await steps(of: passed))) { $1 }
-        var known: Known = [:]
+        var known: KnownJobs = [:]
         var batches: [RoundInput.Batch] = []
         for batch in events {
             var facts: [RunFact] = []
@@ -51,7 +51,7 @@ package struct FactFinder: Sendable {
                         of: name,
                         uid: uid,
                         job: try await job(uid, &known)?.job.spec,
-                        step: event.passedStep.flatMap { steps[$0] ?? nil },
+                        step: event.skippedStep.flatMap { steps[$0] ?? nil },
                         at: batch.at
                     )
                     facts.append(.skipped(skip))
@@ -66,7 +66,7 @@ package struct FactFinder: Sendable {
     package func lastEnds(of jobs: Set<ObjectKey>) async throws(StoreError) -> [RunRecord] {
         var uids: [UID] = []
         for key in jobs.sorted() {
-            let record = try await reading { try await replica.record(key) }
+            let record = try await readingReplica { try await replica.record(key) }
             if let record { uids.append(record.uid) }
         }
         return try await lastEnds(of: uids)
@@ -92,9 +92,9 @@ package struct FactFinder: Sendable {
             following.map { ($0.firstAttempt, $0.attempt) },
             uniquingKeysWith: max
         )
-        let parts = runs.filter(\.cause.isPart).map(\.key)
-        let steps = Dictionary(zip(parts, try await steps(of: parts))) { $1 }
-        var known: Known = [:]
+        let shards = runs.filter(\.cause.isPart).map(\.key)
+        let steps = Dictionary(zip(shards, try await steps(of: shards))) { $1 }
+        var known: KnownJobs = [:]
         var ends: [RunEnd] = []
         for run in runs {
             let consequence: RunConsequence =
@@ -113,18 +113,18 @@ package struct FactFinder: Sendable {
     private func end(
         _ run: RunRecord,
         _ consequence: RunConsequence,
-        _ known: inout Known
+        _ known: inout KnownJobs
     ) async throws(StoreError) -> RunEnd {
         guard let (record, job) = try await job(run.key.job, &known) else {
             return RunEnd(run, consequence, job: nil)
         }
         let differ = Set(job.spec.flow.scheduleParameters).count > 1
-        let schedule = try await reading {
+        let schedule = try await readingReplica {
             differ ? try await schedules.schedule(of: record, job) : nil
         }
         let number = schedule?.alternative(naming: run.key.instant)
         var end = RunEnd(run, consequence, job: job.spec, schedule: number)
-        end.isDrained = try await reading { try await isDrained(run) }
+        end.isDrained = try await readingReplica { try await isDrained(run) }
         return end
     }
 
@@ -139,10 +139,10 @@ package struct FactFinder: Sendable {
 
     private func job(
         _ uid: UID,
-        _ known: inout Known
+        _ known: inout KnownJobs
     ) async throws(StoreError) -> (record: ObjectRecord, job: Job)? {
         if let found = known[uid] { return found }
-        let record = try await reading { try await replica.record(uid: uid) }
+        let record = try await readingReplica { try await replica.record(uid: uid) }
         let found = record.flatMap { record in
             JobDocument.salvage(record.body).map { (record, $0.job) }
         }
@@ -153,7 +153,7 @@ package struct FactFinder: Sendable {
     /// Turns a replica read error into a store error.
     ///
     /// An unreadable job must not count as deleted, or its failure would raise no alert.
-    private func reading<Answer>(
+    private func readingReplica<Answer>(
         _ read: () async throws -> Answer
     ) async throws(StoreError) -> Answer {
         do { return try await read() } catch {
@@ -164,8 +164,8 @@ package struct FactFinder: Sendable {
     private func recentRuns(of jobs: [UID]) async throws(StoreError) -> [UID: [RunRecord]] {
         var runs: [UID: [RunRecord]] = [:]
         for start in stride(from: 0, to: jobs.count, by: Self.page) {
-            let part = Array(jobs[start...].prefix(Self.page))
-            runs.merge(try await store.recentRuns(of: part, count: 1).runs) { $1 }
+            let chunk = Array(jobs[start...].prefix(Self.page))
+            runs.merge(try await store.recentRuns(of: chunk, count: 1).runs) { $1 }
         }
         return runs
     }
@@ -185,7 +185,7 @@ extension RunKey {
 
 extension RunEvent {
     /// Whether the event may open an incident.
-    var isTrouble: Bool {
+    var mayOpenIncident: Bool {
         switch self {
         case .claimed: false
         case .ended(let run, _): RunState.troubles.contains(run.state) || run.state == .killed
@@ -194,7 +194,7 @@ extension RunEvent {
     }
 
     /// The scheduled time that a chain skipped, if that is what this event reports.
-    fileprivate var passedStep: RunKey? {
+    fileprivate var skippedStep: RunKey? {
         guard case .skipped(let job, _, let range) = self, range.reason == .after else {
             return nil
         }

@@ -8,25 +8,25 @@ package import Vocabulary
 /// Pure state kept between scans, for conditions that may soon open or close an incident.
 struct HealthScan {
     /// The number of jobs, runs and incidents examined per scan.
-    static let page = 400
+    static let pageSize = 400
 
     /// The flags that every node reports while the store is unavailable.
     private static let storeOutageFlags: MemberFlags = [.sessionLost, .resultsDelayed, .stale]
     /// The number of scans to wait after a store outage before alerting on a node.
-    private static let reconnection = 5
+    private static let reconnectGraceScans = 5
 
     private let timings: Timings
     /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
     private var scansCutOff: [NodeName: Int] = [:]
     private var lastIncident = ""
     /// When each app that jobs need was first seen without a worker.
-    private var deserted: [Incident.Topic: Instant] = [:]
-    /// The apps in `deserted` that some job needed during this round.
-    private var needed: Set<Incident.Topic> = []
+    private var appsWithoutWorker: [Incident.Topic: Instant] = [:]
+    /// The apps in `appsWithoutWorker` that some job needed during this round.
+    private var neededApps: Set<Incident.Topic> = []
     /// Incidents with no waiting start at the last scan; an event may still report that it began.
     private var lapsed: Set<Incident.Topic> = []
     /// When each job with a waiting start was last seen to have a node, if that was recently.
-    private var lastPlaced: [UID: Instant] = [:]
+    private var lastHadNode: [UID: Instant] = [:]
 
     private var overdue: OverdueWatch
 
@@ -36,14 +36,14 @@ struct HealthScan {
     }
 
     /// Returns the next page of open incidents to check.
-    mutating func turn(among alerts: AlertMachine) -> [Incident] {
-        let ids = alerts.open.values.filter { $0 > lastIncident }.sorted().prefix(Self.page)
-        lastIncident = ids.count == Self.page ? ids.last ?? "" : ""
+    mutating func nextIncidents(among alerts: AlertMachine) -> [Incident] {
+        let ids = alerts.open.values.filter { $0 > lastIncident }.sorted().prefix(Self.pageSize)
+        lastIncident = ids.count == Self.pageSize ? ids.last ?? "" : ""
         return ids.compactMap { alerts.incidents[$0] }
     }
 
     /// Processes the members' health, which is available even if the rest of the scan fails.
-    mutating func take(
+    mutating func recordMemberHealth(
         _ members: [Member],
         failing checks: [FailedCheck]?,
         into alerts: inout AlertMachine,
@@ -51,29 +51,29 @@ struct HealthScan {
     ) {
         // Masters show the first tenant's member incidents to tenants that have none of their own.
         let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
-        alerts.saw(allowingForTheStore(members, alerts), for: tenants, at: now)
-        if let checks { alerts.saw(checks, of: members, for: tenants, at: now) }
+        alerts.record(ignoringStoreOutage(members, alerts), for: tenants, at: now)
+        if let checks { alerts.record(checks, of: members, for: tenants, at: now) }
     }
 
-    mutating func take(
+    mutating func applyScan(
         _ snapshot: ScanSnapshot,
         _ members: [Member],
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
         for failure in snapshot.failures { alerts.handleEnd(failure) }
-        for (id, subject) in snapshot.subjects { alerts.saw(subject, of: id, at: now) }
-        alerts.saw(snapshot.refusals, at: now)
-        alerts.saw(dropped: snapshot.dropped, at: now)
-        for (run, job) in snapshot.runs { alerts.saw(open: run, of: job, at: now) }
+        for (id, subject) in snapshot.subjects { alerts.record(subject, of: id, at: now) }
+        alerts.record(snapshot.refusals, at: now)
+        alerts.record(dropped: snapshot.dropped, at: now)
+        for (run, job) in snapshot.runs { alerts.record(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
-        for job in snapshot.jobs { take(job, tags: tags, into: &alerts, at: now) }
-        overdue.take(snapshot.obligations, into: &alerts, at: now)
+        for job in snapshot.jobs { applyJob(job, tags: tags, into: &alerts, at: now) }
+        overdue.apply(snapshot.obligations, into: &alerts, at: now)
         for topic in alerts.open.keys {
             if topic.kind == .noWorker, tags.contains(AppName(topic.subject, in: topic.tenant).tag)
             {
                 alerts.recover(topic, at: now)
-            } else if topic.kind == .noWorker, snapshot.isRoundOver, !needed.contains(topic) {
+            } else if topic.kind == .noWorker, snapshot.isRoundOver, !neededApps.contains(topic) {
                 alerts.close(topic, as: .deleted, at: now)
             } else if topic.kind == .channelTrouble,
                 alerts.rules.channel(topic.subject, in: topic.tenant) == nil
@@ -82,14 +82,14 @@ struct HealthScan {
             }
         }
         lapsed = lapsed.filter { alerts.open[$0] != nil }
-        lastPlaced = lastPlaced.filter { $1.duration(to: now) < timings.missingNode }
+        lastHadNode = lastHadNode.filter { $1.duration(to: now) < timings.missingNode }
         guard snapshot.isRoundOver else { return }
-        deserted = deserted.filter { needed.contains($0.key) }
-        needed = []
+        appsWithoutWorker = appsWithoutWorker.filter { neededApps.contains($0.key) }
+        neededApps = []
     }
 
     /// Returns `members` without the flags left over from a recent store outage.
-    private mutating func allowingForTheStore(
+    private mutating func ignoringStoreOutage(
         _ members: [Member],
         _ alerts: AlertMachine
     ) -> [Member] {
@@ -102,14 +102,14 @@ struct HealthScan {
             let isKnown = [Incident.Kind.sessionLost, .endsLate, .listDiverged].contains {
                 alerts.open[.init($0, member.name.text, in: Tenancy.standard)] != nil
             }
-            if !isKnown, scansCutOff[member.name, default: 0] < Self.reconnection {
+            if !isKnown, scansCutOff[member.name, default: 0] < Self.reconnectGraceScans {
                 member.flags.subtract(Self.storeOutageFlags)
             }
             return member
         }
     }
 
-    private mutating func take(
+    private mutating func applyJob(
         _ job: JobSnapshot,
         tags: Set<String>,
         into alerts: inout AlertMachine,
@@ -120,11 +120,11 @@ struct HealthScan {
             return alerts.raise(job.incident(.unreadable, reason, since: now, at: now), at: now)
         }
         alerts.recover(job.topic(.unreadable), at: now)
-        if let trouble = job.timers {
+        if let failure = job.timers {
             alerts.raise(
-                job.incident(.timers, trouble.reason, since: trouble.since, at: now),
-                because: trouble.reason,
-                causes: trouble.causes,
+                job.incident(.timers, failure.reason, since: failure.since, at: now),
+                because: failure.reason,
+                causes: failure.causes,
                 at: now
             )
         } else if job.isPaused {
@@ -137,20 +137,20 @@ struct HealthScan {
         if let app = WorkerNeed(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
             !tags.contains(app.tag)
         {
-            cause = miss(app, &alerts, at: now)
+            cause = recordMissingWorker(app, &alerts, at: now)
         }
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
-        if job.hasNode, job.due != nil { lastPlaced[job.uid] = now }
+        if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
         for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
-            note(isWaiting: since != nil, job.topic(kind), isPaused: job.isPaused, &alerts, at: now)
+            updateWait(isWaiting: since != nil, job.topic(kind), isPaused: job.isPaused, &alerts, at: now)
         }
-        for var incident in troubles(of: job, alerts.rules, at: now) {
+        for var incident in startIncidents(of: job, alerts.rules, at: now) {
             if !job.hasNode { incident.cause = cause }
             alerts.raise(incident, at: now)
         }
     }
 
-    private func troubles(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident]
+    private func startIncidents(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident]
     {
         guard let due = job.due else { return [] }
         var found: [Incident] = []
@@ -165,10 +165,10 @@ struct HealthScan {
             }
         }
         // A start that was queued before its node restarted has not lacked a node all that time.
-        let unplacedFor = max(due, lastPlaced[job.uid] ?? due).duration(to: now)
+        let unplacedFor = max(due, lastHadNode[job.uid] ?? due).duration(to: now)
         if !job.hasNode, !found.isEmpty || unplacedFor >= timings.missingNode {
             let reason =
-                job.obstacles.map { Reasons.incidents.noNodeEligible(due, $0.text) }
+                job.ineligibility.map { Reasons.incidents.noNodeEligible(due, $0.text) }
                 ?? Reasons.incidents.noNodeMatches(due)
             found.append(job.incident(.noNode, reason, since: due, at: now))
         }
@@ -176,7 +176,7 @@ struct HealthScan {
     }
 
     /// Closes the incident of a start that is no longer waiting but never began.
-    private mutating func note(
+    private mutating func updateWait(
         isWaiting: Bool,
         _ topic: Incident.Topic,
         isPaused: Bool,
@@ -192,15 +192,15 @@ struct HealthScan {
     }
 
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.
-    private mutating func miss(
+    private mutating func recordMissingWorker(
         _ app: AppName,
         _ alerts: inout AlertMachine,
         at now: Instant
     ) -> Incident.Topic {
         let topic = Incident.Topic(.noWorker, app.name, in: app.tenant)
-        let since = deserted[topic] ?? now
-        deserted[topic] = since
-        needed.insert(topic)
+        let since = appsWithoutWorker[topic] ?? now
+        appsWithoutWorker[topic] = since
+        neededApps.insert(topic)
         if since.duration(to: now) >= timings.missingWorker {
             let reason = Reasons.incidents.appHasNoWorker(app.name)
             alerts.raise(Incident(topic, since: since, seen: now, reason: reason.text), at: now)
@@ -232,30 +232,30 @@ extension JobSnapshot {
 
 extension Member {
     /// The member's problems according to gossip.
-    package var troubles: [(kind: Incident.Kind, reason: Reason)] {
+    package var failures: [(kind: Incident.Kind, reason: Reason)] {
         guard isPresent else {
-            let words =
+            let sentence =
                 role == .master ? Reasons.incidents.masterFailed : Reasons.incidents.memberFailed
-            return state == .failed ? [(.nodeDown, words())] : []
+            return state == .failed ? [(.nodeDown, sentence())] : []
         }
-        var troubles: [(kind: Incident.Kind, reason: Reason)] = []
+        var failures: [(kind: Incident.Kind, reason: Reason)] = []
         if flags[.runnerUnresponsive] {
-            troubles.append((.runnerSilent, Reasons.obstacles.nodeRunnerSilent()))
+            failures.append((.runnerSilent, Reasons.obstacles.nodeRunnerSilent()))
         }
         if flags[.sessionLost] {
-            troubles.append((.sessionLost, Reasons.incidents.sessionUnrenewed()))
+            failures.append((.sessionLost, Reasons.incidents.sessionUnrenewed()))
         }
-        if flags[.stale] { troubles.append((.listDiverged, Reasons.obstacles.listTooOld())) }
-        if flags[.diskFull] { troubles.append((.diskFull, Reasons.incidents.diskFull())) }
-        if flags[.clockSkewed] { troubles.append((.clockOff, Reasons.incidents.clockSkewed())) }
-        if flags[.resultsDelayed] { troubles.append((.endsLate, Reasons.incidents.endsLate())) }
-        return troubles
+        if flags[.stale] { failures.append((.listDiverged, Reasons.obstacles.listTooOld())) }
+        if flags[.diskFull] { failures.append((.diskFull, Reasons.incidents.diskFull())) }
+        if flags[.clockSkewed] { failures.append((.clockOff, Reasons.incidents.clockSkewed())) }
+        if flags[.resultsDelayed] { failures.append((.endsLate, Reasons.incidents.endsLate())) }
+        return failures
     }
 }
 
 extension AlertMachine {
     /// Updates the incidents about `members`, separately for each of `tenants`.
-    fileprivate mutating func saw(_ members: [Member], for tenants: [String], at now: Instant) {
+    fileprivate mutating func record(_ members: [Member], for tenants: [String], at now: Instant) {
         let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
         // A member that gossip has forgotten has not necessarily recovered.
         for topic in open.keys where topic.kind.subject == .member && topic.kind != .checkFailed {
@@ -263,13 +263,13 @@ extension AlertMachine {
             if member.state == .left {
                 close(topic, as: .deleted, at: now)
             } else if member.state == .alive,
-                !member.troubles.contains(where: { $0.kind == topic.kind })
+                !member.failures.contains(where: { $0.kind == topic.kind })
             {
                 recover(topic, at: now)
             }
         }
         for member in members {
-            for (kind, reason) in member.troubles {
+            for (kind, reason) in member.failures {
                 for tenant in tenants {
                     let topic = Incident.Topic(kind, member.name.text, in: tenant)
                     raise(Incident(topic, since: now, reason: reason.text), at: now)
@@ -279,7 +279,7 @@ extension AlertMachine {
     }
 
     /// Processes all failing checks; only the first tenant sees their cluster-level details.
-    fileprivate mutating func saw(
+    fileprivate mutating func record(
         _ checks: [FailedCheck],
         of members: [Member],
         for tenants: [String],
@@ -322,7 +322,7 @@ extension AlertMachine {
     }
 
     /// Processes all listed refusals; they never close as recovered, since no event signals that.
-    fileprivate mutating func saw(
+    fileprivate mutating func record(
         _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
         at now: Instant
     ) {
@@ -344,7 +344,7 @@ extension AlertMachine {
         for topic in over { close(topic, as: .ended, at: now) }
     }
 
-    fileprivate mutating func saw(dropped: [String: Reason], at now: Instant) {
+    fileprivate mutating func record(dropped: [String: Reason], at now: Instant) {
         for topic in open.keys where topic.kind == .restore && dropped[topic.tenant] == nil {
             close(topic, as: .ended, at: now)
         }
@@ -355,7 +355,7 @@ extension AlertMachine {
     }
 
     /// Updates the incident `id` from the current state of its subject.
-    package mutating func saw(_ subject: ScanSnapshot.Subject, of id: String, at now: Instant) {
+    package mutating func record(_ subject: ScanSnapshot.Subject, of id: String, at now: Instant) {
         guard let incident = incidents[id], incident.closed == nil else { return }
         guard case .job(let uid, let isPaused, let ended) = subject, incident.job ?? uid == uid
         else {
@@ -371,7 +371,7 @@ extension AlertMachine {
     }
 
     /// Raises incidents for an unfinished run; only policies define how long is too long.
-    package mutating func saw(open run: RunRecord, of job: JobSpec?, at now: Instant) {
+    package mutating func record(open run: RunRecord, of job: JobSpec?, at now: Instant) {
         guard let job else { return }
         func incident(_ kind: Incident.Kind, _ reason: Reason) -> Incident {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
@@ -393,7 +393,7 @@ extension AlertMachine {
         raise(tooLong, at: now)
     }
 
-    package mutating func take(_ fact: RunFact) {
+    package mutating func apply(_ fact: RunFact) {
         switch fact {
         case .started(let run): handleStart(run)
         case .ended(let end): handleEnd(end)

@@ -31,11 +31,11 @@ struct Inbox: Sendable {
         var items: [Item] = []
         // Read a message and its withdrawal together, even across a page or share boundary.
         for start in stride(from: 0, to: ids.count, by: 50) {
-            let part = ids[start...].prefix(50)
+            let chunk = ids[start...].prefix(50)
             let found = try await store.ledger(
-                keys: part.flatMap { [Self.key(posting: $0), Self.key(withdrawing: $0)] }
+                keys: chunk.flatMap { [Self.key(posting: $0), Self.key(withdrawing: $0)] }
             )
-            items += part.map {
+            items += chunk.map {
                 Item(
                     id: $0,
                     isPosted: found[Self.key(posting: $0)] != nil,
@@ -54,11 +54,11 @@ struct Inbox: Sendable {
         var used: [String: (messages: Int, bytes: Int)] = [:]
         var ids: Set<String> = []
         for entry in entries {
-            let note = JSON.parseIfValid(entry.value) ?? .null
-            let tenant = note.text("tenant")
+            let header = JSON.parseIfValid(entry.value) ?? .null
+            let tenant = header.text("tenant")
             let (messages, bytes) = used[tenant] ?? (0, 0)
             guard messages < messageShare, bytes < byteShare else { continue }
-            used[tenant] = (messages + 1, bytes + min(byteShare, note.count("size") ?? 0))
+            used[tenant] = (messages + 1, bytes + min(byteShare, header.count("size") ?? 0))
             let name = entry.key.dropFirst(MessageKeys.inbox.count)
             let isWithdrawal = name.hasSuffix(MessageKeys.withdrawal)
             ids.insert(String(isWithdrawal ? name.dropLast(MessageKeys.withdrawal.count) : name))

@@ -24,7 +24,7 @@ package struct JobSnapshot: Sendable {
     private(set) var isMissed = false
     private(set) var hasNode = true
     /// The reason each node cannot run the job, if none can.
-    private(set) var obstacles: Reason?
+    private(set) var ineligibility: Reason?
     /// The incident topic of a node that could otherwise have run the job.
     private(set) var cause: Incident.Topic?
 
@@ -34,7 +34,7 @@ package struct JobSnapshot: Sendable {
     var isPingMissing = false
     /// The next time at which a ping can become missing.
     var pingDeadline: Instant?
-    package var timers: TimerTrouble?
+    package var timers: TimerIncident?
 
     /// A job that cannot be read.
     package init(unreadable record: ObjectRecord) {
@@ -65,14 +65,14 @@ package struct JobSnapshot: Sendable {
         waitingAttempt = starts.map(\.key.attempt).max() ?? 0
         let resumed = max(cooledAt, job.pauseEnd(by: now) ?? .epoch)
         // Only manual starts run during a pause.
-        let free = starts.filter { [isPaused] in !isPaused || $0.cause.isByHand }
+        let free = starts.filter { [isPaused] in !isPaused || $0.cause.isManual }
         let scheduled = isPaused ? [] : [unclaimed, ping].compactMap(\.self)
         func first(_ starts: [Trigger]) -> Instant? {
-            let times = starts.map { $0.cause.isByHand ? $0.notBefore : max($0.notBefore, resumed) }
+            let times = starts.map { $0.cause.isManual ? $0.notBefore : max($0.notBefore, resumed) }
             return (scheduled + times).filter { $0 < now }.min()
         }
         due = first(free)
-        overdue = first(free.filter { !$0.cause.waitsItsTurn })
+        overdue = first(free.filter { !$0.cause.isExpectedToQueue })
         isMissed =
             !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
     }
@@ -85,12 +85,12 @@ package struct JobSnapshot: Sendable {
     }
 
     /// Determines whether any of `members` may run the job.
-    package mutating func place(among members: [Member]) {
+    package mutating func checkPlacement(among members: [Member]) {
         guard let spec else { return }
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
         hasNode = !placement.able.isEmpty
         guard !hasNode else { return }
-        obstacles = placement.ineligibleSummary
+        ineligibility = placement.ineligibleSummary
         let wanted = members.sorted { $0.name < $1.name }.filter {
             $0.role == .node && spec.selector.matches(name: $0.name, tags: $0.tags)
         }
@@ -114,9 +114,9 @@ extension Member {
 }
 
 extension Cause {
-    fileprivate var isByHand: Bool { if case .manual = self { true } else { false } }
+    fileprivate var isManual: Bool { if case .manual = self { true } else { false } }
 
-    var waitsItsTurn: Bool {
+    var isExpectedToQueue: Bool {
         switch self {
         case .backfill, .part: true
         case .timer, .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after:

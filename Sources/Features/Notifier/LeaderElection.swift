@@ -10,42 +10,42 @@ internal import Vocabulary
 package struct Leadership: Sendable {
     package let record: [UInt8]?
     /// The nodes that have a session.
-    package let living: Set<String>
+    package let liveNodes: Set<String>
 
-    package init(record: [UInt8]?, living: Set<String>) {
+    package init(record: [UInt8]?, liveNodes: Set<String>) {
         self.record = record
-        self.living = living
+        self.liveNodes = liveNodes
     }
 }
 
 /// Pure logic that decides whether this node polls, acquires or gives up the leadership.
 struct LeaderElection {
     /// The number of top-ranked nodes that stand by; the others do not poll the store.
-    static let count = 3
+    static let standbyCount = 3
     /// How long a node's hand-over is remembered.
     static let handOverPause = Duration.seconds(300)
     /// The minimum time between a node's hand-overs, however a tenant's channels behave.
-    private static let shortestTurn = Duration.seconds(15)
+    private static let shortestTerm = Duration.seconds(15)
     /// How long a node that recently handed over waits before filling a vacancy.
     ///
     /// The latest node to hand over, and an unfit node, wait twice as long.
-    private static let reluctance = Duration.seconds(3)
+    private static let takeoverDelay = Duration.seconds(3)
 
     private let me: NodeName
     /// The top-ranked live nodes.
-    private var first: [Member] = []
+    private var topRanked: [Member] = []
     private var nodes: [Member] = []
     /// The last known leader, as long as it is alive and able to report store outages.
     private var holder: Member?
     /// The node that reports store outages while no ``holder`` is known.
     private var deputy: NodeName?
     /// Whether a 0.2.0 node considers itself top-ranked, and therefore reports store outages.
-    private var isFirstOld = false
+    private var isTopNodeLegacy = false
     private var unfitness = 0
     /// Whether this node may be the leader: after a restart it keeps its session and its role.
     private var mayBeNotifier = true
     /// Whether this node had to take back the leadership that it had given up.
-    private var wasSpurned = false
+    private var handOverFailed = false
     private var seen: (record: [UInt8]?, since: MonotonicInstant)?
     /// Whether no live node was the leader at the last poll.
     private(set) var isVacant = true
@@ -56,77 +56,77 @@ struct LeaderElection {
     ///
     /// The leader is known to reach the channels, while the top-ranked node may have handed over.
     /// `isReadable` means that only writes fail, which release 0.2.0 does not detect.
-    func tellsOfStore(isReadable: Bool) -> Bool {
-        (isReadable || !isFirstOld) && (holder?.name ?? deputy) == me
+    func reportsOutages(isReadable: Bool) -> Bool {
+        (isReadable || !isTopNodeLegacy) && (holder?.name ?? deputy) == me
     }
 
-    var holds: Bool { mayBeNotifier || watches }
+    var pollsStore: Bool { mayBeNotifier || watchesStore }
     /// Whether this node is responsible for detecting store outages.
-    var watches: Bool { standsBy || deputy == me }
-    private var standsBy: Bool { first.contains { $0.name == me } }
+    var watchesStore: Bool { isStandby || deputy == me }
+    private var isStandby: Bool { topRanked.contains { $0.name == me } }
 
     /// Ranks live nodes by rendezvous hashing; unfit nodes and those with clock skew come last.
     mutating func rank(_ members: [Member]) {
         nodes = members.aliveNodes
         holder = nodes.first {
-            $0.name == holder?.name && $0.bootEpoch == holder?.bootEpoch && $0.canTellOfStore
+            $0.name == holder?.name && $0.bootEpoch == holder?.bootEpoch && $0.canReportOutages
         }
         let ranked = nodes.map { node in
             let hash = Hashing.digest(Array(node.name.text.utf8))
             return (order: (node.flags[.clockSkewed] ? 1 : 0, hash), node: node)
         }
         .sorted { $0.order < $1.order }.map(\.node)
-        first = Array(ranked.sorted { $0.unfitness < $1.unfitness }.prefix(Self.count))
-        isFirstOld = !Array(ranked.prefix(1)).lacking(.incidentKinds).isEmpty
+        topRanked = Array(ranked.sorted { $0.unfitness < $1.unfitness }.prefix(Self.standbyCount))
+        isTopNodeLegacy = !Array(ranked.prefix(1)).lacking(.incidentKinds).isEmpty
         // Ignore sessions: they expire one by one in an outage, and each new deputy would alert.
-        let able = ranked.filter(\.canTellOfStore)
+        let able = ranked.filter(\.canReportOutages)
         deputy = (able.first { !$0.declinesLeadership } ?? able.first)?.name
         unfitness = members.first { $0.name == me }?.unfitness ?? 0
     }
 
     /// Records that this node is now the leader.
-    mutating func hasTaken() { holder = nodes.first { $0.name == me } }
+    mutating func recordLeadership() { holder = nodes.first { $0.name == me } }
 
     /// Whether no other node can have become the leader, because none has a session.
-    var isUnrivalled: Bool { nodes.allSatisfy { $0.name == me || $0.flags[.sessionLost] } }
+    var isOnlyCandidate: Bool { nodes.allSatisfy { $0.name == me || $0.flags[.sessionLost] } }
 
     /// Resets the leader timeout after a failed read, when an unchanged record proves nothing.
-    mutating func forget() { seen = nil }
+    mutating func resetTimeout() { seen = nil }
 
     /// Whether to take `leadership` because it is this node's, is vacant, or its holder timed out.
-    mutating func takes(_ leadership: Leadership, at now: MonotonicInstant, wall: Instant) -> Bool {
+    mutating func shouldAcquire(_ leadership: Leadership, at now: MonotonicInstant, wall: Instant) -> Bool {
         let record = NotifierRecord(leadership.record)
         let since = seen.flatMap { $0.record == leadership.record ? $0.since : nil } ?? now
         seen = (leadership.record, since)
         mayBeNotifier = record.node == me.text
         if let seen = nodes.first(where: { $0.name.text == record.node }) {
-            holder = seen.canTellOfStore ? seen : nil
+            holder = seen.canReportOutages ? seen : nil
         }
-        isVacant = mayBeNotifier || !leadership.living.contains(record.node)
-        guard leadership.living.contains(me.text) else { return false }
+        isVacant = mayBeNotifier || !leadership.liveNodes.contains(record.node)
+        guard leadership.liveNodes.contains(me.text) else { return false }
         guard !mayBeNotifier else { return true }
         let hasLeft = hasLeft(record, within: Self.handOverPause, at: wall)
         let isLast = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
-        wasSpurned = isLast && record.node.isEmpty
+        handOverFailed = isLast && record.node.isEmpty
         let wait =
             if !isVacant { NotifierRecord.patience } else if unfitness > 0 || isLast {
-                Self.reluctance * 2
-            } else { hasLeft ? Self.reluctance : Duration.zero }
-        return standsBy && since.duration(to: now) >= wait
+                Self.takeoverDelay * 2
+            } else { hasLeft ? Self.takeoverDelay : Duration.zero }
+        return isStandby && since.duration(to: now) >= wait
     }
 
-    /// Whether to hand over, because another node is fitter or the `unable` channels fail here.
+    /// Whether to hand over, because another node is fitter or the `failing` channels fail here.
     ///
     /// If all standby nodes have failed on a channel, it is at fault and causes no more hand-overs.
     /// If no node took over, the next hand-over is delayed.
-    func leaves(_ record: NotifierRecord, unable: Set<ObjectKey>, at now: Instant) -> Bool {
-        let pause = wasSpurned ? Self.handOverPause : Self.shortestTurn
+    func shouldHandOver(_ record: NotifierRecord, failing: Set<ObjectKey>, at now: Instant) -> Bool {
+        let pause = handOverFailed ? Self.handOverPause : Self.shortestTerm
         guard !hasLeft(record, within: pause, at: now) else { return false }
-        return first.contains { node in
+        return topRanked.contains { node in
             guard node.name != me else { return false }
             return node.unfitness < unfitness
                 || node.unfitness == 0
-                    && unable.contains { !record.hasFault(node.name, at: $0, at: now) }
+                    && failing.contains { !record.hasFault(node.name, at: $0, at: now) }
         }
     }
 
@@ -143,7 +143,7 @@ extension Member {
 
     fileprivate var declinesLeadership: Bool { tags["courier"] == "no" }
 
-    fileprivate var canTellOfStore: Bool {
+    fileprivate var canReportOutages: Bool {
         !flags[.runnerUnresponsive] && [self].lacking(.incidentKinds).isEmpty
     }
 }

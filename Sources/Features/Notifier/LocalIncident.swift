@@ -26,9 +26,9 @@ package struct LocalIncident {
 
     /// Updates the incident, and returns the deliveries to send now.
     ///
-    /// `trouble` is the current problem, if any, and `tenants` are those this member must notify.
-    package mutating func look(
-        _ trouble: Reason?,
+    /// `failure` is the current problem, if any, and `tenants` are those this member must notify.
+    package mutating func update(
+        _ failure: Reason?,
         for tenants: [String],
         _ rules: MessageRules,
         from origin: AlertOrigin,
@@ -37,20 +37,20 @@ package struct LocalIncident {
     ) -> [Delivery] {
         alerts.rules = rules
         alerts.origin = origin
-        if let trouble {
+        if let failure {
             for tenant in Set(tenants + alerts.open.keys.map(\.tenant)) {
                 let topic = Incident.Topic(kind, subject, in: tenant)
-                alerts.raise(Incident(topic, since: now, reason: trouble.text), at: now)
+                alerts.raise(Incident(topic, since: now, reason: failure.text), at: now)
             }
         } else {
             for topic in alerts.open.keys { alerts.recover(topic, at: now) }
         }
         alerts.settle(at: now)
-        alerts.tell(by: &outbox, silences: [], at: now, offset: offset)
+        alerts.queueMessages(by: &outbox, silences: [], at: now, offset: offset)
         let deliveries = outbox.step(rules, at: now)
         _ = alerts.takeChanges()
         outbox.changes = []
-        outbox.notes = []
+        outbox.logEvents = []
         // Only the notifier reports channel failures.
         outbox.reports.removeAll { if case .failing = $0 { true } else { false } }
         return deliveries
@@ -60,7 +60,7 @@ package struct LocalIncident {
     mutating func add(_ messages: [Message], _ rules: MessageRules) { outbox.add(messages, rules) }
 
     /// Records the result of a delivery.
-    package mutating func hear(_ attempt: Attempt, from channel: ObjectKey) {
-        outbox.hear(attempt, from: channel)
+    package mutating func record(_ attempt: Attempt, from channel: ObjectKey) {
+        outbox.record(attempt, from: channel)
     }
 }

@@ -13,7 +13,7 @@ internal import Vocabulary
 package final class NotifierWakeUp: Sendable {
     fileprivate let events: AsyncStream<NotifierMachine.Event>
     fileprivate let queue: AsyncStream<NotifierMachine.Event>.Continuation
-    private let isRinging = Atomic(false)
+    private let isSignalled = Atomic(false)
     private let count = Atomic(0)
     fileprivate let stopped = Atomic(false)
 
@@ -22,8 +22,8 @@ package final class NotifierWakeUp: Sendable {
     /// The number of times the notifier's timer has fired.
     package var wakes: Int { count.load(ordering: .relaxed) }
 
-    package func ring() {
-        if !isRinging.exchange(true, ordering: .relaxed) { queue.yield(.rung) }
+    package func signal() {
+        if !isSignalled.exchange(true, ordering: .relaxed) { queue.yield(.signalled) }
     }
 
     /// Asks the notifier to finish the requests in flight and start no new ones.
@@ -32,8 +32,8 @@ package final class NotifierWakeUp: Sendable {
     /// Whether ``stop()`` has completed, so that no other node will resend a message.
     package var hasStopped: Bool { stopped.load(ordering: .relaxed) }
 
-    fileprivate func hear(_ event: NotifierMachine.Event) {
-        if case .rung = event { isRinging.store(false, ordering: .relaxed) }
+    fileprivate func record(_ event: NotifierMachine.Event) {
+        if case .signalled = event { isSignalled.store(false, ordering: .relaxed) }
         if case .woke = event { count.add(1, ordering: .relaxed) }
     }
 }
@@ -41,12 +41,12 @@ package final class NotifierWakeUp: Sendable {
 /// Drives ``NotifierMachine`` and performs its I/O.
 package struct Notifier: Sendable {
     private let host: any NotifierHost
-    private let rules: RuleWatch
+    private let rules: MessageRuleCache
     private let reader: NotifierReader
 
     package init(_ host: any NotifierHost) {
         self.host = host
-        rules = RuleWatch(host.replica)
+        rules = MessageRuleCache(host.replica)
         reader = NotifierReader(host, rules: rules)
     }
 
@@ -54,7 +54,7 @@ package struct Notifier: Sendable {
     package func run(listeningTo wakeUp: NotifierWakeUp) async {
         var machine = NotifierMachine(
             host.name,
-            life: RequestID.random.text,
+            instanceID: RequestID.random.text,
             timings: host.timings,
             at: SystemClock.monotonic,
             offset: host.zones.offset
@@ -63,11 +63,11 @@ package struct Notifier: Sendable {
         defer { timer.task.cancel() }
         await withDiscardingTaskGroup { group in
             for await event in wakeUp.events {
-                wakeUp.hear(event)
+                wakeUp.record(event)
                 let now = Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic)
                 for action in machine.handle(event, at: now) {
                     group.addTask {
-                        if let answer = await perform(action) { wakeUp.queue.yield(answer) }
+                        if let response = await perform(action) { wakeUp.queue.yield(response) }
                     }
                 }
                 wakeUp.stopped.store(machine.hasStopped, ordering: .relaxed)
@@ -103,16 +103,16 @@ package struct Notifier: Sendable {
             switch action {
             case .readLeadership: return .leadership(try await reader.leadership())
             case .load: return .recoveredState(try await reader.recoveredState())
-            case .look(let look): return .input(try await reader.input(for: look))
+            case .readRound(let request): return .input(try await reader.input(for: request))
             case .commit(let writes): return .committed(await commit(writes))
             case .send(let delivery, let rules, let sender):
                 let attempt = await host.send(delivery, rules)
-                return .answered(sender, channel: delivery.message.channelKey, attempt)
-            case .note(let note):
-                write(note)
+                return .responded(sender, channel: delivery.message.channelKey, attempt)
+            case .log(let logEvent):
+                write(logEvent)
                 return nil
             }
-        } catch { return .unread("\(error)") }
+        } catch { return .readFailed("\(error)") }
     }
 
     private func commit(_ writes: [LedgerWrite]) async -> CommitResult {
@@ -125,12 +125,12 @@ package struct Notifier: Sendable {
         } catch { return .failed(error) }
     }
 
-    private func write(_ note: NotifierLogEvent) {
+    private func write(_ logEvent: NotifierLogEvent) {
         let log = host.log
-        switch note {
+        switch logEvent {
         case .began: log.info("courier.began")
         case .handsOver: log.warning("courier.hands-over")
-        case .unread(let error): log.debug("courier.blind", ["error": error])
+        case .readFailed(let error): log.debug("courier.blind", ["error": error])
         case .notRecorded(let error): log.error("courier.not-recorded", ["error": "\(error)"])
         case .setAside(let tenant, let why):
             log.error("courier.set-aside", ["tenant": tenant, "why": why])

@@ -68,26 +68,26 @@ extension SendingHost {
 
     /// Fetches a run's log tail with a timeout, so a hung node cannot delay the alert about it.
     private func lastOutput(of id: RunID) async -> String {
-        let (answers, answer) = AsyncStream.makeStream(of: String.self)
+        let (results, continuation) = AsyncStream.makeStream(of: String.self)
         let tasks = [
             Task {
                 guard let run = await ifAvailable({ try await store.anyRun(id) }) else {
-                    return answer.finish()
+                    return continuation.finish()
                 }
-                answer.yield(await output(of: run, limit: 1_500))
+                continuation.yield(await output(of: run, limit: 1_500))
             },
             Task {
-                await Task.pause(for: Outbox.deliveryTerm / 3)
-                answer.finish()
+                await Task.pause(for: Outbox.deliveryTimeout / 3)
+                continuation.finish()
             },
         ]
         defer { for task in tasks { task.cancel() } }
-        return await answers.first { _ in true } ?? ""
+        return await results.first { _ in true } ?? ""
     }
 }
 
 /// Caches the message rules, and reloads them when the replica changes.
-package actor RuleWatch {
+package actor MessageRuleCache {
     private let replica: Replica
     private var rules = MessageRules()
     private var position: Position?

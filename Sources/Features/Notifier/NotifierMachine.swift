@@ -23,41 +23,41 @@ package struct NotifierMachine {
         /// The time ``wakeAt`` has come; the rules are required only if ``needsRules`` is true.
         case woke([Member], MessageRules?)
         /// The store has new work for the notifier.
-        case rung
+        case signalled
         /// The node is stopping: start no request, record the responses, and give up leadership.
         case stopping
         case leadership(Leadership)
         case recoveredState(RecoveredState)
         case input(RoundInput)
         /// A read of the leadership, the recovered state or a round's input failed.
-        case unread(String)
+        case readFailed(String)
         case committed(CommitResult)
-        case answered(Sender, channel: ObjectKey, Attempt)
+        case responded(Sender, channel: ObjectKey, Attempt)
     }
 
     package enum Action: Sendable {
         case readLeadership
         case load
-        case look(RoundRequest)
+        case readRound(RoundRequest)
         case commit([LedgerWrite])
         case send(Delivery, MessageRules, by: Sender)
-        case note(NotifierLogEvent)
+        case log(NotifierLogEvent)
     }
 
     private enum Phase { case claiming, loading, working, leaving }
 
-    package static let beat = Duration.seconds(2)
+    package static let tickInterval = Duration.seconds(2)
     /// The interval at which the notifier writes its record even when idle.
     private static let heartbeat = Duration.seconds(10)
     /// The delay before querying the store again after a failure, or while there is no leader.
     private static let retryPause = Duration.milliseconds(500)
     /// The minimum interval between reads and between steps, however often the machine is woken.
-    private static let shortest = Duration.milliseconds(25)
+    private static let minInterval = Duration.milliseconds(25)
 
     /// When the next ``Event/woke(_:_:)`` is due.
     package private(set) var wakeAt: MonotonicInstant
     private let me: NodeName
-    private let life: String
+    private let instanceID: String
     private let timings: Timings
     private let offset: Policy.ZoneOffset
     private var members: [Member] = []
@@ -66,51 +66,51 @@ package struct NotifierMachine {
     private var election: LeaderElection
     private var health = StoreHealth()
     private var alarm: LocalIncident
-    private var storeTroubleUntil = Instant.epoch
+    private var storeOutageUntil = Instant.epoch
     private var leaderTerm: NotifierTerm?
     private var phase = Phase.claiming
-    private var shifts = 0
+    private var termNumber = 0
     private var commits = 0
     private var actions: [Action] = []
 
-    private var isAsking = false
+    private var isAwaitingStore = false
     private var isCommitting = false
     private var isStuck = false
     private var isStopping = false
-    private var isRung = false
-    private var isBeatDue = true
+    private var isSignalled = false
+    private var isTickDue = true
     /// Whether the last action was to read a round's input, in which case sending goes next.
-    private var hasLooked = false
-    private var nextBeat: MonotonicInstant
+    private var hasReadRound = false
+    private var nextTick: MonotonicInstant
     private var nextHeartbeat: MonotonicInstant
-    private var nextLook: MonotonicInstant
-    private var restsUntil: MonotonicInstant
+    private var nextRound: MonotonicInstant
+    private var pausedUntil: MonotonicInstant
     private var lastCommit: MonotonicInstant
 
-    /// Creates a machine; `life` must be unique among all instances on all nodes.
+    /// Creates a machine; `instanceID` must be unique among all instances on all nodes.
     package init(
         _ me: NodeName,
-        life: String,
+        instanceID: String,
         timings: Timings = Timings(),
         at now: MonotonicInstant,
         offset: @escaping Policy.ZoneOffset
     ) {
         self.me = me
-        self.life = life
+        self.instanceID = instanceID
         self.timings = timings
         self.offset = offset
         election = LeaderElection(me)
         alarm = LocalIncident(.storeTrouble, of: Incident.storeSubject, on: me)
         wakeAt = now
-        nextBeat = now
+        nextTick = now
         nextHeartbeat = now
-        nextLook = now
-        restsUntil = now
+        nextRound = now
+        pausedUntil = now
         lastCommit = now
     }
 
     /// Whether the node needs current rules, because it may have to alert without the store.
-    package var needsRules: Bool { election.watches || leaderTerm != nil || alarm.isActive }
+    package var needsRules: Bool { election.watchesStore || leaderTerm != nil || alarm.isActive }
 
     /// Whether ``Event/stopping`` was received and all sent messages are recorded in the store.
     package var hasStopped: Bool { isStopping && (leaderTerm == nil || phase == .leaving) }
@@ -118,34 +118,34 @@ package struct NotifierMachine {
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .woke(let members, let rules): wake(members, rules, at: now)
-        case .rung: isRung = true
+        case .signalled: isSignalled = true
         case .stopping: isStopping = true
-        case .leadership(let leadership): hear(leadership, at: now)
+        case .leadership(let leadership): apply(leadership, at: now)
         case .recoveredState(let recoveredState):
-            hasRead()
+            finishRead()
             leaderTerm?.load(recoveredState, at: now.wall)
             phase = .working
-            actions.append(.note(.began))
-        case .input(let input): hear(input, at: now)
-        case .unread(let error):
-            isAsking = false
-            election.forget()
-            restsUntil = now.monotonic.advanced(by: Self.retryPause)
-            actions.append(.note(.unread(error)))
-        case .committed(let result): hear(result, at: now)
-        case .answered(.alarm, let channel, let attempt):
-            alarm.hear(attempt, from: channel)
-            soundAlarm(at: now)
-        case .answered(.leaderTerm(let number), let channel, let attempt):
-            guard number == shifts else { break }
-            leaderTerm?.hear(attempt, from: channel, at: now.wall)
+            actions.append(.log(.began))
+        case .input(let input): apply(input, at: now)
+        case .readFailed(let error):
+            isAwaitingStore = false
+            election.resetTimeout()
+            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
+            actions.append(.log(.readFailed(error)))
+        case .committed(let result): apply(result, at: now)
+        case .responded(.alarm, let channel, let attempt):
+            alarm.record(attempt, from: channel)
+            updateStoreAlarm(at: now)
+        case .responded(.leaderTerm(let number), let channel, let attempt):
+            guard number == termNumber else { break }
+            leaderTerm?.record(attempt, from: channel, at: now.wall)
         }
-        if !isAsking, now.monotonic >= restsUntil { proceed(at: now) }
+        if !isAwaitingStore, now.monotonic >= pausedUntil { proceed(at: now) }
         wakeAt = nextWake(after: now)
-        let notes = (leaderTerm?.outbox.notes ?? []) + (leaderTerm?.committer.notes ?? [])
-        leaderTerm?.outbox.notes = []
-        leaderTerm?.committer.notes = []
-        return exchange(&actions, with: []) + notes.map(Action.note)
+        let logEvents = (leaderTerm?.outbox.logEvents ?? []) + (leaderTerm?.committer.logEvents ?? [])
+        leaderTerm?.outbox.logEvents = []
+        leaderTerm?.committer.logEvents = []
+        return exchange(&actions, with: []) + logEvents.map(Action.log)
     }
 
     // MARK: Hearing
@@ -153,29 +153,29 @@ package struct NotifierMachine {
     private mutating func wake(_ members: [Member], _ rules: MessageRules?, at now: Moment) {
         self.members = members
         self.rules = rules ?? self.rules
-        guard now.monotonic >= nextBeat else { return }
-        nextBeat = now.monotonic.advanced(by: Self.beat)
-        isBeatDue = true
+        guard now.monotonic >= nextTick else { return }
+        nextTick = now.monotonic.advanced(by: Self.tickInterval)
+        isTickDue = true
         election.rank(members)
         origin = AlertOrigin(members) ?? origin
         // A node that no longer polls the store has no evidence that it is unhealthy.
-        if leaderTerm == nil, !election.holds, !alarm.isActive { health = StoreHealth() }
-        health.beat()
-        soundAlarm(at: now)
+        if leaderTerm == nil, !election.pollsStore, !alarm.isActive { health = StoreHealth() }
+        health.tick()
+        updateStoreAlarm(at: now)
     }
 
-    private mutating func soundAlarm(at now: Moment) {
-        let trouble = health.trouble(of: me)
-        if trouble != nil { storeTroubleUntil = now.wall.advanced(by: .seconds(60)) }
-        guard trouble != nil || alarm.isActive else { return }
+    private mutating func updateStoreAlarm(at now: Moment) {
+        let failure = health.failure(of: me)
+        if failure != nil { storeOutageUntil = now.wall.advanced(by: .seconds(60)) }
+        guard failure != nil || alarm.isActive else { return }
         // Keep refreshing, or Alertmanager would consider every incident resolved.
-        if trouble != nil, election.isUnrivalled {
+        if failure != nil, election.isOnlyCandidate {
             alarm.add(leaderTerm?.alerts.refreshes(at: now.wall) ?? [], rules)
         }
-        let tells = election.tellsOfStore(isReadable: health.isReadable)
-        let tenants = tells ? Array(rules.policies.keys) : []
-        actions += alarm.look(
-            trouble,
+        let reports = election.reportsOutages(isReadable: health.isReadable)
+        let tenants = reports ? Array(rules.policies.keys) : []
+        actions += alarm.update(
+            failure,
             for: tenants,
             rules,
             from: origin,
@@ -185,64 +185,64 @@ package struct NotifierMachine {
         .map { .send($0, rules, by: .alarm) }
     }
 
-    private mutating func hasRead() {
-        isAsking = false
-        health.hasRead()
+    private mutating func finishRead() {
+        isAwaitingStore = false
+        health.finishRead()
     }
 
-    private mutating func hear(_ leadership: Leadership, at now: Moment) {
-        hasRead()
-        health.saw(leadership)
-        guard !isStopping, election.takes(leadership, at: now.monotonic, wall: now.wall) else {
-            isBeatDue = election.isVacant
-            restsUntil = now.monotonic.advanced(by: Self.retryPause)
+    private mutating func apply(_ leadership: Leadership, at now: Moment) {
+        finishRead()
+        health.record(leadership)
+        guard !isStopping, election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall) else {
+            isTickDue = election.isVacant
+            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
             return
         }
         leaderTerm = NotifierTerm(on: me, after: leadership.record, timings: timings, at: now.wall)
-        shifts += 1
+        termNumber += 1
         phase = .claiming
         isCommitting = true
     }
 
-    private mutating func hear(_ input: RoundInput, at now: Moment) {
-        hasRead()
-        hasLooked = true
+    private mutating func apply(_ input: RoundInput, at now: Moment) {
+        finishRead()
+        hasReadRound = true
         leaderTerm?.alerts.origin = origin
-        leaderTerm?.alerts.storeOutageUntil = storeTroubleUntil
-        leaderTerm?.take(input, members, at: now.wall, offset: offset)
+        leaderTerm?.alerts.storeOutageUntil = storeOutageUntil
+        leaderTerm?.apply(input, members, at: now.wall, offset: offset)
     }
 
-    private mutating func hear(_ result: CommitResult, at now: Moment) {
-        isAsking = false
-        guard let progress = leaderTerm?.committer.hear(result, at: now.wall) else { return }
+    private mutating func apply(_ result: CommitResult, at now: Moment) {
+        isAwaitingStore = false
+        guard let progress = leaderTerm?.committer.handle(result, at: now.wall) else { return }
         if case .stuck(let error) = progress {
-            if !exchange(&isStuck, with: true) { actions.append(.note(.notRecorded(error))) }
-            if case .full = error { health.hasRefused("\(error)") }
-            restsUntil = now.monotonic.advanced(by: Self.retryPause)
+            if !exchange(&isStuck, with: true) { actions.append(.log(.notRecorded(error))) }
+            if case .full = error { health.recordRefusal("\(error)") }
+            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
             return
         }
         isStuck = false
-        health.hasWritten()
+        health.finishWrite()
         guard progress != .more else { return }
         isCommitting = false
         nextHeartbeat = now.monotonic.advanced(by: Self.heartbeat)
-        if progress == .relieved || phase == .leaving {
+        if progress == .deposed || phase == .leaving {
             leaderTerm = nil
-            isBeatDue = true
+            isTickDue = true
         } else if phase == .claiming {
             phase = .loading
-            election.hasTaken()
+            election.recordLeadership()
         } else {
-            release()
+            sendCommitted()
         }
     }
 
     /// Sends the deliveries whose `sending` state has been committed.
-    private mutating func release() {
+    private mutating func sendCommitted() {
         guard let rules = leaderTerm?.alerts.rules else { return }
         for var delivery in leaderTerm?.deliveries ?? [] {
-            delivery.deadline = lastCommit.advanced(by: Outbox.deliveryTerm)
-            actions.append(.send(delivery, rules, by: .leaderTerm(shifts)))
+            delivery.deadline = lastCommit.advanced(by: Outbox.deliveryTimeout)
+            actions.append(.send(delivery, rules, by: .leaderTerm(termNumber)))
         }
         leaderTerm?.deliveries = []
     }
@@ -251,20 +251,20 @@ package struct NotifierMachine {
 
     private mutating func proceed(at now: Moment) {
         guard leaderTerm != nil else {
-            if isBeatDue, election.holds || alarm.isActive { ask(.readLeadership) }
-            isBeatDue = false
+            if isTickDue, election.pollsStore || alarm.isActive { startRead(.readLeadership) }
+            isTickDue = false
             return
         }
         if isCommitting { return commit(at: now) }
-        if phase == .loading { return ask(.load) }
+        if phase == .loading { return startRead(.load) }
         // Until the first round loads the rules, every channel would appear deleted.
-        if leaderTerm?.hasNews == false { return look(at: now) }
-        if isLookDue(at: now), !hasLooked { return look(at: now) }
-        let isHeartbeatDue = exchange(&hasLooked, with: false) && now.monotonic >= nextHeartbeat
+        if leaderTerm?.hasInput == false { return readRound(at: now) }
+        if isRoundDue(at: now), !hasReadRound { return readRound(at: now) }
+        let isHeartbeatDue = exchange(&hasReadRound, with: false) && now.monotonic >= nextHeartbeat
         if step(at: now) || isHeartbeatDue {
             commit(at: now)
-        } else if isLookDue(at: now) {
-            look(at: now)
+        } else if isRoundDue(at: now) {
+            readRound(at: now)
         }
     }
 
@@ -283,58 +283,58 @@ package struct NotifierMachine {
         // Stopping is not a fault, so the node may lead again as soon as it is back.
         guard !isStopping else { return true }
         leaderTerm?.committer.record.handOvers[me.text] = now.wall
-        actions.append(.note(.handsOver))
+        actions.append(.log(.handsOver))
         return true
     }
 
     private func isLeaving(at now: Moment) -> Bool {
         guard let leaderTerm else { return false }
         return isStopping
-            || election.leaves(leaderTerm.committer.record, unable: leaderTerm.faults, at: now.wall)
+            || election.shouldHandOver(leaderTerm.committer.record, failing: leaderTerm.failingChannels, at: now.wall)
     }
 
     /// Whether to read more input; not while leaving, which an alert storm would delay forever.
-    private func wantsLook(at now: Moment) -> Bool {
-        (isBeatDue || isRung || leaderTerm?.hasMore == true) && !isLeaving(at: now)
+    private func wantsRound(at now: Moment) -> Bool {
+        (isTickDue || isSignalled || leaderTerm?.hasMore == true) && !isLeaving(at: now)
     }
 
-    private func isLookDue(at now: Moment) -> Bool {
-        wantsLook(at: now) && now.monotonic >= nextLook
+    private func isRoundDue(at now: Moment) -> Bool {
+        wantsRound(at: now) && now.monotonic >= nextRound
     }
 
-    private mutating func look(at now: Moment) {
-        guard let look = leaderTerm?.look(withScan: isBeatDue) else { return }
-        isBeatDue = false
-        isRung = false
-        nextLook = now.monotonic.advanced(by: Self.shortest)
-        ask(.look(look))
+    private mutating func readRound(at now: Moment) {
+        guard let readRound = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
+        isTickDue = false
+        isSignalled = false
+        nextRound = now.monotonic.advanced(by: Self.minInterval)
+        startRead(.readRound(readRound))
     }
 
-    private mutating func ask(_ question: Action) {
-        isAsking = true
-        health.reads()
-        actions.append(question)
+    private mutating func startRead(_ action: Action) {
+        isAwaitingStore = true
+        health.beginRead()
+        actions.append(action)
     }
 
     private mutating func commit(at now: Moment) {
         commits += 1
-        guard let writes = leaderTerm?.committer.writes(turn: "\(life)-\(commits)") else { return }
-        isAsking = true
+        guard let writes = leaderTerm?.committer.writes(commitID: "\(instanceID)-\(commits)") else { return }
+        isAwaitingStore = true
         isCommitting = true
         lastCommit = now.monotonic
-        health.writes()
+        health.beginWrite()
         actions.append(.commit(writes))
     }
 
     private func nextWake(after now: Moment) -> MonotonicInstant {
-        guard !isAsking else { return nextBeat }
-        guard let leaderTerm else { return isBeatDue ? min(restsUntil, nextBeat) : nextBeat }
-        guard now.monotonic >= restsUntil else { return min(restsUntil, nextBeat) }
-        guard !isLeaving(at: now) else { return nextBeat }
+        guard !isAwaitingStore else { return nextTick }
+        guard let leaderTerm else { return isTickDue ? min(pausedUntil, nextTick) : nextTick }
+        guard now.monotonic >= pausedUntil else { return min(pausedUntil, nextTick) }
+        guard !isLeaving(at: now) else { return nextTick }
         let step = leaderTerm.outbox.nextStep(leaderTerm.alerts.rules, after: now.wall).map {
-            now.monotonic.advanced(by: max(Self.shortest, now.wall.duration(to: $0)))
+            now.monotonic.advanced(by: max(Self.minInterval, now.wall.duration(to: $0)))
         }
-        return min(nextBeat, step ?? nextBeat, wantsLook(at: now) ? nextLook : nextBeat)
+        return min(nextTick, step ?? nextTick, wantsRound(at: now) ? nextRound : nextTick)
     }
 }
 

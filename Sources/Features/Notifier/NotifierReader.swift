@@ -12,12 +12,12 @@ internal import Vocabulary
 /// Serves the reads of ``NotifierMachine`` from the store and the replica; makes no decisions.
 actor NotifierReader {
     private let host: any NotifierHost
-    private let rules: RuleWatch
+    private let rules: MessageRuleCache
     private let facts: FactFinder
     private var inbox = Inbox()
-    private var round: ScanReader
+    private var scanReader: ScanReader
 
-    init(_ host: any NotifierHost, rules: RuleWatch) {
+    init(_ host: any NotifierHost, rules: MessageRuleCache) {
         self.host = host
         self.rules = rules
         let schedules = JobSchedules(
@@ -25,13 +25,13 @@ actor NotifierReader {
             zones: host.zones
         )
         facts = FactFinder(store: host.store, replica: host.replica, schedules: schedules)
-        round = ScanReader(host, schedules: schedules, facts: facts)
+        scanReader = ScanReader(host, schedules: schedules, facts: facts)
     }
 
     func leadership() async throws(StoreError) -> Leadership {
         let record = try await host.store.ledger(MessageKeys.notifier)
         let living = try await host.store.sessions().filter { $0.isLive && !$0.isGone }
-        return Leadership(record: record, living: Set(living.map(\.node.name.text)))
+        return Leadership(record: record, liveNodes: Set(living.map(\.node.name.text)))
     }
 
     func recoveredState() async throws -> RecoveredState {
@@ -42,40 +42,40 @@ actor NotifierReader {
         var recoveredState = RecoveredState()
         recoveredState.incidents = try await log.incidents(in: nil)
         recoveredState.messages = try await log.messages(ids, withDocuments: true)
-        recoveredState.forgotten = Set(ids).subtracting(recoveredState.messages.map(\.id)).sorted()
-        round.begin()
+        recoveredState.prunedIDs = Set(ids).subtracting(recoveredState.messages.map(\.id)).sorted()
+        scanReader.restart()
         // A lagging replica may lack channels and jobs.
         _ = await host.tailer.catchUp()
         return recoveredState
     }
 
-    func input(for look: RoundRequest) async throws -> RoundInput {
-        let post = try await post()
+    func input(for request: RoundRequest) async throws -> RoundInput {
+        let post = try await readInbox()
         var events: [RunEventBatch]?
-        if let position = look.place.position {
+        if let position = request.checkpoint.position {
             events = try await host.store.events(after: position, limit: RoundInput.batchLimit)
         }
         // The data just read may depend on an edit that gossip has not delivered yet.
         if !post.isEmpty
-            || events?.contains(where: { $0.events.contains(where: \.isTrouble) }) != false
+            || events?.contains(where: { $0.events.contains(where: \.mayOpenIncident) }) != false
         {
             _ = await host.tailer.catchUp()
         }
         var input = RoundInput(rules: try await rules.current())
-        input.post = post
+        input.inbox = post
         if let events {
-            round.note(events.flatMap(\.events))
-            input.batches = try await facts.batches(of: events, watching: look.watched, input.rules)
+            scanReader.record(events.flatMap(\.events))
+            input.batches = try await facts.batches(of: events, watching: request.watched, input.rules)
         } else {
-            let batch = try await bridge(look)
+            let batch = try await currentStateBatch(request)
             input.batches = [batch]
             // Not a loss for the first notifier, which has no position, or a user-started epoch.
-            input.hasLostEvents = look.place.position?.epoch == batch.place.position?.epoch
+            input.hasLostEvents = request.checkpoint.position?.epoch == batch.checkpoint.position?.epoch
         }
-        if !input.rules.policies.isEmpty || look.awaitsAcknowledgement {
+        if !input.rules.policies.isEmpty || request.awaitsAcknowledgement {
             input.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
         }
-        if let incidents = look.scanned {
+        if let incidents = request.scanned {
             // A failing scan must not delay alerts that come from events.
             do {
                 try await InjectedFault.check("patrol")
@@ -84,15 +84,15 @@ actor NotifierReader {
                     present: present,
                     at: SystemClock.wall
                 )
-                var round = round
-                input.snapshot = try await round.snapshot(of: incidents, watching: look.watched)
-                self.round = round
+                var scanReader = scanReader
+                input.snapshot = try await scanReader.snapshot(of: incidents, watching: request.watched)
+                self.scanReader = scanReader
             } catch { input.scanError = "\(error)" }
         }
         return input
     }
 
-    private func post() async throws -> InboxContents {
+    private func readInbox() async throws -> InboxContents {
         var inbox = inbox
         let items = try await inbox.next(in: host.store)
         self.inbox = inbox
@@ -102,18 +102,18 @@ actor NotifierReader {
         post.unanswered = try await log.messages(posted.compactMap(MessageKeys.unanswered(in:)))
         post.messages = try await log.messages(posted, withDocuments: true)
         post.withdrawn = Set(items.filter(\.isWithdrawn).map(\.id))
-        post.forgotten = Set(posted).subtracting(post.messages.map(\.id))
+        post.prunedIDs = Set(posted).subtracting(post.messages.map(\.id))
         return post
     }
 
     /// Substitutes each job's current state for events that were not read in time.
     ///
     /// The scan's next round finds the jobs that have begun to fail.
-    private func bridge(_ look: RoundRequest) async throws -> RoundInput.Batch {
+    private func currentStateBatch(_ request: RoundRequest) async throws -> RoundInput.Batch {
         let head = try await host.store.eventHead()
         let now = SystemClock.wall
-        round.begin()
-        let ends = try await facts.ends(try await facts.lastEnds(of: look.watched))
+        scanReader.restart()
+        let ends = try await facts.ends(try await facts.lastEnds(of: request.watched))
         return RoundInput.Batch(
             ends.filter(\.decidesHealth).map(RunFact.ended),
             position: head,

@@ -16,7 +16,7 @@ struct NotifierTerm {
     /// The number of changes after which the remaining events wait for the next round.
     private static let changeLimit = 300
     /// The number of consecutive failed scans (thirty seconds) that raises an incident.
-    private static let blindLimit = 15
+    private static let failedScanLimit = 15
 
     var alerts = AlertMachine()
     var outbox: Outbox
@@ -25,16 +25,16 @@ struct NotifierTerm {
     var deliveries: [Delivery] = []
     /// Whether the last round left work for the next one.
     private(set) var hasMore = true
-    private(set) var hasNews = false
+    private(set) var hasInput = false
     /// The channels with waiting messages whose last attempt failed because of this host.
-    private(set) var faults: Set<ObjectKey> = []
+    private(set) var failingChannels: Set<ObjectKey> = []
     private let timings: Timings
     private var healthScan: HealthScan
     private var failedScans = 0
     /// The failed checks from the last successful read, so that a failed read is not a recovery.
     private var failedChecks: [FailedCheck]?
     /// The position up to which events were processed; `committer` tracks the stored position.
-    private var place: NotifierRecord.Place
+    private var checkpoint: NotifierRecord.Place
 
     /// Starts a term whose first commit takes the leadership from the holder of `record`.
     init(on node: NodeName, after record: [UInt8]?, timings: Timings, at now: Instant) {
@@ -47,54 +47,54 @@ struct NotifierTerm {
         committer.record.handOvers = committer.record.handOvers.filter {
             $1.duration(to: now).magnitude < LeaderElection.handOverPause
         }
-        outbox = Outbox(on: node, paces: committer.record.paces)
-        place = committer.record.place
+        outbox = Outbox(on: node, sendRates: committer.record.paces)
+        checkpoint = committer.record.place
     }
 
     mutating func load(_ recoveredState: RecoveredState, at now: Instant) {
         alerts = AlertMachine(recoveredState.incidents)
         alerts.refreshInterval = timings.alertRefresh
         outbox.load(recoveredState)
-        outbox.hurry(at: now) { [record = committer.record] in
+        outbox.retryNow(at: now) { [record = committer.record] in
             record.hasOnlyOthersFaults(at: $0, at: now)
         }
     }
 
-    mutating func look(withScan: Bool) -> RoundRequest {
+    mutating func nextRequest(withScan: Bool) -> RoundRequest {
         RoundRequest(
-            place: place,
+            checkpoint: checkpoint,
             watched: alerts.watched,
-            scanned: withScan ? healthScan.turn(among: alerts) : nil,
+            scanned: withScan ? healthScan.nextIncidents(among: alerts) : nil,
             awaitsAcknowledgement: committer.record.lostEventsAt != nil
         )
     }
 
     /// Processes one round's `input` into incidents, messages and pending changes.
-    mutating func take(
+    mutating func apply(
         _ input: RoundInput,
         _ members: [Member],
         at now: Instant,
         offset: Policy.ZoneOffset
     ) {
-        hasNews = true
+        hasInput = true
         alerts.rules = input.rules
         committer.record.worked = now
         updateEventLoss(by: input, at: now)
-        outbox.take(input.post)
-        for alert in input.post.unanswered { alerts.handleUnanswered(alert, at: now) }
+        outbox.apply(input.inbox)
+        for alert in input.inbox.unanswered { alerts.handleUnanswered(alert, at: now) }
         committer.pending.add(each: exchange(&outbox.changes, with: []))
-        let hasAll = take(input.batches, at: now)
+        let hasAll = apply(input.batches, at: now)
         let ends = alerts.takeNotices(at: now, silences: input.silences, offset: offset)
         outbox.add(ends, alerts.rules)
         committer.move(
-            to: place,
+            to: checkpoint,
             with: exchange(&outbox.changes, with: []) + takeIncidents(at: now)
         )
-        take(scanOf: input, members, at: now)
+        apply(scanOf: input, members, at: now)
         // An event that is still unread may be the next failure.
         if hasAll, failedScans == 0 { alerts.settle(at: now) }
-        alerts.tell(by: &outbox, silences: input.silences, at: now, offset: offset)
-        hasMore = !hasAll || !input.post.isEmpty || !outbox.changes.isEmpty
+        alerts.queueMessages(by: &outbox, silences: input.silences, at: now, offset: offset)
+        hasMore = !hasAll || !input.inbox.isEmpty || !outbox.changes.isEmpty
         collectByTenant(at: now)
     }
 
@@ -110,12 +110,12 @@ struct NotifierTerm {
         if isAcknowledged { committer.record.lostEventsAt = nil }
     }
 
-    private mutating func take(scanOf input: RoundInput, _ members: [Member], at now: Instant) {
+    private mutating func apply(scanOf input: RoundInput, _ members: [Member], at now: Instant) {
         guard input.snapshot != nil || input.scanError != nil else { return }
         failedScans = input.snapshot == nil ? failedScans + 1 : 0
         failedChecks = input.failedChecks ?? failedChecks
         var checks = failedChecks
-        if let error = input.scanError, failedScans >= Self.blindLimit {
+        if let error = input.scanError, failedScans >= Self.failedScanLimit {
             let reason = Reasons.omissions.scanFails(error.cut(to: 200))
             checks = (checks ?? []) + [.notifier(on: NodeName(committer.record.node), reason)]
         }
@@ -123,43 +123,43 @@ struct NotifierTerm {
             // No member has this name, so the incident outlasts a hand-over and never recovers.
             checks?.append(.notifier(on: NodeName(Incident.eventsSubject), loss))
         }
-        healthScan.take(members, failing: checks, into: &alerts, at: now)
+        healthScan.recordMemberHealth(members, failing: checks, into: &alerts, at: now)
         if let snapshot = input.snapshot {
-            healthScan.take(snapshot, members, into: &alerts, at: now)
+            healthScan.applyScan(snapshot, members, into: &alerts, at: now)
         }
     }
 
     /// Processes event batches, and returns whether it has caught up with the store.
-    private mutating func take(_ batches: [RoundInput.Batch], at now: Instant) -> Bool {
-        if batches.isEmpty { place.readUntil = now }
+    private mutating func apply(_ batches: [RoundInput.Batch], at now: Instant) -> Bool {
+        if batches.isEmpty { checkpoint.readUntil = now }
         for batch in batches {
             guard alerts.changed.count + alerts.noticeCount < Self.changeLimit else { return false }
-            for fact in batch.facts { alerts.take(fact) }
-            place = batch.place
+            for fact in batch.facts { alerts.apply(fact) }
+            checkpoint = batch.checkpoint
         }
         return batches.count < RoundInput.batchLimit
     }
 
     /// Saves a request's result for the next step.
-    mutating func hear(_ attempt: Attempt, from channel: ObjectKey, at now: Instant) {
-        outbox.hear(attempt, from: channel)
+    mutating func record(_ attempt: Attempt, from channel: ObjectKey, at now: Instant) {
+        outbox.record(attempt, from: channel)
         if attempt.isHostFailure {
-            faults.insert(channel)
+            failingChannels.insert(channel)
             committer.record.noteFault(at: channel, at: now)
         } else if attempt.outcome == .sent {
             committer.record.forgetFaults(at: channel)
         }
-        if !attempt.isHostFailure { faults.remove(channel) }
+        if !attempt.isHostFailure { failingChannels.remove(channel) }
     }
 
     /// Processes the channels' responses, and prepares the next requests.
     mutating func step(mayStart: Bool, at now: Instant) {
         deliveries += outbox.step(alerts.rules, mayStart: mayStart, at: now)
-        faults = faults.filter(outbox.hasMessages)
+        failingChannels = failingChannels.filter(outbox.hasMessages)
         let former = alerts.changed.count
-        for report in exchange(&outbox.reports, with: []) { alerts.take(report, at: now) }
+        for report in exchange(&outbox.reports, with: []) { alerts.apply(report, at: now) }
         if alerts.changed.count > former { hasMore = true }
-        committer.record.paces = outbox.paces
+        committer.record.paces = outbox.sendRates
         collectByTenant(at: now)
     }
 
@@ -169,9 +169,9 @@ struct NotifierTerm {
     /// twice rather than never.
     private mutating func collectByTenant(at now: Instant) {
         let changes = exchange(&outbox.changes, with: []) + takeIncidents(at: now)
-        for (_, part) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key })
+        for (_, group) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key })
         {
-            committer.pending.add(together: part)
+            committer.pending.add(together: group)
         }
     }
 
@@ -183,8 +183,8 @@ struct NotifierTerm {
                 change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
             changes.append(LedgerChange(tenant: change.tenant, writes: [write]))
             guard let incident = change.incident, incident.isAudienceFull else { continue }
-            let omission = Reasons.omissions.tooManyRecipients(incident.topic.subject)
-            committer.record.note(omission: omission, in: change.tenant, at: now)
+            let reason = Reasons.omissions.tooManyRecipients(incident.topic.subject)
+            committer.record.note(omission: reason, in: change.tenant, at: now)
         }
         return changes
     }

@@ -12,15 +12,15 @@ struct Outbox {
         /// An alert was refused for the first time, and is tried again.
         case refused(Message)
         /// An alert was given up.
-        case unheard(Message)
+        case undelivered(Message)
         /// A channel is failing to deliver important messages; carries its last response.
         case failing(ObjectKey, String)
         /// A channel accepted a message, and has no failed messages waiting.
-        case well(ObjectKey)
+        case healthy(ObjectKey)
     }
 
     /// How long after its commit was sent a request may still start; a successor waits this long.
-    static let deliveryTerm = Duration.seconds(10)
+    static let deliveryTimeout = Duration.seconds(10)
     /// The number of changes after which a tenant's other channels wait for the next step.
     private static let changeShare = 250
     /// The maximum number of in-flight requests per tenant.
@@ -29,20 +29,20 @@ struct Outbox {
     /// The changes to commit, one per message.
     var changes: [LedgerChange] = []
     var reports: [Report] = []
-    var notes: [NotifierLogEvent] = []
+    var logEvents: [NotifierLogEvent] = []
     /// The rate limiter state of each channel.
-    private(set) var paces: [String: Value]
+    private(set) var sendRates: [String: Value]
     private let node: NodeName
     private var queues: [ObjectKey: ChannelQueue] = [:]
     private var busy: Set<ObjectKey> = []
-    private var answers: [ObjectKey: Attempt] = [:]
+    private var responses: [ObjectKey: Attempt] = [:]
     private var backlog = Backlog()
     /// The index of the channel served first in the last step, which rotates for fairness.
-    private var turn = 0
+    private var rotation = 0
 
-    init(on node: NodeName, paces: [String: Value] = [:]) {
+    init(on node: NodeName, sendRates: [String: Value] = [:]) {
         self.node = node
-        self.paces = paces
+        self.sendRates = sendRates
     }
 
     var isSending: Bool { !busy.isEmpty }
@@ -53,7 +53,7 @@ struct Outbox {
     /// Loads the previous notifier's messages; those it was sending may have been delivered.
     mutating func load(_ recoveredState: RecoveredState) {
         // Messages that the log no longer retains would otherwise count as waiting forever.
-        changes += recoveredState.forgotten.map {
+        changes += recoveredState.prunedIDs.map {
             LedgerChange(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
         }
         for message in Self.ordered(recoveredState.messages) {
@@ -61,14 +61,14 @@ struct Outbox {
             backlog.add(message)
             guard message.state == .sending else { continue }
             var attempt = Attempt(.unknown, "its node was lost while it was being sent")
-            attempt.pause = Self.deliveryTerm
-            answers[message.channelKey] = attempt
+            attempt.pause = Self.deliveryTimeout
+            responses[message.channelKey] = attempt
         }
     }
 
-    /// Makes failed messages due immediately on the channels selected by `isMeant`.
-    mutating func hurry(at now: Instant, where isMeant: (ObjectKey) -> Bool) {
-        for key in queues.keys where isMeant(key) { self[key].retryNow(at: now) }
+    /// Makes failed messages due immediately on the channels selected by `matches`.
+    mutating func retryNow(at now: Instant, where matches: (ObjectKey) -> Bool) {
+        for key in queues.keys where matches(key) { self[key].retryNow(at: now) }
     }
 
     /// Sorts by each incident's first message, with its closing message after its alerts.
@@ -83,24 +83,24 @@ struct Outbox {
     }
 
     private subscript(channel: ObjectKey) -> ChannelQueue {
-        get { queues[channel] ?? ChannelQueue(sendRate: paces[channel.description] ?? .null) }
+        get { queues[channel] ?? ChannelQueue(sendRate: sendRates[channel.description] ?? .null) }
         _modify {
-            let pace = paces[channel.description] ?? .null
+            let pace = sendRates[channel.description] ?? .null
             yield &queues[channel, default: ChannelQueue(sendRate: pace)]
         }
     }
 
     /// Applies the posts and withdrawals read from the inbox.
-    mutating func take(_ post: InboxContents) {
+    mutating func apply(_ post: InboxContents) {
         for message in Self.ordered(post.messages) {
             let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
             changes.append(LedgerChange(tenant: message.tenant, writes: writes))
         }
         for key in queues.keys.sorted() where !post.withdrawn.isEmpty {
-            note(self[key].withdraw(post.withdrawn))
+            recordState(self[key].withdraw(post.withdrawn))
         }
         let keys =
-            post.forgotten.map(Inbox.key(posting:)) + post.withdrawn.map(Inbox.key(withdrawing:))
+            post.prunedIDs.map(Inbox.key(posting:)) + post.withdrawn.map(Inbox.key(withdrawing:))
         changes += keys.sorted().map { LedgerChange(tenant: "", writes: [.remove($0)]) }
     }
 
@@ -135,31 +135,31 @@ struct Outbox {
 
     /// Queues or rejects `message`, and returns the writes that record the decision.
     private mutating func admit(_ message: Message) -> [LedgerWrite] {
-        guard let obstacle = obstacle(to: message) else {
-            note(self[message.channelKey].add(message))
+        guard let rejection = rejection(to: message) else {
+            recordState(self[message.channelKey].add(message))
             backlog.add(message)
             return [.put(MessageKeys.outbox + message.id, [1])]
         }
         var refused = message
         refused.state = .refused
-        refused.response = obstacle
-        notes.append(.notSent(refused))
-        if refused.isOfIncident { reports.append(.failing(message.channelKey, obstacle)) }
-        if refused.isFiringAlert { reports.append(.unheard(refused)) }
+        refused.response = rejection
+        logEvents.append(.notSent(refused))
+        if refused.isOfIncident { reports.append(.failing(message.channelKey, rejection)) }
+        if refused.isFiringAlert { reports.append(.undelivered(refused)) }
         return MessageKeys.writes(changing: refused)
     }
 
-    private func obstacle(to message: Message) -> String? {
+    private func rejection(to message: Message) -> String? {
         let waiting = queues[message.channelKey]?.messages.count ?? 0
         if !message.isOfIncident, waiting >= ChannelQueue.limit {
             return "\(ChannelQueue.limit) others wait for this channel"
         }
-        guard !backlog.hasRoom(for: message) else { return nil }
+        guard !backlog.hasCapacity(for: message) else { return nil }
         return "\(SizeText.format(Backlog.tenantBytes)) of this tenant's wait to be sent"
     }
 
     /// Queues writes for the current state of `messages`, and for any attempt that just ended.
-    private mutating func note(
+    private mutating func recordState(
         _ messages: [Message],
         with writeTry: ((Message) -> LedgerWrite)? = nil
     ) {
@@ -171,18 +171,18 @@ struct Outbox {
             return LedgerChange(tenant: message.tenant, writes: tries + state, substitute: state)
         }
         if let lost = kept.first(where: { [.refused, .expired, .unknown].contains($0.state) }) {
-            notes.append(.notSent(lost))
+            logEvents.append(.notSent(lost))
         }
     }
 
     /// Records and reports messages that were not delivered and have no replacement.
     private mutating func giveUp(_ messages: [Message]) {
-        note(messages)
-        reports += messages.filter(\.isFiringAlert).map(Report.unheard)
+        recordState(messages)
+        reports += messages.filter(\.isFiringAlert).map(Report.undelivered)
     }
 
     /// Saves the result of the request on `channel` for the next step.
-    mutating func hear(_ attempt: Attempt, from channel: ObjectKey) { answers[channel] = attempt }
+    mutating func record(_ attempt: Attempt, from channel: ObjectKey) { responses[channel] = attempt }
 
     private mutating func finish(
         _ attempt: Attempt,
@@ -194,15 +194,15 @@ struct Outbox {
         let tried = Set(self[key].sending.map(\.id))
         let changed = self[key].finish(attempt, of: type, at: now)
         let ended = changed.filter { tried.contains($0.id) }
-        note(changed.filter { !tried.contains($0.id) })
-        note(ended) { [node] in MessageKeys.write(attempt, of: $0, by: node, at: now) }
+        recordState(changed.filter { !tried.contains($0.id) })
+        recordState(ended) { [node] in MessageKeys.write(attempt, of: $0, by: node, at: now) }
         for alert in ended where alert.isFiringAlert && alert.wasRefused {
             if !wereRefused.contains(alert.id) { reports.append(.refused(alert)) }
-            if alert.state.isFinal { reports.append(.unheard(alert)) }
+            if alert.state.isFinal { reports.append(.undelivered(alert)) }
         }
         if attempt.outcome == .sent {
-            if !self[key].hasFailures { reports.append(.well(key)) }
-        } else if ended.contains(where: { $0.showsChannelTrouble(after: attempt) }) {
+            if !self[key].hasFailures { reports.append(.healthy(key)) }
+        } else if ended.contains(where: { $0.indicatesChannelFailure(after: attempt) }) {
             reports.append(.failing(key, attempt.response))
         }
     }
@@ -214,12 +214,12 @@ struct Outbox {
         var changed: [String: Int] = [:]
         var requests = Dictionary(busy.map { ($0.tenant, 1) }, uniquingKeysWith: +)
         let keys = queues.keys.sorted()
-        turn = keys.isEmpty ? 0 : (turn + 1) % keys.count
-        for key in keys[turn...] + keys[..<turn]
+        rotation = keys.isEmpty ? 0 : (rotation + 1) % keys.count
+        for key in keys[rotation...] + keys[..<rotation]
         where changed[key.tenant, default: 0] < Self.changeShare {
             let channel = rules.channels[key]
             let former = changes.count
-            if let attempt = answers.removeValue(forKey: key) {
+            if let attempt = responses.removeValue(forKey: key) {
                 if busy.remove(key) != nil { requests[key.tenant, default: 0] -= 1 }
                 finish(attempt, at: key, of: channel?.type, at: now)
             }
@@ -230,20 +230,20 @@ struct Outbox {
             {
                 busy.insert(key)
                 requests[key.tenant, default: 0] += 1
-                note(self[key].sending)
+                recordState(self[key].sending)
                 deliveries.append(delivery)
             }
             changed[key.tenant, default: 0] += changes.count - former
-            paces[key.description] = self[key].sendRate
+            sendRates[key.description] = self[key].sendRate
             if self[key].messages.isEmpty { queues[key] = nil }
         }
-        paces = paces.filter { !ChannelQueue(sendRate: $1).isLimiterIdle(at: now) }
+        sendRates = sendRates.filter { !ChannelQueue(sendRate: $1).isLimiterIdle(at: now) }
         return deliveries
     }
 
     /// When the next step may have work, unless a response arrives first.
     func nextStep(_ rules: MessageRules, after now: Instant) -> Instant? {
-        guard answers.isEmpty else { return now }
+        guard responses.isEmpty else { return now }
         return queues.compactMap { key, queue in
             rules.channels[key].flatMap { queue.nextStart($0, after: now) }
         }.min()
@@ -252,7 +252,7 @@ struct Outbox {
 
 extension Message {
     /// Whether the failure is more than a transient error, a host fault or a mailing's bad address.
-    fileprivate func showsChannelTrouble(after attempt: Attempt) -> Bool {
+    fileprivate func indicatesChannelFailure(after attempt: Attempt) -> Bool {
         guard !attempt.isHeldUp else { return tries >= 10 }
         guard alert != nil else { return !wasRefused && tries >= 5 }
         return wasRefused && !attempt.isHostFailure || tries >= 3
@@ -261,31 +261,31 @@ extension Message {
 
 extension AlertMachine {
     /// Updates incidents from a delivery report.
-    mutating func take(_ report: Outbox.Report, at now: Instant) {
+    mutating func apply(_ report: Outbox.Report, at now: Instant) {
         func topic(_ channel: ObjectKey) -> Incident.Topic {
             Incident.Topic(.channelTrouble, channel.name, in: channel.tenant)
         }
         switch report {
         case .refused(let alert): handleRejected(alert)
-        case .unheard(let alert): handleUndelivered(alert, at: now)
-        case .well(let channel): recover(topic(channel), at: now)
-        case .failing(let channel, let answer):
-            let reason = Reasons.incidents.channelFails(channel.name, answer.cut(to: 120))
+        case .undelivered(let alert): handleUndelivered(alert, at: now)
+        case .healthy(let channel): recover(topic(channel), at: now)
+        case .failing(let channel, let response):
+            let reason = Reasons.incidents.channelFails(channel.name, response.cut(to: 120))
             raise(Incident(topic(channel), since: now, reason: reason.text), at: now)
         }
     }
 
     /// Adds all due messages to `outbox`, and drops those that no longer need to be delivered.
-    mutating func tell(
+    mutating func queueMessages(
         by outbox: inout Outbox,
         silences: [Silence],
         at now: Instant,
         offset: Policy.ZoneOffset
     ) {
         let closed = Set(incidents.values.filter { $0.closed != nil }.map(\.id))
-        let taken = silences.filter { now < $0.until }.compactMap(\.incident)
-        outbox.drop(closed: closed, settled: closed.union(taken), rules)
-        for report in exchange(&outbox.reports, with: []) { take(report, at: now) }
+        let acknowledged = silences.filter { now < $0.until }.compactMap(\.incident)
+        outbox.drop(closed: closed, settled: closed.union(acknowledged), rules)
+        for report in exchange(&outbox.reports, with: []) { apply(report, at: now) }
         outbox.add(takeMessages(at: now, silences: silences, offset: offset), rules)
         outbox.add(takeAcknowledgements(silences, at: now) + refreshes(at: now), rules)
     }

@@ -10,7 +10,7 @@ struct LedgerChange: Equatable {
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
     /// The event position reached once this change is committed.
-    var place: NotifierRecord.Place?
+    var checkpoint: NotifierRecord.Place?
     /// Whether this change belongs in the same commit as the next.
     fileprivate(set) var isContinued = false
 
@@ -42,9 +42,9 @@ struct PendingChanges {
     var hasWrites: Bool { changes.contains { !$0.writes.isEmpty } }
 
     /// Adds changes that are committed together, if they fit in one commit.
-    mutating func add(together part: [LedgerChange]) {
-        for (index, var change) in part.enumerated() {
-            change.isContinued = index < part.count - 1
+    mutating func add(together group: [LedgerChange]) {
+        for (index, var change) in group.enumerated() {
+            change.isContinued = index < group.count - 1
             changes.append(change)
         }
     }
@@ -54,11 +54,11 @@ struct PendingChanges {
 
     /// The leading changes that fit within `limit`; a single change may exceed it.
     func next(within limit: CommitLimit) -> ArraySlice<LedgerChange> {
-        var room = limit
+        var remaining = limit
         let fitting = changes.prefix { change in
-            room.bytes -= change.size
-            room.writes -= change.writes.count
-            return room.bytes >= 0 && room.writes >= 0
+            remaining.bytes -= change.size
+            remaining.writes -= change.writes.count
+            return remaining.bytes >= 0 && remaining.writes >= 0
         }
         if let end = fitting.lastIndex(where: { !$0.isContinued }) { return fitting[...end] }
         return fitting.isEmpty ? changes.prefix(1) : fitting
@@ -74,7 +74,7 @@ struct PendingChanges {
         changes[changes.startIndex] = LedgerChange(
             tenant: first.tenant,
             writes: first.substitute ?? [],
-            place: first.place
+            checkpoint: first.checkpoint
         )
     }
 }

@@ -11,14 +11,14 @@ package struct RecoveredState: Sendable {
     /// The messages that have not been sent yet.
     package var messages: [Message] = []
     /// The ids of unsent messages that the log no longer retains.
-    package var forgotten: [String] = []
+    package var prunedIDs: [String] = []
 
     package init() {}
 }
 
 /// The notifier's request for the input of one round.
 package struct RoundRequest: Sendable {
-    package let place: NotifierRecord.Place
+    package let checkpoint: NotifierRecord.Place
     /// The jobs that have an incident.
     package let watched: Set<ObjectKey>
     /// The incidents whose subjects to check, or `nil` if the round has no scan.
@@ -33,11 +33,11 @@ package struct RoundInput: Sendable {
     package struct Batch: Sendable {
         package let facts: [RunFact]
         /// The event position after this batch.
-        package let place: NotifierRecord.Place
+        package let checkpoint: NotifierRecord.Place
 
         package init(_ facts: [RunFact], position: EventPosition, at time: Instant) {
             self.facts = facts
-            place = NotifierRecord.Place(position: position, readUntil: time)
+            checkpoint = NotifierRecord.Place(position: position, readUntil: time)
         }
     }
 
@@ -46,7 +46,7 @@ package struct RoundInput: Sendable {
 
     package var rules: MessageRules
     package var silences: [Silence] = []
-    package var post = InboxContents()
+    package var inbox = InboxContents()
     package var batches: [Batch] = []
     /// Whether the store has removed events that were not read.
     package var hasLostEvents = false
@@ -74,9 +74,9 @@ package struct InboxContents: Sendable {
     /// Sent alerts whose receipt reports that they reached no one.
     var unanswered: [Message] = []
     /// The ids of posted messages that the log no longer retains.
-    var forgotten: Set<String> = []
+    var prunedIDs: Set<String> = []
 
-    var isEmpty: Bool { messages.isEmpty && withdrawn.isEmpty && forgotten.isEmpty }
+    var isEmpty: Bool { messages.isEmpty && withdrawn.isEmpty && prunedIDs.isEmpty }
 }
 
 /// The observations of a scan, which finds the problems that produce no event.
@@ -111,7 +111,7 @@ package struct ScanSnapshot: Sendable {
 package enum NotifierLogEvent: Sendable {
     case began
     case handsOver
-    case unread(String)
+    case readFailed(String)
     case notRecorded(StoreError)
     case setAside(tenant: String, why: String)
     case notSent(Message)

@@ -68,9 +68,9 @@ package struct RunMessages: Sendable {
 
     private static func summary(_ messages: [Message]) -> (Bool, String) {
         let unsent = messages.filter { $0.state != .sent }
-        let words = "\(messages.count - unsent.count) of \(messages.count) messages sent"
-        guard let first = unsent.first else { return (true, words) }
-        return (false, "\(words); \(first.id) is \(first.state.rawValue): \(first.response)")
+        let text = "\(messages.count - unsent.count) of \(messages.count) messages sent"
+        guard let first = unsent.first else { return (true, text) }
+        return (false, "\(text); \(first.id) is \(first.state.rawValue): \(first.response)")
     }
 
     /// Mails the output of the run `id`, if any, as cron would.

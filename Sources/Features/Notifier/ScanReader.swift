@@ -22,7 +22,7 @@ struct ScanReader: Sendable {
     /// The maximum number of open runs read per scan.
     private static let runLimit = 5_000
     /// The interval between checks for failures without events, as left by upgrades and restores.
-    private static let auditPause = Duration.seconds(600)
+    private static let auditInterval = Duration.seconds(600)
 
     private let host: any NotifierHost
     private let schedules: JobSchedules
@@ -46,14 +46,14 @@ struct ScanReader: Sendable {
     }
 
     /// Restarts the round, since a new notifier has not seen the jobs before `lastJob`.
-    mutating func begin() {
+    mutating func restart() {
         lastJob = nil
         audit = nil
         revision = nil
     }
 
     /// Queues for the next scan the jobs whose runs were given back without starting.
-    mutating func note(_ events: [RunEvent]) {
+    mutating func record(_ events: [RunEvent]) {
         for case .ended(let run, _) in events where run.state == .returned {
             upcoming.markOutdated([run.name])
         }
@@ -70,7 +70,7 @@ struct ScanReader: Sendable {
         snapshot.refusals = try await refusals()
         snapshot.dropped = try await host.operations.droppedWork()
         let summary = try await host.store.timerSummary()
-        let timers = try await TimerTrouble.all(
+        let timers = try await TimerIncident.all(
             in: summary,
             on: host,
             editor: host.operations.editor,
@@ -88,17 +88,17 @@ struct ScanReader: Sendable {
         snapshot.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
         let now = SystemClock.monotonic
         if lastJob == nil {
-            let isDue = audit.map { $0.began.duration(to: now) >= Self.auditPause } ?? true
+            let isDue = audit.map { $0.began.duration(to: now) >= Self.auditInterval } ?? true
             audit = (isDue ? now : audit?.began ?? now, isDue)
         }
         let urgent =
             obligations.map(\.job) + listed.compactMap(\.topic.job)
-            + timers.keys.shuffled().prefix(HealthScan.page)
+            + timers.keys.shuffled().prefix(HealthScan.pageSize)
         let page = try await nextJobs()
         snapshot.isRoundOver = lastJob == nil
         let cutoff = SystemClock.wall.advanced(by: .zero - host.timings.obligationDelay)
         var records = page
-        try await noteEditedJobs()
+        try await markEditedJobs()
         for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
@@ -118,12 +118,12 @@ struct ScanReader: Sendable {
         return snapshot
     }
 
-    private mutating func noteEditedJobs() async throws {
+    private mutating func markEditedJobs() async throws {
         let head = await host.replica.position().revision
         do {
             let batches = try await host.replica.changes(
                 after: revision ?? head,
-                limit: HealthScan.page
+                limit: HealthScan.pageSize
             )
             revision = batches.last?.position.revision ?? head
             upcoming.markOutdated(batches.flatMap(\.records).map(\.key).filter { $0.kind == .job })
@@ -138,8 +138,8 @@ struct ScanReader: Sendable {
     private mutating func jobsDue(before cutoff: Instant) async throws(StoreError) -> Set<ObjectKey>
     {
         var behind: [ObjectKey] = []
-        for _ in 0..<Self.cursorPages where behind.count < HealthScan.page {
-            let due = upcoming.take(before: cutoff, limit: HealthScan.page)
+        for _ in 0..<Self.cursorPages where behind.count < HealthScan.pageSize {
+            let due = upcoming.take(before: cutoff, limit: HealthScan.pageSize)
             guard !due.isEmpty else { break }
             let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
             for entry in due {
@@ -150,7 +150,7 @@ struct ScanReader: Sendable {
                 }
             }
         }
-        return Set(behind + upcoming.takeOutdated(limit: HealthScan.page))
+        return Set(behind + upcoming.takeOutdated(limit: HealthScan.pageSize))
     }
 
     private func lastFailures(of page: [ObjectRecord]) async throws -> [RunEnd] {
@@ -168,7 +168,7 @@ struct ScanReader: Sendable {
         var filter = RunFilter()
         filter.states = [.open]
         filter.before = lastRun
-        filter.limit = min(Self.runLimit, max(HealthScan.page, runsInRound))
+        filter.limit = min(Self.runLimit, max(HealthScan.pageSize, runsInRound))
         var runs = try await host.store.runs(filter)
         lastRun = runs.count == filter.limit ? runs.last?.id : nil
         runsInRound = lastRun == nil ? 0 : runsInRound + runs.count
@@ -181,7 +181,7 @@ struct ScanReader: Sendable {
     /// The oldest open timer runs of a sample of jobs, newest first; short runs cost no read.
     private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord]
     {
-        let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.beat)
+        let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.tickInterval)
         var runs: [RunRecord] = []
         let busy = summary.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
         for uid in busy.shuffled().prefix(20) {
@@ -209,12 +209,12 @@ struct ScanReader: Sendable {
     /// Returns the next page of jobs; only an empty read, not a short one, marks the end.
     private mutating func nextJobs() async throws -> [ObjectRecord] {
         var page: [ObjectRecord] = []
-        for _ in 0..<Self.readLimit where page.count < HealthScan.page {
+        for _ in 0..<Self.readLimit where page.count < HealthScan.pageSize {
             let more = try await host.replica.records(
                 kind: .job,
                 tenant: nil,
                 after: lastJob,
-                limit: HealthScan.page - page.count
+                limit: HealthScan.pageSize - page.count
             )
             lastJob = more.last?.key
             guard !more.isEmpty else { break }
@@ -266,7 +266,7 @@ struct ScanReader: Sendable {
 
     private func jobs(
         _ records: [ObjectRecord],
-        timers: [ObjectKey: TimerTrouble],
+        timers: [ObjectKey: TimerIncident],
         among members: [Member],
         watching watched: Set<ObjectKey>
     ) async throws -> [JobSnapshot] {
@@ -321,7 +321,7 @@ struct ScanReader: Sendable {
             )
             snapshot.timers = timers[record.key]
             if snapshot.due != nil || watched.contains(record.key) {
-                snapshot.place(among: members)
+                snapshot.checkPlacement(among: members)
             }
             snapshots.append(snapshot)
         }

@@ -8,38 +8,38 @@ internal import Vocabulary
 /// It counts beats rather than seconds, so that a stalled process does not blame the store.
 struct StoreHealth {
     /// The timeout in beats, which is at least ten seconds.
-    private static let patience = 6
+    private static let timeoutTicks = 6
 
-    private var unread: Int?
-    private var unwritten: Int?
+    private var readTicks: Int?
+    private var writeTicks: Int?
     /// The number of beats for which no node has had a session, so none can be the notifier.
-    private var sessionless: Int?
+    private var sessionlessTicks: Int?
     private var refusal: String?
 
-    mutating func beat() {
-        unread = unread.map { $0 + 1 }
-        unwritten = unwritten.map { $0 + 1 }
-        sessionless = sessionless.map { $0 + 1 }
+    mutating func tick() {
+        readTicks = readTicks.map { $0 + 1 }
+        writeTicks = writeTicks.map { $0 + 1 }
+        sessionlessTicks = sessionlessTicks.map { $0 + 1 }
     }
 
-    mutating func reads() { unread = unread ?? 0 }
-    mutating func writes() { unwritten = unwritten ?? 0 }
-    mutating func hasRead() { unread = nil }
-    mutating func saw(_ leadership: Leadership) {
-        sessionless = leadership.living.isEmpty ? sessionless ?? 0 : nil
+    mutating func beginRead() { readTicks = readTicks ?? 0 }
+    mutating func beginWrite() { writeTicks = writeTicks ?? 0 }
+    mutating func finishRead() { readTicks = nil }
+    mutating func record(_ leadership: Leadership) {
+        sessionlessTicks = leadership.liveNodes.isEmpty ? sessionlessTicks ?? 0 : nil
     }
-    mutating func hasRefused(_ error: String) { refusal = error }
+    mutating func recordRefusal(_ error: String) { refusal = error }
     /// Resets the counters after a successful write by this or another node.
-    mutating func hasWritten() { self = Self() }
+    mutating func finishWrite() { self = Self() }
 
-    var isReadable: Bool { unread ?? 0 < Self.patience }
+    var isReadable: Bool { readTicks ?? 0 < Self.timeoutTicks }
 
-    func trouble(of node: NodeName) -> Reason? {
+    func failure(of node: NodeName) -> Reason? {
         guard isReadable else { return Reasons.incidents.storeUnreachable(node) }
-        if sessionless ?? 0 >= Self.patience * 2 {
+        if sessionlessTicks ?? 0 >= Self.timeoutTicks * 2 {
             return Reasons.incidents.storeRefusesWrites(node, "no node can open a session")
         }
-        guard unwritten ?? 0 >= Self.patience else { return nil }
+        guard writeTicks ?? 0 >= Self.timeoutTicks else { return nil }
         return refusal.map { Reasons.incidents.storeRefusesWrites(node, $0) }
             ?? Reasons.incidents.storeUnreachable(node)
     }

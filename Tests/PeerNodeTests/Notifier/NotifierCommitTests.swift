@@ -30,15 +30,15 @@ private final class NarrowStore: Sendable {
         while true {
             var result = CommitResult.done
             do throws(StoreError) {
-                try await post(committer.writes(turn: RequestID.random.text))
+                try await post(committer.writes(commitID: RequestID.random.text))
             } catch {
                 result = .failed(error)
                 if case .ledgerChanged = error {
                     result = .changed(to: try await store.ledger(MessageKeys.notifier))
                 }
             }
-            let progress = committer.hear(result, at: SystemClock.wall)
-            if progress == .done || progress == .relieved { return progress }
+            let progress = committer.handle(result, at: SystemClock.wall)
+            if progress == .done || progress == .deposed { return progress }
         }
     }
 
@@ -119,7 +119,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         place.position = EventPosition(epoch: 1, commit: 7)
         committer.move(to: place, with: (0..<3).map { change("k\($0)", bytes: 200_000) })
         let first = committer.pending.next(within: committer.limit)
-        #expect(first.map(\.place) == [nil, nil] && committer.record.place != place)
+        #expect(first.map(\.checkpoint) == [nil, nil] && committer.record.place != place)
         try await narrow.commit(&committer)
         #expect(try await narrow.record().place == place)
     }
@@ -139,7 +139,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         var next = try await narrow.committer()
         try await narrow.commit(&next)
         former.pending.add(each: [change("k", bytes: 1)])
-        #expect(try await narrow.commit(&former) == .relieved)
+        #expect(try await narrow.commit(&former) == .deposed)
         #expect(try await narrow.store.ledger("k") == nil)
     }
 
@@ -198,9 +198,9 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         var backlog = Backlog(limit: 8_000)
         let long = (0..<8).map { message($0, of: "shop", bytes: 1_000) }
         for each in long { backlog.add(each) }
-        #expect(!backlog.hasRoom(for: message(9, of: "shop")))
-        #expect(backlog.hasRoom(for: message(9, of: "bank")))
+        #expect(!backlog.hasCapacity(for: message(9, of: "shop")))
+        #expect(backlog.hasCapacity(for: message(9, of: "bank")))
         for each in long.dropFirst(3) { backlog.remove(each) }
-        #expect(backlog.hasRoom(for: message(9, of: "shop")))
+        #expect(backlog.hasCapacity(for: message(9, of: "shop")))
     }
 }

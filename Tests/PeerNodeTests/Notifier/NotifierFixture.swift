@@ -66,7 +66,7 @@ final class NotifierFixture {
         }
         for member in members {
             let name = member.name.text
-            machines[name] = NotifierMachine(member.name, life: name, at: moment.monotonic) {
+            machines[name] = NotifierMachine(member.name, instanceID: name, at: moment.monotonic) {
                 _,
                 _ in
                 0
@@ -136,7 +136,7 @@ final class NotifierFixture {
     func tell(_ fact: RunFact) {
         let position = EventPosition(epoch: 1, commit: Int64(batches.count + 1))
         batches.append(RoundInput.Batch([fact], position: position, at: now))
-        for node in machines.keys.sorted() { handle(.rung, on: node) }
+        for node in machines.keys.sorted() { handle(.signalled, on: node) }
     }
 
     func pass(seconds: Int) {
@@ -165,16 +165,16 @@ final class NotifierFixture {
         on node: String
     ) -> NotifierMachine.Event? {
         switch action {
-        case .note: return nil
+        case .log: return nil
         case .commit(let writes): return .committed(commit(writes))
         case .readLeadership:
             let living = Set(members.filter(\.isPresent).map(\.name.text))
             return read(
-                .leadership(Leadership(record: ledger[MessageKeys.notifier], living: living)),
+                .leadership(Leadership(record: ledger[MessageKeys.notifier], liveNodes: living)),
                 on: node
             )
         case .load: return read(.recoveredState(recoveredState), on: node)
-        case .look(let look): return read(.input(input(for: look)), on: node)
+        case .readRound(let look): return read(.input(input(for: look)), on: node)
         case .send(let delivery, _, let sender):
             let message = delivery.message
             let attempt = answer(message, node)
@@ -187,7 +187,7 @@ final class NotifierFixture {
                     outcome: attempt.outcome
                 )
             )
-            let event = NotifierMachine.Event.answered(sender, channel: message.channelKey, attempt)
+            let event = NotifierMachine.Event.responded(sender, channel: message.channelKey, attempt)
             heldAnswers?.append(event)
             return heldAnswers == nil ? event : nil
         }
@@ -195,7 +195,7 @@ final class NotifierFixture {
 
     private func read(_ answer: NotifierMachine.Event, on node: String) -> NotifierMachine.Event {
         questions[node, default: 0] += 1
-        return isStoreAway ? .unread("away") : answer
+        return isStoreAway ? .readFailed("away") : answer
     }
 
     private func commit(_ writes: [LedgerWrite]) -> CommitResult {
@@ -237,8 +237,8 @@ final class NotifierFixture {
         var input = RoundInput(rules: rules)
         input.silences = silences
         input.hasLostEvents = exchange(&hasLostEvents, with: false)
-        input.post = exchange(&post, with: InboxContents())
-        input.batches = Array(batches.dropFirst(Int(look.place.position?.commit ?? 0)))
+        input.inbox = exchange(&post, with: InboxContents())
+        input.batches = Array(batches.dropFirst(Int(look.checkpoint.position?.commit ?? 0)))
         guard let incidents = look.scanned else { return input }
         input.failedChecks = failedChecks
         input.scanError = scanError

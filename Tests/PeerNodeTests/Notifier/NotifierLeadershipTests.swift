@@ -121,7 +121,7 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"])
         var election = LeaderElection(NodeName("n1"))
         election.rank(fixture.members)
-        let first = election.tellsOfStore(isReadable: false) ? 0 : 1
+        let first = election.reportsOutages(isReadable: false) ? 0 : 1
         fixture.members[1 - first].release = "0.2.0"
         fixture.stalled = [fixture.members[first].name.text]
         fixture.pass(seconds: 1)
@@ -139,8 +139,8 @@ import Vocabulary
             members.filter { member in
                 var election = LeaderElection(member.name)
                 election.rank(members)
-                return member.release != "0.2.0" && election.holds && election.watches
-                    && election.tellsOfStore(isReadable: isReadable)
+                return member.release != "0.2.0" && election.pollsStore && election.watchesStore
+                    && election.reportsOutages(isReadable: isReadable)
             }.map(\.name)
         }
         let first = tellers()
@@ -158,12 +158,12 @@ import Vocabulary
         var members = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"]).members
         var election = LeaderElection(members[0].name)
         election.rank(members)
-        let old = election.tellsOfStore(isReadable: false) ? 0 : 1
+        let old = election.reportsOutages(isReadable: false) ? 0 : 1
         members[old].release = "0.2.0"
         election = LeaderElection(members[1 - old].name)
         election.rank(members)
         #expect(
-            election.tellsOfStore(isReadable: true) && !election.tellsOfStore(isReadable: false)
+            election.reportsOutages(isReadable: true) && !election.reportsOutages(isReadable: false)
         )
     }
 
@@ -346,7 +346,7 @@ import Vocabulary
                 starts: starts,
                 at: now
             )
-            seen.place(among: fixture.members)
+            seen.checkPlacement(among: fixture.members)
             var snapshot = ScanSnapshot()
             snapshot.jobs = [seen]
             return snapshot

@@ -57,7 +57,7 @@ import Vocabulary
         for (step, name) in (Array(repeating: "a", count: 20) + ["b"]).enumerated() {
             let key = fixture.run(.open, of: name).name
             let kill = Obligation(.kill(RunID("R")), of: key, uid: UID("a"), NotifierFixture.job)
-            watch.take([kill], into: &alerts, at: fixture.now.advanced(by: .seconds(10 * step)))
+            watch.apply([kill], into: &alerts, at: fixture.now.advanced(by: .seconds(10 * step)))
         }
         #expect(alerts.open.keys.map(\.subject) == ["b"])
         #expect(alerts.incidents.values.filter { $0.closed != nil }.map(\.ending) == [.deleted])
@@ -163,9 +163,9 @@ import Vocabulary
         var health = StoreHealth()
         let rounds: [Set<String>] = [[], ["n2"], [], [], ["n2"]]
         let isTroubled = rounds.map { living in
-            health.saw(Leadership(record: nil, living: living))
-            for _ in 1...8 { health.beat() }
-            return health.trouble(of: NodeName("n1")) != nil
+            health.record(Leadership(record: nil, liveNodes: living))
+            for _ in 1...8 { health.tick() }
+            return health.failure(of: NodeName("n1")) != nil
         }
         #expect(isTroubled == [false, false, false, true, false])
     }

@@ -36,7 +36,7 @@ import Vocabulary
             server: MemberServer(member, log: log),
             log: log
         )
-        reader = NotifierReader(node, rules: RuleWatch(node.replica))
+        reader = NotifierReader(node, rules: MessageRuleCache(node.replica))
     }
 
     deinit {
@@ -105,7 +105,7 @@ import Vocabulary
     private func healthScan(after position: EventPosition?) async throws -> RoundInput {
         try await reader.input(
             for: RoundRequest(
-                place: .init(position: position, readUntil: .epoch),
+                checkpoint: .init(position: position, readUntil: .epoch),
                 watched: [],
                 scanned: []
             )
@@ -115,7 +115,7 @@ import Vocabulary
     @Test func `looks out of turn at a job that was saved, or whose run was given back`()
         async throws
     {
-        try await save((0..<2 * HealthScan.page).map { "job-\($0)" } + ["z-quiet"])
+        try await save((0..<2 * HealthScan.pageSize).map { "job-\($0)" } + ["z-quiet"])
         let returned = try await save(["z-returned"])[0]
         let position = try await node.store.eventHead()
         _ = try await healthScan(after: position)
@@ -126,14 +126,14 @@ import Vocabulary
     }
 
     @Test func `reads more open runs at a time the longer a round lasts`() async throws {
-        let jobs = try await save((0...3 * HealthScan.page).map { "job-\($0)" })
+        let jobs = try await save((0...3 * HealthScan.pageSize).map { "job-\($0)" })
         let session = try await node.store.openSession(Self.other, term: .seconds(600))
         var items: [ClaimItem] = []
         for job in jobs { items.append(try await start(job, as: job.key.name)) }
         _ = try await node.store.claim(session, id: RequestID("claim"), items: items)
         var counts: [Int?] = []
         for _ in 1...4 { counts.append(try await healthScan(after: nil).snapshot?.runs.count) }
-        #expect(counts == [HealthScan.page, HealthScan.page, HealthScan.page + 1, HealthScan.page])
+        #expect(counts == [HealthScan.pageSize, HealthScan.pageSize, HealthScan.pageSize + 1, HealthScan.pageSize])
     }
 
     @Test func `plans one look at a job for when its ping can be missing`() async throws {

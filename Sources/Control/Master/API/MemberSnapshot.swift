@@ -134,7 +134,7 @@ struct MemberSnapshot: Sendable {
     // A member's problems.
 
     func incidents(of member: Member) -> [Reason] {
-        member.troubles.map(\.reason) + mismatches(of: member)
+        member.failures.map(\.reason) + mismatches(of: member)
     }
 
     /// The problems that a master finds by comparing the member's state with its own.

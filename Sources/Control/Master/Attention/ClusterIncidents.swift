@@ -64,7 +64,7 @@ struct ClusterIncidents {
     private func members() async -> [CurrentIncidents.Entry] {
         let snapshot = await MemberSnapshot(master)
         return await master.listedMembers().flatMap { member in
-            (member.troubles + snapshot.mismatches(of: member).map { (.memberTrouble, $0) }).map {
+            (member.failures + snapshot.mismatches(of: member).map { (.memberTrouble, $0) }).map {
                 entry($0.kind, member.name.text, AttentionView($0.reason, of: member))
             }
         }

@@ -58,7 +58,7 @@ struct CurrentIncidents {
             )
             seen += snapshot.entries
             hasMoreUnschedulable = hasMoreUnschedulable || snapshot.hasMoreUnschedulable
-            for (run, job) in snapshot.running { alerts.saw(open: run, of: job, at: now) }
+            for (run, job) in snapshot.running { alerts.record(open: run, of: job, at: now) }
         }
         let timers = try await Self.timerIncidents(master, of: tenant)
         seen += timers
@@ -87,9 +87,9 @@ struct CurrentIncidents {
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
         let summary = try await master.editor.timerSummary()
-        let incidents: [ObjectKey: TimerTrouble]
+        let incidents: [ObjectKey: TimerIncident]
         do {
-            incidents = try await TimerTrouble.all(
+            incidents = try await TimerIncident.all(
                 in: summary,
                 of: tenant,
                 on: master,
@@ -146,7 +146,7 @@ struct CurrentIncidents {
             guard let key = topic.job else { continue }
             // A failed read of the replica does not mean that the job is gone.
             do {
-                alerts.saw(
+                alerts.record(
                     ScanSnapshot.Subject(try await master.replica.record(key), at: now),
                     of: id,
                     at: now

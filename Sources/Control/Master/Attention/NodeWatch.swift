@@ -57,17 +57,17 @@ final class NodeWatch: Sendable {
     /// Checks the nodes once per notifier beat, until cancelled.
     func run(_ master: MasterContext) async {
         var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
-        let watch = RuleWatch(master.replica)
+        let watch = MessageRuleCache(master.replica)
         let results = DeliveryResults()
         await withDiscardingTaskGroup { group in
-            await master.monitor.loop("node-watch", every: NotifierMachine.beat, startsAtOnce: true)
+            await master.monitor.loop("node-watch", every: NotifierMachine.tickInterval, startsAtOnce: true)
             {
                 let members = master.members
                 record(members, at: master.clock.now)
                 guard outageReason != nil || alarm.isActive else { return }
                 let rules = try await watch.current()
-                for (channel, attempt) in results.take() { alarm.hear(attempt, from: channel) }
-                let deliveries = alarm.look(
+                for (channel, attempt) in results.take() { alarm.record(attempt, from: channel) }
+                let deliveries = alarm.update(
                     outageReason,
                     for: master.tenants(toAlertUnder: rules),
                     rules,

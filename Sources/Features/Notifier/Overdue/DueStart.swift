@@ -16,7 +16,7 @@ package struct DueStart {
 
     package var blocker: Blocker?
     /// The time until which the rate limit of the job's pool justifies a wait.
-    package var pacedUntil = Instant.epoch
+    package var rateLimitedUntil = Instant.epoch
     package var isJobRunning = false
     package var hasWaitingShards = false
     /// The oldest scheduled time in progress in the chain that the job leads.
@@ -31,9 +31,9 @@ package struct DueStart {
 
     /// Returns the obligation to start by `cutoff`, marked as excused if the wait is intentional.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
-        let able = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).able)
+        let eligible = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).able)
         let hasFreeSlot = members.contains {
-            able.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
+            eligible.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
         }
         var found = Obligation(
             cause == nil ? .scheduledTime(key) : .start(key),
@@ -44,7 +44,7 @@ package struct DueStart {
         )
         // The lack of a node or a worker has an incident of its own.
         found.isExcused =
-            able.isEmpty || isLimited(at: cutoff) || awaitsTurn(hasFreeSlot: hasFreeSlot)
+            eligible.isEmpty || isLimited(at: cutoff) || awaitsTurn(hasFreeSlot: hasFreeSlot)
         return found
     }
 
@@ -53,7 +53,7 @@ package struct DueStart {
         case nil, .noNode, .noWorker: false
         case .fullPool, .usedUp, .cooldown: true
         case .busyChain(let other): other != key.instant
-        case .pacedPool: pacedUntil > cutoff
+        case .pacedPool: rateLimitedUntil > cutoff
         }
     }
 
@@ -64,12 +64,12 @@ package struct DueStart {
             // Its own node or its workers may be busy, while other nodes have free slots.
             return isJobRunning && (!hasFreeSlot || owner != nil || spec.task.app != nil)
         }
-        if isJobRunning, cause.waitsItsTurn || cause == .catchUp || spec.flow.shards != nil {
+        if isJobRunning, cause.isExpectedToQueue || cause == .catchUp || spec.flow.shards != nil {
             return true
         }
-        if hasWaitingShards || cause.waitsItsTurn && !hasFreeSlot { return true }
+        if hasWaitingShards || cause.isExpectedToQueue && !hasFreeSlot { return true }
         // A backfill's scheduled times pass through a chain one by one, even without `serial`.
-        return (cause.waitsItsTurn || cause == .after || key.attempt > 1)
+        return (cause.isExpectedToQueue || cause == .after || key.attempt > 1)
             && timeInChain ?? key.instant != key.instant
     }
 }

@@ -84,15 +84,15 @@ package struct Obligation: Sendable {
     var allowance: Duration { if case .takeover = work { spec.flow.outageGrace } else { .zero } }
 
     var reason: Reason {
-        let words = Reasons.overdue
+        let texts = Reasons.overdue
         return switch work {
-        case .scheduledTime(let key), .start(let key): words.start(key.instant, cause, job.name)
-        case .kill(let run): words.kill(run, job.name)
-        case .timeout(let run): words.timeout(run, job.name)
-        case .takeover(let run): words.takeover(run)
-        case .podDeletion(let run, let machine): words.podDeletion(run, machine, job.name)
-        case .missingPing: words.missingPing()
-        case .catchUp(let window): words.catchUp(window, cause)
+        case .scheduledTime(let key), .start(let key): texts.start(key.instant, cause, job.name)
+        case .kill(let run): texts.kill(run, job.name)
+        case .timeout(let run): texts.timeout(run, job.name)
+        case .takeover(let run): texts.takeover(run)
+        case .podDeletion(let run, let machine): texts.podDeletion(run, machine, job.name)
+        case .missingPing: texts.missingPing()
+        case .catchUp(let window): texts.catchUp(window, cause)
         }
     }
 }

@@ -52,16 +52,16 @@ struct ObligationFinder {
     /// runs.
     mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
-            try await ofStarts() + ofSchedules(snapshot.jobs) + ofGiveBacks(snapshot.jobs)
-            + ofRuns(snapshot.runs.map(\.run)) + ofWindows() + ofPings(snapshot.jobs)
+            try await overdueStarts() + overdueSchedules(snapshot.jobs) + repeatedGiveBacks(snapshot.jobs)
+            + overdueRuns(snapshot.runs.map(\.run)) + stuckCatchUps() + missingPings(snapshot.jobs)
         return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }
 
     /// Finds overdue starts; the store returns only those that back-off and `overlap` allow.
-    private mutating func ofStarts() async throws -> [Obligation] {
+    private mutating func overdueStarts() async throws -> [Obligation] {
         let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
         var found: [Obligation] = []
-        for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
+        for start in tenantSample(of: due, by: { ($0.name, .start($0.key)) }) {
             guard let job = try await blockers.job(start.name)?.job,
                 !(job.isPaused(at: now) && start.cause.waitsInPause)
             else { continue }
@@ -88,14 +88,14 @@ struct ObligationFinder {
         return found
     }
 
-    private mutating func ofSchedules(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
+    private mutating func overdueSchedules(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let due = jobs.compactMap { job in
             (stillUnclaimed(job) ?? job.unclaimed).flatMap {
                 $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
             }
         }
         var found: [Obligation] = []
-        for (job, key) in share(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
+        for (job, key) in tenantSample(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
             guard let spec = job.spec else { continue }
             let start = try await dueStart(key, nil, of: job.key, spec)
             found.append(start.obligation(among: members, by: cutoff))
@@ -114,7 +114,7 @@ struct ObligationFinder {
     }
 
     /// Finds runs that keep being given back, for which no single attempt is ever overdue.
-    private func ofGiveBacks(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
+    private func repeatedGiveBacks(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let suspects = jobs.filter {
             !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerByJob[$0.uid] != nil)
         }
@@ -144,7 +144,7 @@ struct ObligationFinder {
         }
     }
 
-    private func ofRuns(_ open: [RunRecord]) async throws -> [Obligation] {
+    private func overdueRuns(_ open: [RunRecord]) async throws -> [Obligation] {
         let old = open.filter { $0.claimedAt <= cutoff && !$0.isUnwatched }
         guard !old.isEmpty else { return [] }
         let living = Set(
@@ -173,24 +173,24 @@ struct ObligationFinder {
                 return owed ?? formerByJob[uid]?.first { $0.work == .timeout(run.id) }
             }
         }
-        return share(of: found) { ($0.job, $0.work) }
+        return tenantSample(of: found) { ($0.job, $0.work) }
     }
 
-    private func ofPings(_ jobs: [JobSnapshot]) -> [Obligation] {
+    private func missingPings(_ jobs: [JobSnapshot]) -> [Obligation] {
         let found = jobs.filter(\.isPingMissing).compactMap { job in
             job.spec.map { Obligation(.missingPing(job.uid), of: job.key, uid: job.uid, $0) }
         }
-        return share(of: found) { ($0.job, $0.work) }
+        return tenantSample(of: found) { ($0.job, $0.work) }
     }
 
-    private mutating func ofWindows() async throws -> [Obligation] {
+    private mutating func stuckCatchUps() async throws -> [Obligation] {
         var found: [Obligation] = []
-        for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
+        for (window, name, cause) in try await host.operations.stuckCatchUps() {
             guard let (uid, job) = try await blockers.job(name) else { continue }
             // Without an obstacle, the job may just be waiting for its upstream jobs.
-            guard obstacle != nil || job.spec.flow.after.isEmpty else { continue }
+            guard cause != nil || job.spec.flow.after.isEmpty else { continue }
             found.append(
-                Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
+                Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: cause)
             )
         }
         return found
@@ -206,13 +206,13 @@ struct ObligationFinder {
         start.blocker = try await blockers.blocker(of: job)
         if case .pacedPool(let name, _)? = start.blocker {
             let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
-            start.pacedUntil = try await host.store.pacedUntil(of: pool, at: now)
+            start.rateLimitedUntil = try await host.store.pacedUntil(of: pool, at: now)
         }
         return start
     }
 
     /// Limits `items` per tenant: previously found ones first, then a random sample for fairness.
-    private func share<Item>(
+    private func tenantSample<Item>(
         of items: [Item],
         by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)
     ) -> [Item] {

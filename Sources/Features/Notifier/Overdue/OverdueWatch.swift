@@ -11,15 +11,15 @@ struct OverdueWatch {
     /// The most time counted between two scans, in case the store was unavailable.
     private static let longestStep = Duration.seconds(10)
 
-    private let patience: Duration
+    private let threshold: Duration
     private var ages: [Obligation.Work: Duration] = [:]
     private var watchedFor = Duration.zero
     private var lastScan: Instant?
 
-    init(_ timings: Timings) { patience = timings.overdueWork - timings.obligationDelay }
+    init(_ timings: Timings) { threshold = timings.overdueWork - timings.obligationDelay }
 
     /// Updates overdue incidents; `obligations` must repeat earlier ones that are still unmet.
-    mutating func take(
+    mutating func apply(
         _ obligations: [Obligation],
         into alerts: inout AlertMachine,
         at now: Instant
@@ -35,7 +35,7 @@ struct OverdueWatch {
             $1
         }
         let overdue = obligations.filter {
-            ages[$0.identity, default: .zero] >= patience + $0.allowance
+            ages[$0.identity, default: .zero] >= threshold + $0.allowance
         }
         for (job, found) in Dictionary(grouping: overdue, by: \.job) {
             guard let first = found.min(by: { $0.reason.text < $1.reason.text }) else { continue }
@@ -51,7 +51,7 @@ struct OverdueWatch {
         }
         // A new notifier cannot tell yet whether what its predecessor has listed is still overdue.
         let listed = Set(
-            (watchedFor < patience * 2 ? obligations : overdue + obligations.filter(\.isExcused))
+            (watchedFor < threshold * 2 ? obligations : overdue + obligations.filter(\.isExcused))
                 .map(\.job)
         )
         for topic in alerts.open.keys

@@ -47,10 +47,10 @@ struct UpcomingTimes: Sendable {
         var due: [Entry] = []
         for second in bySecond.keys.filter({ $0 < cutoff.unixSeconds }).sorted()
         where due.count < limit {
-            let part = Array(bySecond[second, default: []].prefix(limit - due.count))
-            bySecond[second]?.subtract(part)
+            let chunk = Array(bySecond[second, default: []].prefix(limit - due.count))
+            bySecond[second]?.subtract(chunk)
             if bySecond[second]?.isEmpty == true { bySecond[second] = nil }
-            due += part
+            due += chunk
         }
         for entry in due where rechecks[entry.uid] == entry.time { rechecks[entry.uid] = nil }
         return due

@@ -12,7 +12,7 @@ package import Vocabulary
 ///
 /// It lasts until no timer is failed, expired or late, and the quota has room. A successful run
 /// does not end it, or it would flap with every timer.
-package struct TimerTrouble: Equatable, Sendable {
+package struct TimerIncident: Equatable, Sendable {
     package let reason: Reason
     package let since: Instant
     /// The codes of the individual reasons combined in `reason`.
@@ -22,7 +22,7 @@ package struct TimerTrouble: Equatable, Sendable {
     ///
     /// `full` is the tenant's quota, if it is exhausted and this job reports that. `retried` is the
     /// oldest timer being retried, and `failure` the last attempt of a failed one. `wait` is what
-    /// due timers wait for. The pool's rate limit justifies a wait until `pacedUntil`.
+    /// due timers wait for. The pool's rate limit justifies a wait until `rateLimitedUntil`.
     package init?(
         _ timers: TimerSummary.Job,
         of job: Job,
@@ -30,18 +30,18 @@ package struct TimerTrouble: Equatable, Sendable {
         retried: TimerRecord? = nil,
         failure: TimerAttempt? = nil,
         wait: Reason? = nil,
-        pacedUntil: Instant = .epoch,
+        rateLimitedUntil: Instant = .epoch,
         lateness: Duration = Timings().overdueWork,
         at now: Instant
     ) {
         // If the job accepts no timers, expired ones could not be retried or cancelled.
         let expired = job.spec.timers == nil ? nil : timers.counts[.expired]
         func overdue(_ due: Instant) -> Instant? {
-            let since = max(due, job.timersFree(by: now))
+            let since = max(due, job.timersResumed(by: now))
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
         let late = timers.oldest[.waiting].flatMap {
-            overdue(pacedUntil) == nil ? nil : overdue($0)
+            overdue(rateLimitedUntil) == nil ? nil : overdue($0)
         }
         let failing = retried?.firstTurn.flatMap(overdue)
         // No user chose this pause: a release of the app omitted the job.
@@ -49,7 +49,7 @@ package struct TimerTrouble: Equatable, Sendable {
         let stranded = timers.oldest[.waiting].flatMap {
             isDropped && $0.duration(to: now) >= lateness ? $0 : nil
         }
-        let words = Reasons.incidents
+        let texts = Reasons.incidents
         let found: [(reason: Reason?, since: Instant?)] = [
             (
                 timers.counts[.failed].map {
@@ -57,11 +57,11 @@ package struct TimerTrouble: Equatable, Sendable {
                 },
                 timers.oldest[.failed]
             ),
-            (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
+            (expired.map { texts.timersExpired($0) }, timers.oldest[.expired]),
             (failing == nil ? nil : retried?.retryReason, failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
             (late.map { Reasons.overdue.timersLate($0, wait) }, late),
-            (full.map { words.timersFull($0, timers.total) }, nil),
+            (full.map { texts.timersFull($0, timers.total) }, nil),
         ]
         let reasons = found.compactMap(\.reason)
         guard let first = reasons.first else { return nil }
@@ -74,7 +74,7 @@ package struct TimerTrouble: Equatable, Sendable {
     }
 }
 
-extension TimerTrouble {
+extension TimerIncident {
     /// The jobs for which the reason of a failure is looked up: twenty of each tenant.
     private static func explainedJobs(among jobs: [UID: TimerSummary.Job]) -> Set<UID> {
         let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
@@ -102,7 +102,7 @@ extension TimerTrouble {
             editor: editor,
             members: host.members
         )
-        var troubles: [ObjectKey: Self] = [:]
+        var incidents: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
             let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff
             guard let key = timers.name,
@@ -121,7 +121,7 @@ extension TimerTrouble {
                     at: summary.clock
                 )
             }
-            troubles[key] = Self(
+            incidents[key] = Self(
                 timers,
                 of: job,
                 full: full[uid],
@@ -129,12 +129,12 @@ extension TimerTrouble {
                 failure: explained.contains(uid)
                     ? try await host.store.timerFailure(of: uid, at: summary.clock) : nil,
                 wait: isBehind ? await blockers.wait(ofTimersOf: key, at: nil) : nil,
-                pacedUntil: paced,
+                rateLimitedUntil: paced,
                 lateness: lateness,
                 at: summary.clock
             )
         }
-        return troubles
+        return incidents
     }
 }
 
@@ -147,8 +147,8 @@ extension LeaseStore {
         guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
             return nil
         }
-        let place = TimerPlace(at: now.advanced(by: .seconds(-60)), mark: oldest.id.mark)
-        let recent = try await timers(.page(job, .failed, after: place, limit: 20))
+        let position = TimerPlace(at: now.advanced(by: .seconds(-60)), mark: oldest.id.mark)
+        let recent = try await timers(.page(job, .failed, after: position, limit: 20))
         return (recent.last ?? oldest).attempts.last
     }
 }
@@ -163,7 +163,7 @@ extension TimerRecord {
 
 extension Job {
     /// When the job's last pause ended; timers due earlier count as late only from then.
-    fileprivate func timersFree(by now: Instant) -> Instant {
+    fileprivate func timersResumed(by now: Instant) -> Instant {
         max(pauseEnd(by: now) ?? .epoch, eras.last(where: \.isPaused)?.until ?? .epoch)
     }
 }

@@ -21,7 +21,7 @@ import Vocabulary
         var timers = TimerSummary.Job()
         timers.counts = ages.mapValues { _ in 2 }
         timers.oldest = ages.mapValues(ago)
-        return TimerTrouble(timers, of: job, full: nil, at: Self.now)?.reason.code
+        return TimerIncident(timers, of: job, full: nil, at: Self.now)?.reason.code
     }
 
     @Test(arguments: [
@@ -45,7 +45,7 @@ import Vocabulary
         var timers = TimerSummary.Job()
         timers.oldest = [.waiting: ago(600)]
         let found = [-5, 59, 60].map {
-            TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now)?.since
+            TimerIncident(timers, of: job, rateLimitedUntil: ago($0), at: Self.now)?.since
         }
         #expect(found == [nil, nil, ago(600)])
     }
@@ -73,7 +73,7 @@ import Vocabulary
             attempt.ending = RunEnding(Reason.relaying("refused"))
             return attempt
         }
-        let found = failures.compactMap { TimerTrouble(timers, of: job, failure: $0, at: Self.now) }
+        let found = failures.compactMap { TimerIncident(timers, of: job, failure: $0, at: Self.now) }
         #expect(Set(found.map(\.causes)).count == 2)
         #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")
     }
