@@ -16,12 +16,12 @@ import Testing
         #expect(statement.header.map(\.name) == ["one", "none", "words", "empty"])
         #expect(try statement.advance())
         let cells = try statement.cells()
-        #expect(cells[0] == .text("1", isCut: false))
+        #expect(cells[0] == .text("1", isTruncated: false))
         #expect(cells[1] == .null)
-        #expect(cells[2] == .text("grün ☂ 𝄞", isCut: false))
-        #expect(cells[3] == .text("", isCut: false))
+        #expect(cells[2] == .text("grün ☂ 𝄞", isTruncated: false))
+        #expect(cells[3] == .text("", isTruncated: false))
         #expect(try !statement.advance())
-        #expect(try !statement.nextAnswer())
+        #expect(try !statement.nextResult())
     }
 
     @Test(arguments: databases) func `binds values, which are never read as SQL`(
@@ -40,7 +40,7 @@ import Testing
         try read.run("SELECT name FROM t WHERE id >= ? ORDER BY id", ["7"])
         var names: [Cell] = []
         while try read.advance() { names += try read.cells() }
-        #expect(names == [.text(evil, isCut: false), .null, .text("", isCut: false)])
+        #expect(names == [.text(evil, isTruncated: false), .null, .text("", isTruncated: false)])
     }
 
     @Test(arguments: databases) func `keeps only what was committed`(
@@ -60,7 +60,7 @@ import Testing
         let statement = try database.connect().statement()
         try statement.run("SELECT id FROM t")
         #expect(try statement.advance())
-        #expect(try statement.cells() == [.text("2", isCut: false)])
+        #expect(try statement.cells() == [.text("2", isTruncated: false)])
         #expect(try !statement.advance())
     }
 
@@ -73,8 +73,8 @@ import Testing
         try statement.run("SELECT ? AS long, 'next' AS short", [half])
         #expect(try statement.advance())
         let cells = try statement.cells()
-        #expect(cells[0] == .text(String(half.prefix(Statement.valueLimit)), isCut: true))
-        #expect(cells[1] == .text("next", isCut: false))
+        #expect(cells[0] == .text(String(half.prefix(Statement.valueLimit)), isTruncated: true))
+        #expect(cells[1] == .text("next", isTruncated: false))
     }
 
     @Test(arguments: databases) func `gives bytes as bytes`(kind: TestDatabase.Kind) throws {
@@ -87,7 +87,7 @@ import Testing
         let statement = try connection.statement()
         try statement.run("SELECT data FROM b")
         #expect(try statement.advance())
-        #expect(try statement.cells() == [.bytes([0x00, 0xFF, 0x0A], isCut: false)])
+        #expect(try statement.cells() == [.bytes([0x00, 0xFF, 0x0A], isTruncated: false)])
     }
 
     @Test(arguments: databases) func `says which statement was refused, and why`(
@@ -106,7 +106,7 @@ import Testing
 
     @Test func `says why there is none, without the password`() throws {
         let error = #expect(throws: ODBCError.self) {
-            let text = ConnectionText(
+            let text = ODBCConnectionString(
                 "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=1;Uid=a;Database=b",
                 password: "s3cret}x"
             )
@@ -115,7 +115,7 @@ import Testing
         let words = try #require(error?.description)
         #expect(words.contains("refused") && !words.contains("s3cret"))
         let missing = #expect(throws: ODBCError.self) {
-            _ = try Connection(to: ConnectionText("no-such-source"), within: .seconds(5))
+            _ = try Connection(to: ODBCConnectionString("no-such-source"), within: .seconds(5))
         }
         #expect(missing?.state == "IM002")
     }

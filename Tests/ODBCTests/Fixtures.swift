@@ -6,7 +6,7 @@ import TestSupport
 extension TestDatabase {
     func connect() throws -> Connection {
         try Connection(
-            to: ConnectionText(connection, password: password),
+            to: ODBCConnectionString(connection, password: password),
             within: .seconds(10)
         )
     }

@@ -11,14 +11,14 @@ package final class Canceller: Sendable {
     }
 
     private let handle: Mutex<Handle?>
-    private let isUsed = Atomic(false)
+    private let isCancelled = Atomic(false)
 
     init(_ statement: SQLHSTMT) {
         handle = unsafe Mutex(Handle(pointer: statement))
     }
 
     /// Whether cancellation was ever requested.
-    var wasUsed: Bool { isUsed.load(ordering: .acquiring) }
+    var wasCancelled: Bool { isCancelled.load(ordering: .acquiring) }
 
     /// Asks the driver to cancel the statement, which is harmless if it is idle.
     ///
@@ -26,13 +26,13 @@ package final class Canceller: Sendable {
     package func cancel() {
         handle.withLock { handle in
             guard let handle else { return }
-            isUsed.store(true, ordering: .releasing)
+            isCancelled.store(true, ordering: .releasing)
             unsafe SQLCancel(handle.pointer)
         }
     }
 
     /// Detaches from a statement that is about to be freed, waiting for any cancel in progress.
-    func retire() {
+    func detach() {
         handle.withLock { $0 = nil }
     }
 }

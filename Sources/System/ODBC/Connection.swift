@@ -18,9 +18,9 @@ package final class Connection {
 
     /// Connects with autocommit off, so the first statement begins a transaction.
     ///
-    /// A driver must be installed for `address`. `patience` is the login timeout, which some
+    /// A driver must be installed for `address`. `timeout` is the login timeout, which some
     /// drivers ignore.
-    package init(to address: ConnectionText, within patience: Duration) throws(ODBCError) {
+    package init(to address: ODBCConnectionString, within timeout: Duration) throws(ODBCError) {
         let work = "connecting"
         guard let environment = unsafe Self.allocate(.environment, under: nil) else {
             throw ODBCError(work: work, state: "HY001", "the driver manager has no memory")
@@ -28,21 +28,21 @@ package final class Connection {
         let version = unsafe codbc_number(SQL_OV_ODBC3)
         unsafe SQLSetEnvAttr(environment, SQL_ATTR_ODBC_VERSION, version, 0)
         guard let handle = unsafe Self.allocate(.connection, under: environment) else {
-            let said = unsafe Diagnostics(
+            let details = unsafe Diagnostics(
                 handle: environment,
                 kind: .environment,
                 isNarrow: false,
                 secret: nil
             )
             defer { unsafe Self.free(environment, .environment) }
-            throw said.error(work)
+            throw details.error(work)
         }
         unsafe self.environment = environment
         unsafe self.handle = handle
         secret = address.password
-        let seconds = UInt(max(1, min(patience.components.seconds, 3_600)))
+        let seconds = UInt(max(1, min(timeout.components.seconds, 3_600)))
         unsafe SQLSetConnectAttrW(handle, SQL_ATTR_LOGIN_TIMEOUT, codbc_number(seconds), 0)
-        var text = address.whole.wide
+        var text = address.withPassword.wide
         let code = unsafe SQLDriverConnectW(
             handle,
             nil,
@@ -108,15 +108,15 @@ package final class Connection {
     ///
     /// - SeeAlso: ODBC 3.8, `SQLGetInfo`, `SQL_TXN_CAPABLE`.
     package var hasTransactionalDDL: Bool {
-        var answer: SQLUSMALLINT = 0
+        var capability: SQLUSMALLINT = 0
         let code = unsafe SQLGetInfoW(
             handle,
             SQLUSMALLINT(SQL_TXN_CAPABLE),
-            &answer,
+            &capability,
             SQLSMALLINT(MemoryLayout<SQLUSMALLINT>.size),
             nil
         )
-        return codbc_succeeded(code) != 0 && Int32(answer) == SQL_TC_ALL
+        return codbc_succeeded(code) != 0 && Int32(capability) == SQL_TC_ALL
     }
 
     /// Creates a statement, which keeps this connection open for as long as it exists.

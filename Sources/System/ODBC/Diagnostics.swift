@@ -69,7 +69,7 @@ struct Diagnostics {
         return ODBCError.Record(
             state: String(decoding: state.prefix { $0 != 0 }, as: UTF8.self),
             native: native,
-            message: Self.plain(
+            message: Self.sanitized(
                 String(decoding: message.prefix { $0 != 0 }, as: UTF8.self),
                 without: secret
             )
@@ -97,21 +97,21 @@ struct Diagnostics {
         return ODBCError.Record(
             state: String(wide: state.prefix { $0 != 0 }),
             native: native,
-            message: Self.plain(String(wide: units.prefix { $0 != 0 }), without: secret)
+            message: Self.sanitized(String(wide: units.prefix { $0 != 0 }), without: secret)
         )
     }
 
     /// Returns a message on one line, without `secret` and prefixes such as `[unixODBC][Driver]`.
-    static func plain(_ text: String, without secret: String?) -> String {
+    static func sanitized(_ text: String, without secret: String?) -> String {
         var rest = text[...]
         while rest.first == "[", let end = rest.firstIndex(of: "]") {
             rest = rest[rest.index(after: end)...].drop { $0 == " " }
         }
-        var words = rest.split { $0.isNewline }
+        var message = rest.split { $0.isNewline }
             .map { $0.split(separator: " ").joined(separator: " ") }
             .filter { !$0.isEmpty }
             .joined(separator: "; ")
-        if let secret, !secret.isEmpty { words = words.replacing(secret, with: "***") }
-        return words
+        if let secret, !secret.isEmpty { message = message.replacing(secret, with: "***") }
+        return message
     }
 }

@@ -42,8 +42,8 @@ package struct ODBCError: Error, Equatable, Sendable {
 
 extension ODBCError: CustomStringConvertible {
     package var description: String {
-        let words = records.prefix(3).map { "\($0.message) (SQLSTATE \($0.state))" }
-        return "\(work): \(words.joined(separator: "; "))"
+        let messages = records.prefix(3).map { "\($0.message) (SQLSTATE \($0.state))" }
+        return "\(work): \(messages.joined(separator: "; "))"
     }
 }
 

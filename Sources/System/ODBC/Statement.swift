@@ -12,9 +12,9 @@ package struct Column: Equatable, Sendable {
 /// One value of a row.
 package enum Cell: Equatable, Sendable {
     case null
-    /// A text value; `isCut` means that it was truncated.
-    case text(String, isCut: Bool)
-    case bytes([UInt8], isCut: Bool)
+    /// A text value; `isTruncated` means that it was truncated.
+    case text(String, isTruncated: Bool)
+    case bytes([UInt8], isTruncated: Bool)
 }
 
 /// One statement with its results, freed when the object is destroyed.
@@ -28,7 +28,7 @@ package final class Statement {
     /// The maximum total size of one row's values.
     package static let rowLimit = 1 << 20
     /// The maximum number of units of a value to fetch in one call.
-    private static let pieceLimit = 4_096
+    private static let chunkLimit = 4_096
 
     private let handle: SQLHSTMT
     private let connection: Connection
@@ -49,7 +49,7 @@ package final class Statement {
     }
 
     deinit {
-        canceller.retire()
+        canceller.detach()
         unsafe SQLFreeHandle(HandleKind.statement.rawValue, handle)
     }
 
@@ -106,21 +106,21 @@ package final class Statement {
             let limit = min(Self.valueLimit, left)
             let number = SQLUSMALLINT(index + 1)
             if column.isBinary {
-                let (bytes, isCut) = try pieces(number, SQL_C_BINARY, UInt8.self, limit, end: 0)
+                let (bytes, isTruncated) = try readChunks(number, SQL_C_BINARY, UInt8.self, limit, end: 0)
                 left -= bytes?.count ?? 0
-                cells.append(bytes.map { .bytes($0, isCut: isCut) } ?? .null)
+                cells.append(bytes.map { .bytes($0, isTruncated: isTruncated) } ?? .null)
             } else {
-                let (units, isCut) = try pieces(number, SQL_C_WCHAR, SQLWCHAR.self, limit, end: 1)
+                let (units, isTruncated) = try readChunks(number, SQL_C_WCHAR, SQLWCHAR.self, limit, end: 1)
                 left -= (units?.count ?? 0) * 2
                 left = max(0, left)
-                cells.append(units.map { .text(String(wide: $0), isCut: isCut) } ?? .null)
+                cells.append(units.map { .text(String(wide: $0), isTruncated: isTruncated) } ?? .null)
             }
         }
         return cells
     }
 
     /// Moves to the statement's next result, and returns whether there is one.
-    package func nextAnswer() throws(ODBCError) -> Bool {
+    package func nextResult() throws(ODBCError) -> Bool {
         let code = unsafe SQLMoreResults(handle)
         if code == SQLRETURN(SQL_NO_DATA) { return false }
         try check(code)
@@ -200,7 +200,7 @@ package final class Statement {
     /// Reads up to `limit` units of one value in chunks, with `nil` for NULL.
     ///
     /// Each chunk ends with `end` terminator units that are not part of the value.
-    private func pieces<Unit: FixedWidthInteger>(
+    private func readChunks<Unit: FixedWidthInteger>(
         _ column: SQLUSMALLINT,
         _ type: Int32,
         _ unit: Unit.Type,
@@ -209,22 +209,22 @@ package final class Statement {
     ) throws(ODBCError) -> (units: [Unit]?, isCut: Bool) {
         var value: [Unit] = []
         let size = MemoryLayout<Unit>.size
-        var piece = [Unit](repeating: 0, count: Self.pieceLimit + end)
+        var chunk = [Unit](repeating: 0, count: Self.chunkLimit + end)
         while true {
             var indicator: SQLLEN = 0
             let code = unsafe SQLGetData(
                 handle,
                 column,
                 SQLSMALLINT(type),
-                &piece,
-                piece.count * size,
+                &chunk,
+                chunk.count * size,
                 &indicator
             )
             if code == SQLRETURN(SQL_NO_DATA) { return (value, false) }
             try check(code)
             if indicator == SQLLEN(SQL_NULL_DATA) { return (nil, false) }
-            let isLast = indicator >= 0 && Int(indicator) <= Self.pieceLimit * size
-            value += piece.prefix(isLast ? Int(indicator) / size : Self.pieceLimit)
+            let isLast = indicator >= 0 && Int(indicator) <= Self.chunkLimit * size
+            value += chunk.prefix(isLast ? Int(indicator) / size : Self.chunkLimit)
             guard value.count <= limit else { return (Array(value.prefix(limit)), true) }
             if isLast { return (value, false) }
         }
@@ -232,12 +232,12 @@ package final class Statement {
 
     private func check(_ code: SQLRETURN) throws(ODBCError) {
         guard codbc_succeeded(code) == 0, code != SQLRETURN(SQL_NO_DATA) else { return }
-        let said = unsafe Diagnostics(
+        let diagnostics = unsafe Diagnostics(
             handle: handle,
             kind: .statement,
             isNarrow: isNarrow,
             secret: secret
         )
-        throw said.error(work, wasCancelled: canceller.wasUsed)
+        throw diagnostics.error(work, wasCancelled: canceller.wasCancelled)
     }
 }

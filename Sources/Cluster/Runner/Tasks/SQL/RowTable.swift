@@ -27,7 +27,7 @@ enum RowTable {
             let cells = try SQLFailure.wrap { () throws(ODBCError) in try statement.cells() }
             let row = try zip(table[0], cells).map { name, cell throws(SQLFailure) in
                 if cell == .null { return "" }
-                if case .text(let text, isCut: false) = cell { return text }
+                if case .text(let text, isTruncated: false) = cell { return text }
                 throw SQLFailure(
                     "\(name) in row \(table.count) is too long or no text; leave it out"
                 )

@@ -9,14 +9,14 @@ internal import Vocabulary
 /// `watch` the means to cancel the coming step.
 struct SQLWork {
     private let task: SQLTask
-    private let connection: ConnectionText
+    private let connection: ODBCConnectionString
     private let guardRow: GuardRow?
     private let wantsTable: Bool
     private let connectPatience = Duration.seconds(30)
 
     init(_ request: SQLRequest) {
         task = request.task
-        connection = ConnectionText(task.connection, password: task.password)
+        connection = ODBCConnectionString(task.connection, password: task.password)
         guardRow = request.guardRow
         wantsTable = request.wantsTable
     }
@@ -95,7 +95,7 @@ struct SQLWork {
                 rows += try printRows(of: statement, watch)
             }
             try watch.check()
-        } while try SQLFailure.wrap({ () throws(ODBCError) in try statement.nextAnswer() })
+        } while try SQLFailure.wrap({ () throws(ODBCError) in try statement.nextResult() })
         return rows
     }
 

@@ -1,7 +1,7 @@
 // ODBC connection strings.
 
 /// A connection string and the password that completes it; its description has no password.
-package struct ConnectionText: Equatable, Sendable, CustomStringConvertible {
+package struct ODBCConnectionString: Equatable, Sendable, CustomStringConvertible {
     package let description: String
     let password: String?
 
@@ -16,7 +16,7 @@ package struct ConnectionText: Equatable, Sendable, CustomStringConvertible {
     /// The full connection string for the driver manager, including the password.
     ///
     /// - SeeAlso: ODBC Programmer's Reference, `SQLDriverConnect`, on braces.
-    var whole: String {
+    var withPassword: String {
         guard let password else { return description }
         let end = description.hasSuffix(";") ? "" : ";"
         return description + end + "PWD={" + password.replacing("}", with: "}}") + "}"
