@@ -263,7 +263,7 @@ extension NodeParts {
                     log.warning("sessions.unavailable", ["error": "\(error)"])
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }
-                let completed = try await operations.apps.completing(jobs)
+                let completed = try await operations.apps.addingExecutors(jobs)
                 return try await operations.withSecrets(completed, renewKeys: services.keys.fetch)
             },
             tell: tell

@@ -83,7 +83,7 @@ package struct JudgedScenario {
             $0.isListed && ($0.healthySince == nil || $0.isUnstable)
         }
         .map { "\($0.topic.kind) \($0.topic.subject)" }
-            + notifier.troubles(since: world.epoch, at: world.storeClock).map(\.what.text)
+            + notifier.incidents(since: world.epoch, at: world.storeClock).map(\.what.text)
     }
 
     /// The alerts that have arrived or are on their way, and whose end has not been sent.

@@ -33,14 +33,14 @@ import Workers
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.overdue,
         Reasons.jobs, Reasons.store,
-        Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
+        Reasons.messages, Reasons.obstacles, Reasons.notifierFailures, Reasons.remedies, Reasons.requests,
         Reasons.results,
         Reasons.scheduleErrors, Reasons.schedules,
         Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.health,
         Reasons.sentences, Reasons.waits, Reasons.warnings, Reasons.why,
     ]
     private static let stored: [any Catalogue] = [
-        Reasons.endings, Reasons.incidents, Reasons.omissions, Reasons.steps,
+        Reasons.endings, Reasons.incidents, Reasons.notifierFailures, Reasons.steps,
     ]
 
     private let declarations = catalogues.flatMap(\.declarations)
@@ -98,7 +98,7 @@ import Workers
         try expectGolden(page, named: "../../../docs/reference/reasons.md")
     }
 
-    /// `Edit refusals` for `EditRefusals`.
+    /// `Edit refusals` for `EditProblems`.
     private static func title(of catalogue: any Catalogue) -> String {
         let name = "\(type(of: catalogue))"
         return name.prefix(1)

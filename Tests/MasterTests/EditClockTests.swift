@@ -53,6 +53,6 @@ import Vocabulary
             },
             wall: { [wall] in wall }
         )
-        #expect(await clock.moment() == wall.advanced(by: .seconds(-8)))
+        #expect(await clock.timestamp() == wall.advanced(by: .seconds(-8)))
     }
 }

@@ -61,7 +61,7 @@ import Vocabulary
         let calendars = ["cn-workdays": DatedCalendar(current: try workdays(), since: since)]
         let timeline = try timeline(CalendarUse(only: "cn-workdays"), calendars)
         let festival = try at("2026-02-17T01:00:00Z")
-        #expect(timeline.bareInstant(atOrBefore: festival) == festival)
+        #expect(timeline.timeIgnoringCalendars(atOrBefore: festival) == festival)
         // The Saturday before is a make-up workday.
         let saturday = try at("2026-02-14T01:00:00Z")
         #expect(timeline.instant(atOrBefore: festival) == saturday)
@@ -128,7 +128,7 @@ import Vocabulary
         let timeline = try timeline(CalendarUse(only: "nope"), [:])
         let instant = try at("2026-02-17T01:00:00Z")
         #expect(timeline.instant(atOrBefore: instant) == nil)
-        #expect(timeline.bareInstant(atOrBefore: instant) == instant)
+        #expect(timeline.timeIgnoringCalendars(atOrBefore: instant) == instant)
         #expect(
             try lines(timeline, on: instant) == [
                 "there is no calendar nope: nothing is due until there is"

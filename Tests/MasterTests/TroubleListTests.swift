@@ -289,7 +289,7 @@ import Vocabulary
             alert.alert = Message.Alert(lenient: ["incident": "i", "kind": "failed"])
             try await Ledger(desk.yard.store).post(MessageKeys.writes(adding: alert, keep: nil))
             for (status, ids) in [("completed", []), ("no-answer", [alert.id])] {
-                try await log.note(receipt: status, of: alert.id, at: .epoch)
+                try await log.record(receipt: status, of: alert.id, at: .epoch)
                 let inbox = try await desk.yard.store.ledger(under: MessageKeys.inbox)
                 let names = inbox.map { String($0.key.dropFirst(MessageKeys.inbox.count)) }
                 #expect(names.compactMap(MessageKeys.unanswered) == ids)

@@ -122,7 +122,7 @@ import Vocabulary
     @Test func `knows instants to come, paused or not`() throws {
         let future = try question("2026-01-01T10:30:00Z")
         #expect(future.calling == .due)
-        #expect(try timeline().span(at: future.at)?.stretch.isPaused == true)
+        #expect(try timeline().span(at: future.at)?.period.isPaused == true)
         #expect(
             try timeline().next(after: at("2026-01-01T08:45:00Z")) == at("2026-01-01T09:00:00Z")
         )
@@ -143,7 +143,7 @@ import Vocabulary
     }
 
     @Test func `a stretch of the past has each instant once, in order`() throws {
-        let found = try timeline().instants(
+        let found = try timeline().scheduledTimes(
             from: at("2025-12-31T23:00:00Z"),
             through: at("2026-01-01T10:00:00Z"),
             limit: 100
@@ -157,7 +157,7 @@ import Vocabulary
             "2026-01-01T10:00:00Z",
         ].map(at)
         #expect(found == expected)
-        let some = try timeline().instants(
+        let some = try timeline().scheduledTimes(
             from: at("2026-01-01T05:00:00.001Z"),
             through: at("2026-01-01T10:00:00Z"),
             limit: 2

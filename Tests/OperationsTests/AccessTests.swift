@@ -22,7 +22,7 @@ import Vocabulary
         case .resumeJob: _ = try await operations.resume("a", as: caller)
         case .startJob: _ = try await operations.start("a", as: caller)
         case .approveRun:
-            _ = try await operations.answer(RunID("r"), approving: true, reason: "", as: caller)
+            _ = try await operations.decideApproval(RunID("r"), approving: true, reason: "", as: caller)
         case .backfillJob: _ = try await operations.backfill("a", options, as: caller)
         case .cancelStarts:
             _ = try await operations.cancelStarts(of: "a", as: caller)
@@ -32,21 +32,21 @@ import Vocabulary
         case .changeTimers:
             _ = try await operations.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
         case .drainNode: _ = try await operations.drain(NodeName("n1"), as: caller)
-        case .editJob: _ = try await operations.addJob("b", spec, as: caller)
+        case .editJob: _ = try await operations.add("b", spec, as: caller)
         case .editCalendar:
-            _ = try await operations.putCalendar("c", [:], expecting: .absent, as: caller)
+            _ = try await operations.put("c", [:], expecting: .absent, as: caller)
         case .applyManifests: _ = try await operations.apply([], as: caller)
-        case .editTenant: try await operations.setTenant([:], as: caller)
+        case .editTenant: try await operations.update([:], as: caller)
         case .governTenants: try await operations.removeTenant(as: caller)
         case .manageUsers:
-            _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: caller)
-        case .manageTokens: _ = try await operations.tokens(as: caller)
+            _ = try await operations.add(.init(checking: ["name": "ada"]), as: caller)
+        case .manageTokens: _ = try await operations.list(as: caller)
         case .governAccess:
-            _ = try await operations.createToken(
+            _ = try await operations.create(
                 TokenScope(name: "x", tenant: "*", role: .reader),
                 as: caller
             )
-        case .readAudit: _ = try await operations.audit(AuditQuestion(), as: caller)
+        case .readAudit: _ = try await operations.list(AuditFilter(), as: caller)
         case .backUpCluster: _ = try operations.backup(as: caller)
         case .restoreCluster: _ = try operations.restore(as: caller)
         }

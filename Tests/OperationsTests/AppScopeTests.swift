@@ -31,7 +31,7 @@ import Vocabulary
                 specs.map { ["name": .string($0), "spec": $1] },
                 of: "billing",
                 build: 1,
-                greatestLiving: 0,
+                newestLiveBuild: 0,
                 as: caller ?? worker
             )
         }
@@ -122,7 +122,7 @@ import Vocabulary
         let operations = shop.operations
         let name = "billing/y"
         try await shop.make(name, spec)
-        _ = try await operations.replaceJob(
+        _ = try await operations.replace(
             name,
             with: ["shell": "true"],
             expecting: .anything,
@@ -130,14 +130,14 @@ import Vocabulary
         )
         let patch = Value.object(["shell": .null]).with(spec.object ?? [:])
         let refusals = [
-            await refusal { try await operations.addJob("billing/z", spec, as: editor) },
-            await refusal { try await operations.addJob("billing/z", spec, as: editor, .trial) },
+            await refusal { try await operations.add("billing/z", spec, as: editor) },
+            await refusal { try await operations.add("billing/z", spec, as: editor, .dryRun) },
             await refusal {
-                try await operations.replaceJob(name, with: spec, expecting: .anything, as: editor)
+                try await operations.replace(name, with: spec, expecting: .anything, as: editor)
             },
             await patching(name, patch, as: editor),
             await refusal { try await operations.rollBack(name, to: "1", as: editor) },
-            await refusal { try await operations.adopt("billing/z", spec, as: editor) },
+            await refusal { try await operations.putForeignJob("billing/z", spec, as: editor) },
             await refusal {
                 try await operations.apply([["name": .string(name), "spec": spec]], as: editor)
             },
@@ -170,7 +170,7 @@ import Vocabulary
             [["name": .string(name)]],
             of: "billing",
             build: 1,
-            greatestLiving: 0,
+            newestLiveBuild: 0,
             as: worker
         )
         #expect(omitted.results.first?.kept == ["after", "pool", "priority"])
@@ -202,7 +202,7 @@ import Vocabulary
         #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
         let problem = await #expect(throws: Problem.self) {
-            try await shop.operations.replaceJob(
+            try await shop.operations.replace(
                 "wages",
                 with: ["shell": "true"],
                 expecting: .anything,
@@ -230,7 +230,7 @@ import Vocabulary
             return await refusal { try await operations.requireExecutor(of: run, caller) }.isEmpty
         }
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
-        _ = try await operations.removeJob("sweep", expecting: .anything, as: .editor)
+        _ = try await operations.remove("sweep", expecting: .anything, as: .editor)
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         #expect(await declaring(["sweep": [:]]) == "")
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
@@ -240,9 +240,9 @@ import Vocabulary
         let operations = shop.operations
         let refusals = [
             await patching("payroll", ["owner": "me"], as: editor),
-            await refusal { try await operations.addJob("bare", ["shell": "true"], as: editor) },
+            await refusal { try await operations.add("bare", ["shell": "true"], as: editor) },
             await refusal {
-                try await operations.removeJob("payroll", expecting: .anything, as: editor)
+                try await operations.remove("payroll", expecting: .anything, as: editor)
             },
             await refusal {
                 try await operations.remove(
@@ -283,7 +283,7 @@ import Vocabulary
                 [["name": "close"]],
                 of: "billing",
                 build: 1,
-                greatestLiving: 0,
+                newestLiveBuild: 0,
                 as: .of("billing", role: .operator)
             )
         }

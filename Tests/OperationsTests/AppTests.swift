@@ -26,7 +26,7 @@ import Vocabulary
             items,
             of: app,
             build: build,
-            greatestLiving: 0,
+            newestLiveBuild: 0,
             as: worker
         ).value
     }
@@ -75,7 +75,7 @@ import Vocabulary
     {
         let both: [String: Value] = ["a": ["schedule": "@daily"], "b": ["schedule": "@daily"]]
         try await declare(both)
-        _ = try await shop.operations.removeJob("b", expecting: .anything, as: .editor)
+        _ = try await shop.operations.remove("b", expecting: .anything, as: .editor)
         try await declare(["b": ["schedule": "@daily"]], build: 2)
         #expect(try await shop.pause(of: "a")?.reason == "the code of billing no longer names it")
         try await declare(both, build: 3)

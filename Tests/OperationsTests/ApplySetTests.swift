@@ -156,7 +156,7 @@ extension ManifestKind {
         let operations = workshop.operations
         _ = try await operations.pause("a", reason: "disk", until: nil, as: .editor)
         try await workshop.make("b", ["shell": "true", "after": "a"])
-        _ = try await operations.replaceJob(
+        _ = try await operations.replace(
             "a",
             with: ["shell": "false"],
             expecting: .anything,

@@ -38,7 +38,7 @@ import Vocabulary
         }
         await old.store.restore(past: all)
         var found: [RunEvent] = []
-        var next: Backup.SkipPlace? = .init(job: nil)
+        var next: Backup.SkipCursor? = .init(job: nil)
         while let place = next {
             let page = try await backup.skips(at: place)
             found += page.skips
@@ -69,7 +69,7 @@ import Vocabulary
         try await old.make("a")
         let start = try await backup.begin().revision
         let first = try await backup.objects(after: nil, since: start)
-        _ = try await old.operations.putCalendar("days", [:], expecting: .absent, as: .editor)
+        _ = try await old.operations.put("days", [:], expecting: .absent, as: .editor)
         try await old.make(
             "b",
             ["shell": "true", "schedule": "0 * * * *", "calendar": ["except": ["days"]]]
@@ -116,7 +116,7 @@ import Vocabulary
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         for name in ["former", "own"] {
             try await old.make(name)
-            _ = try await old.operations.removeJob(name, expecting: .anything, as: .editor)
+            _ = try await old.operations.remove(name, expecting: .anything, as: .editor)
             if name == "former" { try await old.operations.removeTenant(as: root) }
         }
         let mark = try await backup.begin()

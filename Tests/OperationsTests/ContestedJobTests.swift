@@ -19,7 +19,7 @@ import Vocabulary
                     [["name": "nightly", "spec": ["schedule": .string("0 \(hour) * * *")]]],
                     of: "billing",
                     build: build,
-                    greatestLiving: build,
+                    newestLiveBuild: build,
                     as: .editor
                 )
                 let spec = try await shop.operations.editor.job("nightly", tenant: "acme").job.spec
@@ -71,7 +71,7 @@ import Vocabulary
             [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],
             of: "billing",
             build: 0,
-            greatestLiving: 0,
+            newestLiveBuild: 0,
             isOnlyWorker: isOnly,
             as: .editor
         )

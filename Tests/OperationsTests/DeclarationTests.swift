@@ -28,7 +28,7 @@ import Vocabulary
                     jobs.map { ["name": .string(String($0)), "spec": ["schedule": "@daily"]] },
                     of: "billing",
                     build: build,
-                    greatestLiving: living.map(\.build).max() ?? 0,
+                    newestLiveBuild: living.map(\.build).max() ?? 0,
                     as: worker
                 )
                 seen.formUnion(try await paused())
@@ -61,7 +61,7 @@ import Vocabulary
                 [["name": "a", "spec": spec]],
                 of: "billing",
                 build: build,
-                greatestLiving: build,
+                newestLiveBuild: build,
                 as: worker
             )
         }
@@ -128,7 +128,7 @@ import Vocabulary
 
     @Test func `do not bring back a job of the other that somebody has deleted`() async throws {
         try await run(("a", 1), ("b", 1))
-        _ = try await shop.operations.removeJob("a", expecting: .anything, as: .editor)
+        _ = try await shop.operations.remove("a", expecting: .anything, as: .editor)
         try await run(("b", 1), ("a", 1))
         #expect(try await shop.operations.jobs(in: "acme") { _ in true }.count == 1)
     }

@@ -16,7 +16,7 @@ import Vocabulary
             }
             return
                 try await operations
-                .replaceJob("a", with: other, expecting: expectation, as: .editor)
+                .replace("a", with: other, expecting: expectation, as: .editor)
         }
         let based = await #expect(throws: Problem.self) { try await replace(.versions([first])) }
         #expect(based?.kind == .changed)
@@ -45,11 +45,11 @@ import Vocabulary
     @Test func `are made once under one id`() async throws {
         let workshop = try Workshop()
         let once = Intent.change(RequestID("r1"))
-        let first = try await workshop.operations.addJob("a", other, as: .editor, once)
-        let again = try await workshop.operations.addJob("a", other, as: .editor, once)
+        let first = try await workshop.operations.add("a", other, as: .editor, once)
+        let again = try await workshop.operations.add("a", other, as: .editor, once)
         #expect(first.isNew && again.record == first.record)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.addJob("a", other, as: .editor)
+            try await workshop.operations.add("a", other, as: .editor)
         }
         #expect(problem?.kind == .nameTaken)
     }
@@ -58,13 +58,13 @@ import Vocabulary
         let workshop = try Workshop()
         let made = try await workshop.make("a")
         let words = workshop.fleet.words
-        let tried = try await workshop.operations.pause("a", reason: "x", as: .editor, .trial)
+        let tried = try await workshop.operations.pause("a", reason: "x", as: .editor, .dryRun)
         #expect(tried.version == Version(2))
-        _ = try await workshop.operations.removeJob("a", expecting: .present, as: .editor, .trial)
+        _ = try await workshop.operations.remove("a", expecting: .present, as: .editor, .dryRun)
         #expect(try await workshop.operations.editor.record(made.key) == made)
         #expect(workshop.fleet.words == words)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.addJob("b", ["shel": "true"], as: .editor, .trial)
+            try await workshop.operations.add("b", ["shel": "true"], as: .editor, .dryRun)
         }
         #expect(problem?.faults.first?.pointer == "#/spec/shel")
     }
@@ -74,7 +74,7 @@ import Vocabulary
         let key = ObjectKey(tenant: "acme", kind: .job, name: "a")
         func replace(_ expectation: ObjectExpectation) async throws(Problem) -> WrittenObject {
             try await workshop.operations
-                .replaceJob("a", with: other, expecting: expectation, as: .editor)
+                .replace("a", with: other, expecting: expectation, as: .editor)
         }
         let lacking = await #expect(throws: Problem.self) { try await replace(.present) }
         #expect(lacking == .lacking(key))
@@ -89,7 +89,7 @@ import Vocabulary
     @Test func `come with a word to the nodes`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        _ = try await workshop.operations.removeJob("a", expecting: .anything, as: .editor)
+        _ = try await workshop.operations.remove("a", expecting: .anything, as: .editor)
         #expect(workshop.fleet.words == ["changed a", "changed a"])
     }
 }

@@ -36,15 +36,15 @@ import Vocabulary
         let name = tenant == "*" ? "acme" : tenant
         let caller = Caller(name: "root", tenant: name, role: .admin, clusterRole: .admin)
         let patch = Value.object([tenant == "*" ? "cluster_role" : "role": role])
-        return try await operations.setUser("ada", .init(checking: patch), as: caller)
+        return try await operations.update("ada", .init(checking: patch), as: caller)
     }
 
     @Test func `that is beyond a tenant's admin sends them to an admin of the cluster`()
         async throws
     {
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: local)
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: local)
         let wider = await #expect(throws: Problem.self) {
-            try await operations.setUser(
+            try await operations.update(
                 "ada",
                 .init(checking: ["cluster_role": "admin"]),
                 as: local
@@ -66,7 +66,7 @@ import Vocabulary
         tenant: String
     ) async throws {
         let accounts = operations.accounts
-        let code = try await operations.addUser(.init(checking: ["name": "ada"]), as: local).code
+        let code = try await operations.add(.init(checking: ["name": "ada"]), as: local).code
         let session = try await accounts.signIn(
             ada,
             code: code,
@@ -81,11 +81,11 @@ import Vocabulary
         )
         _ = try await accounts.signIn(ada, password: "changed by li", browser: "")
         let kept = try await operations.link(forUser: "ada", as: local)
-        #expect(try await setRole("admin", in: "acme").ended == [])
+        #expect(try await setRole("admin", in: "acme").revoked == [])
         #expect(try await login().sessions.count == 2)
 
         let changed = try await setRole("reader", in: tenant)
-        #expect(changed.ended == ["password", "link", "sessions"])
+        #expect(changed.revoked == ["password", "link", "sessions"])
         #expect(try await login().sessions.isEmpty)
         #expect(try await login().password == nil)
         await #expect(throws: Problem.self) { try await accounts.code(kept.text) }
@@ -95,24 +95,24 @@ import Vocabulary
             password: nil,
             browser: ""
         )
-        #expect(try await setRole("admin", in: "*").ended == [])
+        #expect(try await setRole("admin", in: "*").revoked == [])
     }
 
     @Test func `keeps what came from an admin of the cluster`() async throws {
         let accounts = operations.accounts
-        let code = try await operations.addUser(.init(checking: ["name": "ada"]), as: root).code
+        let code = try await operations.add(.init(checking: ["name": "ada"]), as: root).code
         let own = try await accounts.signIn(ada, code: code, password: "chosen by ada", browser: "")
         let link = try await operations.link(forUser: "ada", as: local)
         _ = try await accounts.signIn(ada, code: link, password: nil, browser: "")
         let changed = try await setRole("admin", in: "*")
-        #expect(changed.ended == ["sessions"] && changed.code == nil)
+        #expect(changed.revoked == ["sessions"] && changed.code == nil)
         #expect(try await login().sessions.map(\.id) == [own.id])
         #expect(try await login().password != nil)
     }
 
     @Test func `of release 0.2.0 ends with every right that may be new to its issuer`() async throws
     {
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: root)
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: root)
         let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
             ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),
             ("reader", "bank", false), ("reader", "*", true), ("admin", "*", true),
@@ -120,18 +120,18 @@ import Vocabulary
         ]
         for step in steps {
             try await storeOldLogin()
-            let ended = try await setRole(step.role, in: step.tenant).ended
+            let ended = try await setRole(step.role, in: step.tenant).revoked
             #expect(ended == (step.isEnded ? ["password", "link", "sessions"] : []), "\(step)")
         }
     }
 
     @Test func `gives a former tenant's admin no way into the next of that name`() async throws {
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: local)
-        let changed = try await operations.setUser(
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: local)
+        let changed = try await operations.update(
             "ada",
             .init(checking: ["role": .null]),
             as: local
         )
-        #expect(changed.ended == ["link"] && changed.code == nil)
+        #expect(changed.revoked == ["link"] && changed.code == nil)
     }
 }

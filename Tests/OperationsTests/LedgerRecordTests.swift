@@ -14,7 +14,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
 
 @Suite struct `The stored record` {
     private func notifier(_ stored: String) -> String {
-        String(decoding: NotifierRecord(Array(stored.utf8)).bytes(turn: "t"), as: UTF8.self)
+        String(decoding: NotifierRecord(Array(stored.utf8)).bytes(nonce: "t"), as: UTF8.self)
     }
 
     @Test func `of the notifier keeps paces and omissions as they are`() {
@@ -25,10 +25,10 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             """#
         #expect(notifier(stored) == stored)
         let record = NotifierRecord(Array(stored.utf8))
-        #expect(record.node == "n1" && record.worked == second(2) && record.paces.count == 2)
-        #expect(record.place.position == EventPosition(epoch: 3, commit: 7))
-        #expect(record.place.readUntil == second(1))
-        let troubles = record.troubles(since: .epoch, at: second(4))
+        #expect(record.node == "n1" && record.lastActive == second(2) && record.sendRates.count == 2)
+        #expect(record.checkpoint.position == EventPosition(epoch: 3, commit: 7))
+        #expect(record.checkpoint.readUntil == second(1))
+        let troubles = record.incidents(since: .epoch, at: second(4))
         #expect(troubles.map(\.tenant) == ["shop"] && troubles.map(\.what.text) == ["w"])
     }
 
@@ -43,7 +43,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         for stored in [least, odd, "", "[]"] { #expect(notifier(stored) == least) }
         for (epoch, read) in [("null", 0), ("-1", 0), ("5000000000", UInt32.max)] {
             let record = NotifierRecord(Array(#"{"commit":7,"epoch":\#(epoch)}"#.utf8))
-            #expect(record.place.position == EventPosition(epoch: read, commit: 7))
+            #expect(record.checkpoint.position == EventPosition(epoch: read, commit: 7))
         }
     }
 
@@ -114,11 +114,11 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         var state = PingState(nil)
         #expect(text(state.value) == "{}")
         #expect(PingState(["ended": 1, "down": "true", "rid": 2, "more": 1]) == state)
-        _ = state.hear(.failure("why"), id: "a", body: "", at: second(1))
+        _ = state.record(.failure("why"), id: "a", body: "", at: second(1))
         let failed = #"{"down":true,"ended":"1970-01-01T00:00:01Z","last":"a false"}"#
         #expect(text(state.value) == failed)
         #expect(PingState(try parsed(failed)) == state)
-        _ = state.hear(.start, id: "b", body: "x", at: second(2))
+        _ = state.record(.start, id: "b", body: "x", at: second(2))
         let started = #"""
             {"down":true,"ended":"1970-01-01T00:00:01Z","rid":"b",\#
             "started":"1970-01-01T00:00:02Z","text":"x\n"}

@@ -22,7 +22,7 @@ import Vocabulary
         let workshop = try Workshop()
         let manifests = [job("a", ["calendar": ["except": ["days"]]]), calendar]
         let before = await workshop.store.pulse().head.revision
-        let tried = try await workshop.operations.apply(manifests, as: .editor, .trial)
+        let tried = try await workshop.operations.apply(manifests, as: .editor, .dryRun)
         #expect(await workshop.store.pulse().head.revision == before)
         let applied = try await workshop.operations.apply(manifests, as: .editor)
         #expect(actions(applied) == ["a: create", "days: create"])

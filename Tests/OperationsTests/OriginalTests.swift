@@ -13,7 +13,7 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func adopt(_ document: Value) async throws {
-        _ = try await operations.adopt("pay", ["shell": "true"], original: document, as: .editor)
+        _ = try await operations.putForeignJob("pay", ["shell": "true"], original: document, as: .editor)
     }
 
     private func document() async throws -> Value? {
@@ -27,12 +27,12 @@ import Vocabulary
         _ = try await operations.apply([edit], as: .editor)
         #expect(try await document() == ["owner": "li"])
         if way == "Rota's API" {
-            _ = try await operations.removeJob("pay", expecting: .anything, as: .editor)
+            _ = try await operations.remove("pay", expecting: .anything, as: .editor)
         } else if way == "pruning" {
             let other = edit.with(["name": "other"])
             _ = try await operations.apply([other], pruning: [.job], as: .editor)
         } else {
-            try await operations.removeAdopted(try await operations.editor.record(key), as: .editor)
+            try await operations.removeForeignJob(try await operations.editor.record(key), as: .editor)
         }
         #expect(try await document() == Value?.none)
     }

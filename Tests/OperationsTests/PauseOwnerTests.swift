@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     private func post(disabled: Bool) async throws {
-        _ = try await shop.operations.adopt(
+        _ = try await shop.operations.putForeignJob(
             "pay",
             ["shell": "true"],
             replacing: ["shell"],

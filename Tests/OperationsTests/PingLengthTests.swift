@@ -14,11 +14,11 @@ import Vocabulary
         length: String?
     ) {
         var state = PingState(nil)
-        _ = state.hear(.start, id: "a", body: "", at: .epoch)
-        let down = state.hear(.silence("down"), id: "", body: "", at: Instant(unixSeconds: 3_600))
+        _ = state.record(.start, id: "a", body: "", at: .epoch)
+        let down = state.record(.silence("down"), id: "", body: "", at: Instant(unixSeconds: 3_600))
         #expect(down?[PingTask.lengthInput] == nil && state.started == nil)
         state = PingState(state.value)
-        let inputs = state.hear(.exit(0), id: id, body: "", at: Instant(unixSeconds: end))
+        let inputs = state.record(.exit(0), id: id, body: "", at: Instant(unixSeconds: end))
         #expect(inputs?[PingTask.lengthInput] == length)
     }
 }

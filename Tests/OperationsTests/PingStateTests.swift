@@ -15,7 +15,7 @@ import Vocabulary
         _ body: String = ""
     ) -> [String: String]? {
         defer { state = PingState(state.value) }
-        return state.hear(
+        return state.record(
             signal,
             id: id,
             body: body,
@@ -29,7 +29,7 @@ import Vocabulary
             Pause(reason: "", since: .epoch, until: Instant(unixSeconds: $0 * 3_600))
         }
         let job = Job(spec: JobSpec(task: .ping(PingTask())), pause: pause)
-        return state.silence(
+        return state.downReason(
             PingTask(),
             of: job,
             zones: ZoneCatalog { _ in nil },
@@ -52,11 +52,11 @@ import Vocabulary
         var job = Job(spec: JobSpec(task: .ping(PingTask())))
         let zones = ZoneCatalog { _ in nil }
         job.plannedPauses = [Pause(reason: "", since: at(24), until: at(30))]
-        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(54)) == nil)
-        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(56)) != nil)
+        #expect(state.downReason(PingTask(), of: job, zones: zones, at: at(54)) == nil)
+        #expect(state.downReason(PingTask(), of: job, zones: zones, at: at(56)) != nil)
         // One that begins after the grace excuses nothing.
         job.plannedPauses = [Pause(reason: "", since: at(28), until: at(30))]
-        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(27)) != nil)
+        #expect(state.downReason(PingTask(), of: job, zones: zones, at: at(27)) != nil)
     }
 
     @Test mutating func `is down if a start has no end of its own within the grace`() {

@@ -30,11 +30,11 @@ extension Workshop {
         case .pools: try await apply(.pool, name, ["limit": 1])
         case .secrets: try await apply(.secret, name, ["value": "hunter2"])
         case .users:
-            _ = try await operations.addUser(.init(checking: ["name": .string(name)]), as: admin)
+            _ = try await operations.add(.init(checking: ["name": .string(name)]), as: admin)
         case .messages: try await send(key: name)
         case .tokens:
             let scope = TokenScope(name: name, tenant: "acme", role: .reader)
-            _ = try await operations.createToken(scope, as: admin)
+            _ = try await operations.create(scope, as: admin)
         }
         return true
     }
@@ -58,21 +58,21 @@ extension Workshop {
     func `hold for every kind`(quota: Quota) async throws {
         let before = try await operations.editor.use(of: quota, in: "acme")
         let limit = before + (quota == .logBytes ? 100 << 20 : 1)
-        try await operations.setTenant(["quotas": [quota.rawValue: .of(limit)]], as: admin)
+        try await operations.update(["quotas": [quota.rawValue: .of(limit)]], as: admin)
         #expect(try await workshop.add("first", under: quota))
         let problem = await #expect(throws: Problem.self) {
             try await workshop.add("second", under: quota)
         }
         #expect(problem?.extra["quota"] == .string(quota.rawValue))
         #expect(try await operations.editor.use(of: quota, in: "acme") == limit)
-        try await operations.setTenant(["quotas": [quota.rawValue: .null]], as: admin)
+        try await operations.update(["quotas": [quota.rawValue: .null]], as: admin)
         #expect(try await workshop.add("second", under: quota))
     }
 
     @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
         // So that the tenant is over its quota, and not only at it.
         try await workshop.apply(.channel, "spare", channel)
-        try await operations.setTenant(["quotas": ["channels": 1]], as: admin)
+        try await operations.update(["quotas": ["channels": 1]], as: admin)
         try await workshop.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
         let manifests: [Value] = [
             ["kind": "calendar", "name": "days", "spec": ["weekdays": ["mon"]]],
@@ -86,7 +86,7 @@ extension Workshop {
 
     @Test func `count messages for an hour, each once, and all of a request or none`() async throws
     {
-        try await operations.setTenant(["quotas": ["messages": 2]], as: admin)
+        try await operations.update(["quotas": ["messages": 2]], as: admin)
         for _ in 1...3 { try await workshop.send(key: "same") }
         let two = ["ada@example.com", "bob@example.com"]
         await #expect(throws: Problem.self) { try await workshop.send(key: "two", to: two) }
@@ -97,7 +97,7 @@ extension Workshop {
 
     @Test(arguments: [0, 10])
     func `count a mailing once that the store has interrupted`(stored: Int) async throws {
-        try await operations.setTenant(["quotas": ["messages": 30]], as: admin)
+        try await operations.update(["quotas": ["messages": 30]], as: admin)
         let now = workshop.clock.now
         let mailing = (0..<25).map { number in
             Message(
@@ -121,25 +121,25 @@ extension Workshop {
     }
 
     @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
-        try await operations.setTenant(["quotas": ["jobs": 3, "pools": 4]], as: admin)
+        try await operations.update(["quotas": ["jobs": 3, "pools": 4]], as: admin)
         let stored = try await Ledger(workshop.store).value("tenant/acme")
         #expect(stored?["quotas"] == ["jobs": 3])
         #expect(try await operations.editor.tenant("acme").quotas == [.jobs: 3, .pools: 4])
     }
 
     @Test func `are refused while a member would not obey them`() async throws {
-        try await operations.setTenant(["quotas": ["pools": 4]], as: admin)
+        try await operations.update(["quotas": ["pools": 4]], as: admin)
         workshop.fleet.outdated.withLock { $0 = [NodeName("m2")] }
         let problem = await #expect(throws: Problem.self) {
-            try await operations.setTenant(["quotas": ["channels": 1]], as: admin)
+            try await operations.update(["quotas": ["channels": 1]], as: admin)
         }
         #expect(problem?.detail == "The release of m2 knows no quota of channels.")
-        try await operations.setTenant(["quotas": ["jobs": 1]], as: admin)
+        try await operations.update(["quotas": ["jobs": 1]], as: admin)
     }
 
     @Test(arguments: TenantLimit.allCases)
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
-        try await operations.setTenant(["quotas": ["jobs": 9]], as: admin)
+        try await operations.update(["quotas": ["jobs": 9]], as: admin)
         let now = workshop.clock.now
         let times = #""seen":"\#(now)","heard":"\#(now)""#
         let end = #""until":"2030-01-01T00:00:00Z""#
@@ -160,18 +160,18 @@ extension Workshop {
             case .silences:
                 _ = try await operations.silence(name, for: .seconds(60), reason: "", as: caller)
             case .windows:
-                _ = try await operations.addJob(name, ["shell": "true"], as: caller)
+                _ = try await operations.add(name, ["shell": "true"], as: caller)
                 var request = WindowRequest()
                 request.jobs = [name]
                 request.until = now.advanced(by: .seconds(60))
-                _ = try await operations.addWindow(request, as: caller)
+                _ = try await operations.add(request, as: caller)
             case .drains: try await operations.setDrained(true, host: name, as: caller)
             case .apps:
                 _ = try await operations.declare(
                     [],
                     of: name,
                     build: 0,
-                    greatestLiving: 0,
+                    newestLiveBuild: 0,
                     as: caller
                 )
             case .executors:
@@ -191,7 +191,7 @@ extension Workshop {
 
     @Test func `give a new app the place of one that is silent and has no jobs`() async throws {
         func declare(_ app: String, _ jobs: [Value] = []) async throws {
-            _ = try await operations.declare(jobs, of: app, build: 0, greatestLiving: 0, as: admin)
+            _ = try await operations.declare(jobs, of: app, build: 0, newestLiveBuild: 0, as: admin)
         }
         try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
         try await declare("gone")
@@ -271,7 +271,7 @@ extension Workshop {
     @Test func `bound what is kept of another scheduler's document`() async throws {
         func adopt(bytes: Int) async throws {
             let original: Value = ["notes": .string(String(repeating: "x", count: bytes))]
-            _ = try await operations.adopt(
+            _ = try await operations.putForeignJob(
                 "j\(bytes)",
                 ["shell": "true"],
                 original: original,
@@ -286,16 +286,16 @@ extension Workshop {
     @Test func `name a notifier that records nothing, and to each its own omissions`() async throws
     {
         func concerned(_ tenant: String?) async throws -> [String?] {
-            try await operations.notifierTroubles(of: tenant).map(\.tenant)
+            try await operations.notifierIncidents(of: tenant).map(\.tenant)
         }
         #expect(try await concerned("acme") == [])
         workshop.clock.advance(by: .seconds(31))
         #expect(try await concerned("acme") == [nil])
         var record = NotifierRecord(nil)
         record.node = "n1"
-        record.worked = workshop.clock.now
-        record.note(omission: .relaying("something"), in: "other", at: workshop.clock.now)
-        try await workshop.store.post([.put(MessageKeys.notifier, record.bytes(turn: "1"))])
+        record.lastActive = workshop.clock.now
+        record.record(failure: .relaying("something"), in: "other", at: workshop.clock.now)
+        try await workshop.store.post([.put(MessageKeys.notifier, record.bytes(nonce: "1"))])
         #expect(try await concerned("acme") == [])
         #expect(try await concerned(nil) == ["other"])
         workshop.clock.advance(by: .seconds(3_600))

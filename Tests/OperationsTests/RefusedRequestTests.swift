@@ -11,7 +11,7 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func refuse(_ source: RefusedRequests.Source, for subject: String) {
-        operations.note(Refusals.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
+        operations.recordRefusal(Refusals.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
     }
 
     @Test func `are listed for any number of jobs`() async throws {
@@ -30,7 +30,7 @@ import Vocabulary
 
     @Test func `count once although the store's answer was lost`() async throws {
         refuse(.ping, for: "a")
-        try await operations.save(operations.refusals.due())
+        try await operations.save(operations.rejectionTally.pendingBatches())
         refuse(.ping, for: "a")
         for _ in 1...3 { try await operations.saveRefusals() }
         #expect(try await operations.listedRefusals().map(\.count) == [2])
@@ -47,7 +47,7 @@ import Vocabulary
         #expect(try await kept() == RefusedRequests.Source.allCases)
         shop.clock.advance(by: .seconds(8 * 86_400))
         #expect(try await kept() == [.webhook, .ping, .declaration])
-        _ = try await operations.removeJob("a", expecting: .anything, as: .editor)
+        _ = try await operations.remove("a", expecting: .anything, as: .editor)
         #expect(try await kept() == [.declaration])
     }
 
@@ -58,7 +58,7 @@ import Vocabulary
                 [],
                 of: "a",
                 build: build,
-                greatestLiving: 0,
+                newestLiveBuild: 0,
                 as: .editor
             )
         }

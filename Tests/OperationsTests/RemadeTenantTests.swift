@@ -14,7 +14,7 @@ import Vocabulary
     init() async throws {
         shop = try Workshop()
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        try await shop.operations.setTenant([:], as: root)
+        try await shop.operations.update([:], as: root)
         try await shop.operations.removeTenant(as: root)
     }
 
@@ -22,22 +22,22 @@ import Vocabulary
         let operations = shop.operations
         let token = TokenScope(name: "ci", tenant: "bank", role: .reader)
         let ways: [() async throws -> Void] = [
-            { try await operations.setTenant([:], as: root) },
-            { _ = try await operations.addJob("a", ["shell": "true"], as: root) },
-            { _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: root) },
-            { _ = try await operations.createToken(token, as: root) },
+            { try await operations.update([:], as: root) },
+            { _ = try await operations.add("a", ["shell": "true"], as: root) },
+            { _ = try await operations.add(.init(checking: ["name": "ada"]), as: root) },
+            { _ = try await operations.create(token, as: root) },
         ]
         for way in ways {
             let problem = await #expect(throws: Problem.self) { try await way() }
             #expect(problem?.kind == .conflict && problem?.hint.hasPrefix("Update n2 ") == true)
         }
-        #expect(try await operations.tenants() == ["default"])
+        #expect(try await operations.list() == ["default"])
         shop.fleet.outdated.withLock { $0 = [] }
         for way in ways { try await way() }
     }
 
     @Test func `keeps nobody from signing in to another`() async throws {
-        var ada = ProvidedUser(subject: "s1", name: "ada")
+        var ada = ProviderUser(subject: "s1", name: "ada")
         ada.roles = ["bank": .reader, "acme": .editor]
         let accounts = shop.operations.accounts
         #expect(try await accounts.signIn(root.source, provided: ada, browser: "") != nil)

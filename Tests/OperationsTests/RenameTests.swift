@@ -68,7 +68,7 @@ import Vocabulary
             var window = WindowRequest()
             window.jobs = ["a"]
             window.until = Workshop.start.advanced(by: .seconds(7_200))
-            _ = try await operations.addWindow(window, as: .editor, .once)
+            _ = try await operations.add(window, as: .editor, .once)
         case _:
             var worker = Caller(name: "billing", tenant: "acme", role: .worker)
             worker.app = "billing"
@@ -77,7 +77,7 @@ import Vocabulary
                 jobs,
                 of: "billing",
                 build: 1,
-                greatestLiving: 1,
+                newestLiveBuild: 1,
                 as: worker
             )
         }
@@ -94,7 +94,7 @@ import Vocabulary
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a*"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
         _ = try await operations.apply([ManifestKind.channel.sample("ops"), policy], as: .editor)
-        let trial = try await operations.renameJob("a", to: "b", as: .editor, .trial)
+        let trial = try await operations.renameJob("a", to: "b", as: .editor, .dryRun)
         let codes = ["rename-address-changes", "rename-leaves-policy", "rename-leaves-records"]
         #expect(trial.warnings.map(\.code) == codes)
         #expect(try await job("a").record == before)
@@ -120,7 +120,7 @@ import Vocabulary
             "due starts": store.dueTriggers(perJob: 1).map(\.name),
         ]
         for (read, keys) in table { #expect(Set((keys ?? []).map(\.name)) == ["b"], "\(read)") }
-        _ = try await operations.removeJob("b", expecting: .anything, as: .editor)
+        _ = try await operations.remove("b", expecting: .anything, as: .editor)
         #expect(try await store.run(run)?.name.name == "b")
     }
 
@@ -134,7 +134,7 @@ import Vocabulary
     }
 
     @Test func `keeps its former name and the fields that its client sent in vain`() async throws {
-        let old = try await operations.adopt("a", Self.spec, leftOut: ["glue"], as: .editor).record
+        let old = try await operations.putForeignJob("a", Self.spec, leftOut: ["glue"], as: .editor).record
         let new = try await operations.renameJob("a", to: "b", as: .editor).record
         #expect(try await operations.clientWarnings(of: old.key).isEmpty)
         #expect(try await operations.clientWarnings(of: new.key).count == 1)

@@ -83,7 +83,7 @@ import Vocabulary
         try await operations.enforceDrainDeadlines()
         let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
         #expect(again.key.instant == asked.key.instant)
-        let answered = try await operations.answer(asked.run, approving: true, reason: "", as: ada)
+        let answered = try await operations.decideApproval(asked.run, approving: true, reason: "", as: ada)
         #expect(answered.id == again.run && answered.state == .succeeded)
     }
 

@@ -44,7 +44,7 @@ import Vocabulary
         #expect(open?.kind == .conflict)
         try await workshop.finish(claimed, as: .succeeded)
         #expect(try await retry().key.job == claimed.grant.key.job)
-        _ = try await operations.removeJob("a", expecting: .present, as: .editor)
+        _ = try await operations.remove("a", expecting: .present, as: .editor)
         try await workshop.make("a")
         let gone = await #expect(throws: Problem.self) { try await retry() }
         #expect(gone?.kind == .conflict)
@@ -95,7 +95,7 @@ import Vocabulary
             from: Workshop.start.advanced(by: .zero - hours),
             to: Workshop.start
         )
-        let tried = try await operations.backfill("a", options, as: .editor, .trial)
+        let tried = try await operations.backfill("a", options, as: .editor, .dryRun)
         #expect(tried.items.map(\.verdict) == Array(repeating: .starts, count: 5))
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).isEmpty)
         let once = Intent.change(RequestID("r1"))

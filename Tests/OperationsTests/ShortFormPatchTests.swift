@@ -47,7 +47,7 @@ import Vocabulary
         let operations = try Workshop().operations
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
         for retries in [3, ["backoff": "5s"]] as [Value] {
-            try await operations.setTenant(["defaults": ["retries": retries]], as: admin)
+            try await operations.update(["defaults": ["retries": retries]], as: admin)
         }
         let defaults = try await operations.editor.tenant("acme").value["defaults"]
         #expect(defaults == ["retries": ["limit": 3, "backoff": "5s"]])

@@ -22,7 +22,7 @@ private struct Furnisher {
         switch kind {
         case .job: try await apply(kind, "plain", ["shell": "true"])
         case .calendar:
-            _ = try await operations.putCalendar("days", [:], expecting: .absent, as: admin)
+            _ = try await operations.put("days", [:], expecting: .absent, as: admin)
         case .channel: try await apply(kind, "ops", ["type": "sendmail", "to": "ada"])
         case .template: try await apply(kind, "short", ["text": "x"])
         case .pool: try await apply(kind, "db", ["limit": 2, "rate": "100/s"])
@@ -32,7 +32,7 @@ private struct Furnisher {
             try await apply(kind, "all", ["when": "lost", "channel": "ops"])
         case .token:
             let scope = TokenScope(name: "ci", tenant: tenant, role: .reader)
-            _ = try await operations.createToken(scope, as: admin)
+            _ = try await operations.create(scope, as: admin)
         case .node, .member, .keyring: #expect(kind.owner == .cluster)
         }
     }
@@ -55,9 +55,9 @@ private struct Furnisher {
             let job = try await operations.editor.job("beat", tenant: tenant).record
             try await operations.ping(job, .start, id: "", body: "", as: admin)
         case .origin:
-            _ = try await operations.adopt("taken", ["shell": "true"], original: [:], as: admin)
+            _ = try await operations.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
         case .totals:
-            try await operations.setTenant(["quotas": ["starts": 9, "jobs": 99]], as: admin)
+            try await operations.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
             try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
             try await apply(.job, "next", ["shell": "true", "after": "pooled"])
             _ = try await run("pooled")
@@ -84,7 +84,7 @@ private struct Furnisher {
             try await operations.apps.save(ExecutorGroup(), of: "x", as: editor)
         case .executorGroups: _ = try await operations.apps.numbers(of: ["x": 1], in: tenant)
         case .version: try await apply(.job, "plain", ["shell": "false"])
-        case .laterQuotas: try await operations.setTenant(["quotas": ["messages": 99]], as: admin)
+        case .laterQuotas: try await operations.update(["quotas": ["messages": 99]], as: admin)
         // These come with the others.
         case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolRate, .poolPace,
             .poolUse, .workerSets,
@@ -104,7 +104,7 @@ private struct Furnisher {
             jobs,
             of: "billing",
             build: 1,
-            greatestLiving: 1,
+            newestLiveBuild: 1,
             as: admin
         )
     }
@@ -117,7 +117,7 @@ private struct Furnisher {
     /// Deletes what keeps a tenant from being removed.
     func deleteWork() async throws {
         for (job, _) in try await operations.jobs(in: tenant, where: { _ in true }) {
-            _ = try await operations.removeJob(job.key.name, expecting: .anything, as: admin)
+            _ = try await operations.remove(job.key.name, expecting: .anything, as: admin)
         }
         for calendar in try await operations.tenancy.objects(of: .calendar, ownedBy: tenant) {
             _ = try await operations.editor.change(
@@ -127,7 +127,7 @@ private struct Furnisher {
             )
         }
         for token in try await operations.tenancy.objects(of: .token, ownedBy: tenant) {
-            _ = try await operations.removeToken(TokenScope.id(of: token.key.name), as: admin)
+            _ = try await operations.remove(TokenScope.id(of: token.key.name), as: admin)
         }
     }
 
@@ -203,7 +203,7 @@ extension Workshop {
         #expect(Set(left.keys).symmetricDifference(entries.keys) == [])
         #expect(left == entries)
         #expect(try await shop.objects() == objects)
-        #expect(try await operations.tenants() == ["acm", "acme/eu", "acme2", "default"])
+        #expect(try await operations.list() == ["acm", "acme/eu", "acme2", "default"])
     }
 
     @Test(
@@ -221,7 +221,7 @@ extension Workshop {
 
     @Test func `names all that is in its way at once`() async throws {
         for kind in [ObjectKind.job, .calendar, .token] { try await acme.add(kind) }
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: acme.admin)
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: acme.admin)
         _ = try await shop.claim(try await operations.start("plain", as: acme.admin))
         let problem = try #require(await refusal())
         #expect(
@@ -234,7 +234,7 @@ extension Workshop {
     @Test func `leaves the standard tenant its channels, since that one stays`() async throws {
         let standard = Furnisher(shop: shop, tenant: "default")
         try await standard.add(ObjectKind.policy)
-        try await operations.setTenant(["quotas": ["jobs": 9]], as: standard.admin)
+        try await operations.update(["quotas": ["jobs": 9]], as: standard.admin)
         let objects = try await shop.objects()
         try await operations.removeTenant(as: standard.admin)
         #expect(try await shop.objects() == objects && objects.count == 2)
@@ -242,15 +242,15 @@ extension Workshop {
     }
 
     @Test func `takes what the notifier has noted of it, and of no other`() async throws {
-        try await operations.setTenant([:], as: acme.admin)
+        try await operations.update([:], as: acme.admin)
         var record = NotifierRecord(nil)
         for tenant in ["acme", "bank"] {
-            record.note(omission: .relaying("a job"), in: tenant, at: .epoch)
+            record.record(failure: .relaying("a job"), in: tenant, at: .epoch)
         }
-        try await shop.store.post([.put(MessageKeys.notifier, record.bytes(turn: "1"))])
+        try await shop.store.post([.put(MessageKeys.notifier, record.bytes(nonce: "1"))])
         try await operations.removeTenant(as: acme.admin)
         let left = NotifierRecord(try await shop.store.ledger(MessageKeys.notifier))
-        #expect(left.troubles(since: .epoch, at: .epoch).map(\.tenant) == ["bank"])
+        #expect(left.incidents(since: .epoch, at: .epoch).map(\.tenant) == ["bank"])
     }
 
     @Test func `waits for the last run of a deleted job`() async throws {
@@ -265,18 +265,18 @@ extension Workshop {
 
     @Test(arguments: ObjectKind.allCases.filter { $0.owner != .cluster })
     func `notices what somebody adds meanwhile`(kind: ObjectKind) async throws {
-        try await operations.setTenant([:], as: acme.admin)
+        try await operations.update([:], as: acme.admin)
         shop.clock.interrupt { [acme] in try? await acme.add(kind) }
         let isRemoved = (try? await operations.removeTenant(as: acme.admin)) != nil
         #expect(isRemoved == (kind.owner == .tenantSupporting))
         #expect(try await shop.objects().map(\.key.kind) == (isRemoved ? [] : [kind]))
-        #expect(try await operations.tenants().contains("acme") == !isRemoved)
+        #expect(try await operations.list().contains("acme") == !isRemoved)
     }
 
     @Test func `notices a user who is added meanwhile`() async throws {
-        try await operations.setTenant([:], as: acme.admin)
+        try await operations.update([:], as: acme.admin)
         shop.clock.interrupt { [operations, acme] in
-            _ = try? await operations.addUser(.init(checking: ["name": "ada"]), as: acme.admin)
+            _ = try? await operations.add(.init(checking: ["name": "ada"]), as: acme.admin)
         }
         #expect(await refusal()?.detail == "Tenant acme still has users.")
     }
@@ -294,7 +294,7 @@ extension Workshop {
         try await acme.deleteWork()
         try await operations.beginRemovingTenant(as: acme.admin)
         #expect(try await shop.objects() == [])
-        #expect(try await operations.tenants() == ["default"])
+        #expect(try await operations.list() == ["default"])
         #expect(try await !shop.entries().isEmpty)
         var expected: [String] = []
         switch finisher {
@@ -355,7 +355,7 @@ extension Workshop {
         }
         #expect(try await operations.versions(of: "new", as: newcomer).items.count == 2)
         for (caller, subjects) in [(newcomer, ["new"]), (acme.admin, ["acme", "new", "old"])] {
-            let page = try await operations.audit(AuditQuestion(), as: caller)
+            let page = try await operations.list(AuditFilter(), as: caller)
             #expect(Set(page.items.map(\.entry.subject)).sorted() == subjects)
         }
     }
@@ -363,7 +363,7 @@ extension Workshop {
     @Test func `reaches what an older release has left of it`() async throws {
         try await acme.add(ObjectKind.channel)
         try await shop.store.post([.remove(LedgerKind.addition.key("acme"))])
-        #expect(try await operations.tenants() == ["acme", "default"])
+        #expect(try await operations.list() == ["acme", "default"])
         _ = try await operations.remove(
             .channel,
             "ops",

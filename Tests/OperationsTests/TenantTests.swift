@@ -10,13 +10,13 @@ import Vocabulary
 
     @Test func `gets no more jobs than its quota, however many ask at once`() async throws {
         let workshop = try Workshop()
-        try await workshop.operations.setTenant(["quotas": ["jobs": 3]], as: admin)
+        try await workshop.operations.update(["quotas": ["jobs": 3]], as: admin)
         await withDiscardingTaskGroup { group in
             for number in 1...12 { group.addTask { _ = try? await workshop.make("j\(number)") } }
         }
         let problem = await #expect(throws: Problem.self) { try await workshop.make("more") }
         #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
-        try await workshop.operations.setTenant(["quotas": ["jobs": 0]], as: admin)
+        try await workshop.operations.update(["quotas": ["jobs": 0]], as: admin)
         _ = try await workshop.operations.apply(
             [["name": "only", "spec": ["shell": "true"]]],
             pruning: [.job],
@@ -29,8 +29,8 @@ import Vocabulary
         let (operations, scope) = (
             workshop.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
         )
-        try await operations.setTenant(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
-        _ = try await (workshop.make("a"), operations.createToken(scope, as: admin))
+        try await operations.update(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
+        _ = try await (workshop.make("a"), operations.create(scope, as: admin))
         let logs = await #expect(throws: Problem.self) {
             try await operations.patchJob(
                 "a",
@@ -40,7 +40,7 @@ import Vocabulary
             )
         }
         let tokens = await #expect(throws: Problem.self) {
-            try await operations.createToken(scope, as: admin)
+            try await operations.create(scope, as: admin)
         }
         #expect([logs, tokens].map { $0?.extra["quota"] } == ["log_bytes", "tokens"])
     }
@@ -49,9 +49,9 @@ import Vocabulary
         let workshop = try Workshop()
         try await workshop.make("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
-            try await workshop.operations.setTenant(["defaults": ["time_zone": "Mars"]], as: admin)
+            try await workshop.operations.update(["defaults": ["time_zone": "Mars"]], as: admin)
         }
-        try await workshop.operations.setTenant(
+        try await workshop.operations.update(
             ["defaults": ["time_zone": "Asia/Tokyo"]],
             as: admin
         )
@@ -93,14 +93,14 @@ import Vocabulary
             try await workshop.claim(try await operations.start("a", as: .editor)).grant.run,
             as: .editor
         )
-        _ = try await operations.removeJob("a", expecting: .anything, as: .editor, .trial)
-        _ = try await operations.removeJob("a", expecting: .anything, as: .editor)
+        _ = try await operations.remove("a", expecting: .anything, as: .editor, .dryRun)
+        _ = try await operations.remove("a", expecting: .anything, as: .editor)
         _ = try await operations.rollBack("a", to: "4", as: .editor)
         #expect(try await workshop.pause(of: "a") != nil)
-        var (question, told) = (AuditQuestion(), [AuditEntry]())
+        var (question, told) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {
-            let page = try await operations.audit(question, as: admin)
+            let page = try await operations.list(question, as: admin)
             (told, question.before) = (page.items.reversed().map(\.entry) + told, page.next ?? 0)
         }
         #expect(
@@ -110,6 +110,6 @@ import Vocabulary
             ]
         )
         #expect(told[1].source.name == "root" && told[1].diff == [#"shell: "one" → "two""#])
-        #expect(try await operations.audit(AuditQuestion(), as: .stranger).items.isEmpty)
+        #expect(try await operations.list(AuditFilter(), as: .stranger).items.isEmpty)
     }
 }

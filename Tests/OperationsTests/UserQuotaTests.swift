@@ -17,11 +17,11 @@ private func admin(of tenant: String) -> Caller {
 
     init() async throws {
         workshop = try Workshop()
-        try await operations.setTenant(["quotas": ["users": 1]], as: admin(of: "shop"))
+        try await operations.update(["quotas": ["users": 1]], as: admin(of: "shop"))
     }
 
     private func signIn(_ name: String, to tenants: String...) async throws -> LoginSecret? {
-        var provided = ProvidedUser(subject: "subject of \(name)", name: name)
+        var provided = ProviderUser(subject: "subject of \(name)", name: name)
         for tenant in tenants { provided.roles[tenant] = .reader }
         return try await operations.accounts.signIn(
             AuditSource(name: name),
@@ -35,17 +35,17 @@ private func admin(of tenant: String) -> Caller {
     }
 
     @Test func `holds for a new role, and lets a role change`() async throws {
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
-        _ = try await operations.addUser(.init(checking: ["name": "bob"]), as: admin(of: "bank"))
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
+        _ = try await operations.add(.init(checking: ["name": "bob"]), as: admin(of: "bank"))
         let problem = await #expect(throws: Problem.self) {
-            try await operations.setUser(
+            try await operations.update(
                 "bob",
                 .init(checking: ["role": "reader"]),
                 as: admin(of: "shop")
             )
         }
         #expect(problem?.extra["quota"] == "users")
-        _ = try await operations.setUser(
+        _ = try await operations.update(
             "ada",
             .init(checking: ["role": "editor"]),
             as: admin(of: "shop")
@@ -68,7 +68,7 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `is not used up by an account that somebody no longer signs in with`() async throws {
         for name in ["ada", "lovelace"] {
-            _ = try await operations.addUser(
+            _ = try await operations.add(
                 .init(checking: ["name": .string(name)]),
                 as: admin(of: "bank")
             )
@@ -83,7 +83,7 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `fails the commit of a user whom another has overtaken`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
-        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
+        _ = try await operations.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) { try await Ledger(workshop.store).post(late) }
     }
 
@@ -91,7 +91,7 @@ private func admin(of tenant: String) -> Caller {
         await withTaskGroup { group in
             for number in 0..<8 {
                 group.addTask { [operations] in
-                    _ = try? await operations.addUser(
+                    _ = try? await operations.add(
                         .init(checking: ["name": .string("u\(number)")]),
                         as: admin(of: "shop")
                     )

@@ -42,7 +42,7 @@ extension Workshop {
 
     @Test func `gives its defaults to the jobs beside it, unless they decline`() async throws {
         let exact = job.with(["name": "b", "tenant_defaults": false])
-        let tried = try await workshop.operations.apply([job, settings], as: admin, .trial)
+        let tried = try await workshop.operations.apply([job, settings], as: admin, .dryRun)
         #expect(tried.steps.map(\.action) == [.create, .create])
         #expect(try await stored().value["defaults"] == [:])
         _ = try await workshop.operations.apply([job, exact, settings], as: admin)

@@ -26,11 +26,11 @@ extension Workshop {
         request.catchesUp = true
         request.silencesAlerts = true
         change(&request)
-        return try await operations.addWindow(request, as: .editor, intent)
+        return try await operations.add(request, as: .editor, intent)
     }
 
     fileprivate func windows() async throws -> [WindowView] {
-        try await operations.windows(in: "acme").map { $0.view(at: clock.now) }
+        try await operations.list(in: "acme").map { $0.view(at: clock.now) }
     }
 
     fileprivate func silences() async throws -> [String?] {
@@ -66,7 +66,7 @@ extension Workshop {
     }
 
     @Test func `pauses and silences its jobs in one commit, and once`() async throws {
-        let trial = try await shop.addWindow(["db/*"], .trial)
+        let trial = try await shop.addWindow(["db/*"], .dryRun)
         #expect(trial.starts == 4 && trial.paused == ["db/a", "db/b"])
         #expect(try await shop.windows() == [])
         let first = try await shop.addWindow(["db/*"], .change(RequestID("one")))
@@ -75,7 +75,7 @@ extension Workshop {
         #expect(try await shop.pausedHours(of: "db/b") == [1, 2])
         #expect(try await shop.pausedHours(of: "web") == [])
         #expect(try await shop.silences() == ["db/*"])
-        #expect(try await shop.addWindow(["*"], .trial).starts == 2)
+        #expect(try await shop.addWindow(["*"], .dryRun).starts == 2)
     }
 
     @Test func `leaves nothing behind when it is refused`() async throws {
@@ -111,9 +111,9 @@ extension Workshop {
         try await shop.make("fetch", ["shell": "true", "schedule": "@hourly", "serial": true])
         try await shop.make("load", ["shell": "true", "after": "fetch"])
         try await shop.make("pay", ["shell": "true", "after": "load", "schedule": "@daily"])
-        let warnings = try await shop.addWindow(["load"], .trial) { $0.catchesUp = false }.warnings
+        let warnings = try await shop.addWindow(["load"], .dryRun) { $0.catchesUp = false }.warnings
         #expect(warnings.map(\.code) == ["window-precondition-paused", "window-chain-stops"])
-        #expect(try await shop.addWindow(["*"], .trial).warnings == [])
+        #expect(try await shop.addWindow(["*"], .dryRun).warnings == [])
         let problem = await #expect(throws: Problem.self) { try await shop.addWindow(["load"]) }
         #expect(problem?.reason.code == "window-too-many-cuts")
     }

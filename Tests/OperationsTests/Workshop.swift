@@ -47,7 +47,7 @@ final class Workshop: Sendable {
         _ name: String,
         _ spec: Value = ["shell": "true", "schedule": "0 * * * *"]
     ) async throws -> ObjectRecord {
-        try await operations.addJob(name, spec, as: .editor).record
+        try await operations.add(name, spec, as: .editor).record
     }
 
     func pause(of name: String) async throws -> Pause? {
@@ -154,7 +154,7 @@ final class StandingClock: EditTime {
 
     func advance(by duration: Duration) { time.withLock { $0 = $0.advanced(by: duration) } }
 
-    func moment() async -> Instant {
+    func timestamp() async -> Instant {
         let work = interruption.withLock { work in
             defer { work = nil }
             return work
@@ -192,17 +192,17 @@ final class ListeningFleet: Fleet {
 
     func announceMessage() {}
 
-    func tell(_ batch: ChangeBatch) {
+    func announce(_ batch: ChangeBatch) {
         let names = batch.records.map(\.key.name).joined(separator: " ")
         heard.withLock { $0.append("changed \(names)") }
     }
 
-    func tell(_ order: KillOrder, to node: NodeName) async {
+    func send(_ order: KillOrder, to node: NodeName) async {
         heard.withLock { $0.append("kill on \(node)") }
     }
 
-    func tell(_ hint: TimerHint) async { heard.withLock { $0.append("timers") } }
-    func tellOfStarts() async {
+    func announce(_ hint: TimerHint) async { heard.withLock { $0.append("timers") } }
+    func announceStarts() async {
         heard.withLock { $0.append("starts") }
         await afterNextStarts.withLock { $0.take() }?()
     }

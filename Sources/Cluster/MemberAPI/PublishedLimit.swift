@@ -115,7 +115,7 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("results", ProgressLine.resultLimit),
         Self("result_bytes", ProgressLine.textLimit),
         Self("passed_results_bytes", InputName.resultByteLimit),
-        Self("backfill_instants", BackfillOptions.most),
+        Self("backfill_instants", BackfillOptions.maximumLimit),
         Self("waiting_starts", WaitingStarts.limit),
     ]
 
@@ -155,6 +155,6 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("tenant_workers", WorkerPlaces.tenantLimit),
         Self("drains", TenantLimit.drains.count),
         Self("executors", TenantLimit.executors.count),
-        Self("unread_bytes", Operations.unreadBytes),
+        Self("unread_bytes", Operations.ignoredBytesLimit),
     ]
 }

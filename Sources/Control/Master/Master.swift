@@ -68,7 +68,7 @@ package struct Master: Sendable {
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let clock = EditClock(services.gossip)
         let operations = Operations(services, zones: zones, clock: clock)
-        let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
+        let schedules = JobSchedules(calendars: operations.calendarCache, zones: zones)
         let sessions = Sessions(
             site: .init(
                 master: settings.name.text,
@@ -170,7 +170,7 @@ package struct Master: Sendable {
     func createFirstUser() async -> String? {
         let source = AuditSource(name: "rota-master", master: context.settings.name.text)
         do {
-            return try await context.operations.accounts.welcome(by: source).map {
+            return try await context.operations.accounts.createFirstUser(by: source).map {
                 context.sessions.site.link($0)
             }
         } catch {

@@ -105,7 +105,7 @@ package enum MasterCommand {
         let token = try await TokenCommands.create(name: "admin", tenant: "*", role: .admin) {
             store
         }
-        let code = try await Accounts(store: store) { SystemClock.wall }.welcome(
+        let code = try await Accounts(store: store) { SystemClock.wall }.createFirstUser(
             by: .command("init")
         )
         return (token, code.map { Sessions.Site(master: "", ownURL: url, publicURL: nil).link($0) })

@@ -48,7 +48,7 @@ struct MasterContext: Sendable {
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
     var zones: ZoneCatalog { schedules.zones }
-    var calendars: CalendarCache { operations.calendars }
+    var calendars: CalendarCache { operations.calendarCache }
     /// Access to the job list in the store.
     var editor: Editor { operations.editor }
 
@@ -80,7 +80,7 @@ struct MasterContext: Sendable {
 
     /// The one tenant that is named, or else all of them.
     func tenants(_ named: String?) async throws(Problem) -> [String] {
-        if let named { [named] } else { try await operations.tenants() }
+        if let named { [named] } else { try await operations.list() }
     }
 
     /// Calls the store, converting its errors to `Problem`.

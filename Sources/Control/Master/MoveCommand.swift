@@ -41,11 +41,11 @@ enum MoveCommand {
 
     private static let notifier = LedgerFeedReader(
         key: MessageKeys.notifier,
-        position: { bytes, _ in NotifierRecord(bytes).place.position },
+        position: { bytes, _ in NotifierRecord(bytes).checkpoint.position },
         moved: { bytes, position in
             var record = NotifierRecord(bytes)
-            record.place.position = position
-            return record.bytes(turn: RequestID.random.text)
+            record.checkpoint.position = position
+            return record.bytes(nonce: RequestID.random.text)
         }
     )
 

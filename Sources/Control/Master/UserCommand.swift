@@ -40,7 +40,7 @@ enum UserCommand {
             store: try openStore(try MemberOptions.storeURL(invocation), isThere: true)
         ) { SystemClock.wall }
         do throws(Problem) {
-            _ = try await accounts.welcome(by: .command("user link"))
+            _ = try await accounts.createFirstUser(by: .command("user link"))
             print(
                 site.link(
                     try await accounts.link(

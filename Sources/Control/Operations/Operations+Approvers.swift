@@ -36,14 +36,15 @@ extension Operations {
         }
     }
 
-    /// Checks the approvals for all jobs that a retry of `instant` would start, from `first` on.
+    /// Checks the approvals for all jobs that a retry of `scheduledTime` would start, from `first`
+    /// on.
     ///
     /// Any caller may have a refused approval asked again, if the approvals before it were given,
     /// since the jobs after it wait for the answer.
     ///
     /// - Complexity: One read of the store for each job of the chain, and for each before it.
     func requireApprover(
-        toRetry instant: Instant,
+        toRetry scheduledTime: Instant,
         from first: String,
         _ caller: Caller
     ) async throws(Problem) {
@@ -51,8 +52,8 @@ extension Operations {
         guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
             return
         }
-        let plan = try await steer(.dryRun(.retry(uid, instant, by: caller.name)), of: first).jobs
-        let steps = try await steps(in: graph, at: instant)
+        let plan = try await submit(.dryRun(.retry(uid, scheduledTime, by: caller.name)), of: first).jobs
+        let steps = try await steps(in: graph, at: scheduledTime)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
         let chain = graph.followers(of: first).filter { graph.chainRoots[$0] == graph.chainRoots[first] }
@@ -68,57 +69,58 @@ extension Operations {
             }
         }
         try await requireApprover(before: retried, caller)
-        try await requireApprover(before: askedAgain, unlessGivenAt: instant, caller)
-        try await requireApprover(toRepeatBehind: plan, in: graph, at: instant, caller)
+        try await requireApprover(before: askedAgain, unlessGivenAt: scheduledTime, caller)
+        try await requireApprover(toRepeatAfter: plan, in: graph, at: scheduledTime, caller)
     }
 
-    /// Checks the approvals for the jobs after `names` that ran at `instant` and would run again.
+    /// Checks the approvals for the jobs after `names` that ran at `scheduledTime` and would run
+    /// again.
     ///
     /// An approval that was given once does not cover a second run, unless it is asked again too.
     func requireApprover(
-        toRepeatBehind names: [String],
+        toRepeatAfter names: [String],
         in graph: JobGraph,
-        at instant: Instant,
+        at scheduledTime: Instant,
         _ caller: Caller
     ) async throws(Problem) {
         guard graph.hasApproval(closedTo: caller) else { return }
-        let behind = Set(
+        let downstream = Set(
             names.flatMap { name in
                 graph.followers(of: name).filter { graph.chainRoots[$0] == graph.chainRoots[name] }
             }
         )
-        let steps = try await steps(in: graph, at: instant)
+        let steps = try await steps(in: graph, at: scheduledTime)
         var repeated: [ObjectRecord] = []
         // A job without a step may have run and been pruned, unless the chain has yet to reach it.
-        var toCome: Set<String> = []
+        var pending: Set<String> = []
         for name in graph.order {
             let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
-                where: toCome.contains
+                where: pending.contains
             )
             if steps[name].map({ $0.attempt == 0 && !$0.isFinished }) ?? (needs == true) {
-                toCome.insert(name)
+                pending.insert(name)
             }
         }
-        for follower in behind.subtracting(toCome).sorted() where steps[follower]?.attempt != 0 {
+        for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0 {
             repeated.append(try await editor.record(caller.job(follower)))
         }
-        try await requireApprover(before: repeated, besides: behind.union(names), caller)
+        try await requireApprover(before: repeated, besides: downstream.union(names), caller)
     }
 
     private func hasSucceeded(
         _ job: ObjectRecord,
-        at instant: Instant?
+        at scheduledTime: Instant?
     ) async throws(Problem) -> Bool {
-        guard let instant, let step = try await flowStep(of: job, at: instant) else { return false }
+        guard let scheduledTime, let step = try await flowStep(of: job, at: scheduledTime) else { return false }
         return step.phase == .ended && step.state == .succeeded
     }
 
     private func flowStep(
         of job: ObjectRecord,
-        at instant: Instant
+        at scheduledTime: Instant
     ) async throws(Problem) -> FlowStep? {
-        let key = RunKey(job: job.uid, instant: instant, attempt: 1)
-        return try await ask { store async throws(StoreError) in
+        let key = RunKey(job: job.uid, instant: scheduledTime, attempt: 1)
+        return try await withStore { store async throws(StoreError) in
             try await store.steps(of: [key])[0]
         }
     }

@@ -4,7 +4,7 @@ package import LockLease
 package import Vocabulary
 
 /// A filter for the audit log; each list holds alternatives, and an empty one matches all.
-package struct AuditQuestion: Sendable {
+package struct AuditFilter: Sendable {
     /// Whether an admin of the cluster wants every tenant's entries, and the cluster's own.
     package var isForAllTenants = false
     package var actors: [String] = []
@@ -20,7 +20,7 @@ package struct AuditQuestion: Sendable {
 
     package init() {}
 
-    fileprivate func wants(_ entry: AuditEntry) -> Bool {
+    fileprivate func matches(_ entry: AuditEntry) -> Bool {
         (actors.isEmpty || actors.contains(entry.source.name))
             && (actions.isEmpty
                 || actions.contains { entry.action == $0 || entry.action.hasPrefix($0 + ".") })
@@ -40,30 +40,30 @@ package struct AuditPage: Sendable {
 
 extension Operations {
     /// Reads one page, scanning at most 10,000 entries, so even a short page may have a next one.
-    package func audit(
-        _ question: AuditQuestion,
+    package func list(
+        _ filter: AuditFilter,
         as caller: Caller
     ) async throws(Problem) -> AuditPage {
-        try caller.demand(question.isForAllTenants ? .governAccess : .readAudit)
+        try caller.require(filter.isForAllTenants ? .governAccess : .readAudit)
         // Allow for skew: numbers use the store's clock, and entries their master's.
-        let oldest = question.from.map {
+        let oldest = filter.from.map {
             AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
         }
         // Only cluster admins may see the entries of a removed tenant with the same name.
         let removal = caller.may(.governAccess) ? nil : try await tenancy.removal(of: caller.tenant)
-        let floor = max(question.after, oldest ?? 0, removal?.auditNumber ?? 0)
-        var page = AuditPage(next: question.before, head: question.after)
+        let lowerBound = max(filter.after, oldest ?? 0, removal?.auditNumber ?? 0)
+        var page = AuditPage(next: filter.before, head: filter.after)
         var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
-            let found = try await ask { store async throws(StoreError) in
-                try await store.audit(after: floor, before: before, limit: 500)
+            let found = try await withStore { store async throws(StoreError) in
+                try await store.audit(after: lowerBound, before: before, limit: 500)
             }
             for (number, entry) in found {
-                if question.isForAllTenants || entry.tenant == caller.tenant, question.wants(entry)
+                if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry)
                 {
                     let bytes = entry.diff.reduce(0) { $0 + $1.utf8.count }
-                    guard page.items.count < question.limit,
+                    guard page.items.count < filter.limit,
                         budget.spend(bytes) || page.items.isEmpty
                     else { return page }
                     page.items.append((number, entry))

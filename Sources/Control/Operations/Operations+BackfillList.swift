@@ -13,13 +13,13 @@ extension Operations {
     /// Those of deleted jobs are left out.
     ///
     /// - Complexity: Four reads of the store for each job of each one's chain.
-    package func backfills(
+    package func list(
         of job: String?,
         limit: Int,
         as caller: Caller
     ) async throws(Problem) -> (found: [BackfillProgress], hasMore: Bool) {
         if let job { _ = try await editor.record(caller.job(job)) }
-        let all = try await ask { store async throws(StoreError) in
+        let all = try await withStore { store async throws(StoreError) in
             try await store.backfills(in: caller.tenant)
         }
         var found: [BackfillProgress] = []
@@ -48,7 +48,7 @@ extension Operations {
         _ id: String,
         as caller: Caller
     ) async throws(Problem) -> BackfillProgress {
-        try caller.demand(.cancelStarts)
+        try caller.require(.cancelStarts)
         let record = try await backfill(id, as: caller).record
         let name = record.name.name
         let writes =
@@ -57,14 +57,14 @@ extension Operations {
         // Cancel from the end, so that no later start moves up and begins meanwhile.
         for start in stride(from: 0, to: record.starts.count, by: BackfillOrder.limit).reversed() {
             let some = Array(record.starts[start...].prefix(BackfillOrder.limit))
-            _ = try await steer(.cancelStarts(some), of: name, posting: writes)
+            _ = try await submit(.cancelStarts(some), of: name, posting: writes)
         }
         return try await backfill(id, as: caller)
     }
 
     func backfillRecord(_ id: String, in tenant: String) async throws(Problem) -> BackfillRecord? {
         guard id.utf8.count <= 40, id.allSatisfy(\.isHexDigit) else { return nil }
-        return try await ask { store async throws(StoreError) in
+        return try await withStore { store async throws(StoreError) in
             try await store.backfills(in: tenant, id: id).first
         }
     }
@@ -89,19 +89,19 @@ extension Operations {
         else { return nil }
         let chain = try await chain(of: first)
         let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()
-        return try await ask { store async throws(StoreError) in
-            var traces = BackfillProgress.Traces()
+        return try await withStore { store async throws(StoreError) in
+            var records = BackfillProgress.ChainRecords()
             // Read in the order in which work progresses, so that none is missed between reads.
             for (name, job, _) in chain {
-                traces.names[job] = name
-                traces.waiting += try await store.waitingTriggers(of: job)
+                records.names[job] = name
+                records.waiting += try await store.waitingTriggers(of: job)
                 var filter = RunFilter()
                 filter.job = job
                 filter.from = from
                 filter.through = through
                 filter.limit = Self.runLimit
-                traces.runs += try await store.runs(filter)
-                traces.waiting += try await store.waitingTriggers(of: job).filter(
+                records.runs += try await store.runs(filter)
+                records.waiting += try await store.waitingTriggers(of: job).filter(
                     \.cause.isFurtherAttempt
                 )
                 let skips = try await store.skips(
@@ -110,9 +110,9 @@ extension Operations {
                     through: through,
                     limit: Self.runLimit
                 )
-                traces.skips[job] = skips
+                records.skips[job] = skips
             }
-            return BackfillProgress(record, traces, keeping: keep.runs)
+            return BackfillProgress(record, records, keeping: keep.runs)
         }
     }
 }

@@ -10,7 +10,7 @@ package import Vocabulary
 package struct Backfill: Equatable, Sendable {
     /// The outcome for one scheduled time.
     package struct Item: Equatable, Sendable {
-        package let instant: Instant
+        package let scheduledTime: Instant
         package let verdict: BackfillVerdict
     }
 
@@ -33,7 +33,7 @@ package struct Backfill: Equatable, Sendable {
 
 extension Operations {
     /// The job of a backfill.
-    private struct Subject {
+    private struct BackfillTarget {
         let record: ObjectRecord
         let keep: Retention
         let timeline: JobTimeline
@@ -61,7 +61,7 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> Backfill {
-        try caller.demand(.backfillJob)
+        try caller.require(.backfillJob)
         try options.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
@@ -70,24 +70,24 @@ extension Operations {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
         let timeline = try await timeline(of: record, job)
-        let (instants, next) = try instants(of: record, timeline, options)
-        let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
+        let (scheduledTimes, next) = try scheduledTimes(of: record, timeline, options)
+        let subject = BackfillTarget(record: record, keep: job.spec.keep, timeline: timeline)
         var options = options
         // A node of an earlier release would start the next scheduled time anyway.
         options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
-        try await requireRoomToWait(of: record, for: instants.count) { () throws(Problem) in
-            try await write(instants, of: subject, options, nil, caller, .trial).count(
+        try await requireQueueCapacity(of: record, for: scheduledTimes.count) { () throws(Problem) in
+            try await write(scheduledTimes, of: subject, options, nil, caller, .dryRun).count(
                 where: \.isStart
             )
         }
-        let verdicts = try await write(instants, of: subject, options, id, caller, intent)
-        let hasStarts = intent != .trial && verdicts.contains(where: \.isStart)
-        if hasStarts { await fleet.tellOfStarts() }
+        let verdicts = try await write(scheduledTimes, of: subject, options, id, caller, intent)
+        let hasStarts = intent != .dryRun && verdicts.contains(where: \.isStart)
+        if hasStarts { await fleet.announceStarts() }
         let followers = try await chain(of: record).dropFirst()
         return Backfill(
             job: record.key,
-            items: zip(instants, verdicts).map { .init(instant: $0, verdict: $1) },
+            items: zip(scheduledTimes, verdicts).map { .init(scheduledTime: $0, verdict: $1) },
             next: next,
             pause: job.pause(at: clock.now),
             id: hasStarts ? id : options.continued,
@@ -107,31 +107,31 @@ extension Operations {
         JobTimeline(
             record: record,
             job: job,
-            calendars: try await calendars.all(of: job, in: record.key.tenant),
+            calendars: try await calendarCache.all(of: job, in: record.key.tenant),
             zones: editor.zones
         )
     }
 
-    /// The ranges in `reach` where a backfill may have had runs whose records are gone.
+    /// The ranges in `range` where a backfill may have had runs whose records are gone.
     ///
-    /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `reach`.
-    package func forgottenBackfills(
+    /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `range`.
+    package func prunedBackfillRanges(
         of job: ObjectRecord,
-        in reach: ClosedRange<Instant>,
+        in range: ClosedRange<Instant>,
         keeping keep: Retention,
         along timeline: JobTimeline
     ) async throws(Problem) -> [ClosedRange<Instant>] {
-        let entries = try await ask { store async throws(StoreError) in
-            try await store.ledger(under: BackfilledStretch.prefix(of: job))
+        let entries = try await withStore { store async throws(StoreError) in
+            try await store.ledger(under: BackfilledRange.prefix(of: job))
         }
-        let all = entries.compactMap { entry in ifValid { try BackfilledStretch(entry.value) } }
-        let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(reach) }
-        let near = all.filter { $0.instants.overlaps(reach) }
-        guard let since = near.map(\.orderedAt).min() else { return moved }
+        let all = entries.compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
+        let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }
+        let near = all.filter { $0.scheduledTimes.overlaps(range) }
+        guard let since = near.map(\.requestedAt).min() else { return moved }
         let least = try await leastRetention(of: job, since: since, keeping: keep)
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
         let acceptance = try await acceptedAt()
-        let claims: [Instant] = try await ask { store async throws(StoreError) in
+        let claims: [Instant] = try await withStore { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = job.uid
             filter.limit = max(1, count)
@@ -139,15 +139,15 @@ extension Operations {
         }
         // Runs between a backup and its restore have left no records.
         let lost = near.filter {
-            $0.orderedAt <= acceptance
+            $0.requestedAt <= acceptance
                 || $0.mayBePruned(under: least, claims: claims, at: clock.now)
         }
-        return moved + lost.map(\.instants)
+        return moved + lost.map(\.scheduledTimes)
     }
 
     /// When the store was last restored or accepted; the start of time if never.
     func acceptedAt() async throws(Problem) -> Instant {
-        try await ask { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
         }
     }
@@ -173,62 +173,62 @@ extension Operations {
     }
 
     /// The scheduled times in the range, up to the limit, and the first one beyond it.
-    private func instants(
+    private func scheduledTimes(
         of record: ObjectRecord,
         _ timeline: JobTimeline,
         _ options: BackfillOptions
     ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
-        guard timeline.spans.contains(where: { $0.stretch.schedule != nil }) else {
+        guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
             throw Refusals.starts.noScheduleToBackfill(record.key.name)
         }
-        let limit = options.limit ?? BackfillOptions.unasked
-        var found = timeline.instants(from: options.from, through: options.to, limit: limit + 1)
+        let limit = options.limit ?? BackfillOptions.defaultLimit
+        var found = timeline.scheduledTimes(from: options.from, through: options.to, limit: limit + 1)
         guard found.count > limit, let next = found.popLast() else { return (found, nil) }
         guard options.limit == nil else { return (found, next) }
-        throw Refusals.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.most)
+        throw Refusals.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
     }
 
     private func write(
-        _ instants: [Instant],
-        of job: Subject,
+        _ scheduledTimes: [Instant],
+        of job: BackfillTarget,
         _ options: BackfillOptions,
         _ backfill: String?,
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> [BackfillVerdict] {
-        let doubted = try await forgottenBackfills(
+        let uncertainRanges = try await prunedBackfillRanges(
             of: job.record,
             in: options.from...options.to,
             keeping: job.keep,
             along: job.timeline
         )
         var verdicts: [BackfillVerdict] = []
-        for start in stride(from: 0, to: instants.count, by: BackfillOrder.limit) {
+        for start in stride(from: 0, to: scheduledTimes.count, by: BackfillOrder.limit) {
             var order = BackfillOrder(
                 job: job.record.key,
-                scheduledTimes: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
+                scheduledTimes: Array(scheduledTimes[start..<min(start + BackfillOrder.limit, scheduledTimes.count)]),
                 isRerun: options.isAgain,
-                isDryRun: intent == .trial
+                isDryRun: intent == .dryRun
             )
             order.isParallel = options.isParallel
             order.id = backfill
-            order.uncertainRanges = doubted
-            let stretch = BackfilledStretch(
-                instants: instants[start]...instants[start + order.scheduledTimes.count - 1],
-                orderedAt: clock.now,
+            order.uncertainRanges = uncertainRanges
+            let period = BackfilledRange(
+                scheduledTimes: scheduledTimes[start]...scheduledTimes[start + order.scheduledTimes.count - 1],
+                requestedAt: clock.now,
                 keep: job.keep,
-                delay: job.timeline.delay(at: instants[start])
+                delay: job.timeline.delay(at: scheduledTimes[start])
             )
             // Each order of a request needs its own id, as the store deduplicates them separately.
             let id =
                 switch intent {
                 case .change(let request): RequestID("\(request.text)+\(start)")
-                case .trial: RequestID.random
+                case .dryRun: RequestID.random
                 }
             verdicts += try await write(
                 order,
                 id: id,
-                posting: stretch.writes(for: job.record),
+                posting: period.writes(for: job.record),
                 as: caller
             )
         }

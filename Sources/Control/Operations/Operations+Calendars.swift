@@ -7,21 +7,21 @@ package import Vocabulary
 
 extension Operations {
     /// The most jobs named in the error for a calendar that is in use.
-    private static let namedJobs = 5
+    private static let listedJobLimit = 5
 
     /// Creates or replaces the calendar `name`, with immediate effect on the jobs that use it.
     ///
     /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
     ///   error if `expectation` is not met.
     /// - Complexity: One read of the store and one commit; O(jobs of the tenant) if it has periods.
-    package func putCalendar(
+    package func put(
         _ name: String,
         _ spec: Value,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
-        try caller.demand(.editCalendar)
+        try caller.require(.editCalendar)
         let key = caller.calendar(name)
         let present = try await editor.current(key)
         if present == nil { try ObjectName.check(name) }
@@ -32,8 +32,8 @@ extension Operations {
 
     /// Applies a merge patch to a calendar, in which `null` removes a field (RFC 7396).
     ///
-    /// - Throws: As ``putCalendar(_:_:expecting:as:_:)``, or if there is no such calendar.
-    /// - Complexity: As ``putCalendar(_:_:expecting:as:_:)``.
+    /// - Throws: As ``put(_:_:expecting:as:_:)``, or if there is no such calendar.
+    /// - Complexity: As ``put(_:_:expecting:as:_:)``.
     package func patchCalendar(
         _ name: String,
         with patch: Value,
@@ -41,7 +41,7 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
-        try caller.demand(.editCalendar)
+        try caller.require(.editCalendar)
         let record = try await editor.record(caller.calendar(name))
         let spec = try Editor.decodeCalendar(record).spec
         let merged = MergePatch.apply(patch, to: spec)
@@ -54,21 +54,21 @@ extension Operations {
     /// - Returns: The calendar's tombstone.
     /// - Throws: If the calendar does not exist, does not meet `expectation`, or is in use.
     /// - Complexity: O(jobs of the tenant), two reads of the store and one commit.
-    package func removeCalendar(
+    package func remove(
         _ name: String,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.editCalendar)
+        try caller.require(.editCalendar)
         let record = try await editor.record(caller.calendar(name))
         let version = try expectation.edit(of: record.key, on: record)
         // The check must see every edit that has been committed so far.
         try await editor.catchUp()
-        let users = try await calendars.jobs(using: record.key).map(\.name)
+        let users = try await calendarCache.jobs(using: record.key).map(\.name)
         guard users.isEmpty else {
-            let named = Array(users.prefix(Self.namedJobs))
-            let more = users.count - min(users.count, Self.namedJobs)
+            let named = Array(users.prefix(Self.listedJobLimit))
+            let more = users.count - min(users.count, Self.listedJobLimit)
             throw Refusals.edits.calendarInUse(
                 record.key.name,
                 named,
@@ -97,11 +97,11 @@ extension Operations {
         } catch {
             throw Problem(error, pointer: "#/spec")
         }
-        try await calendars.checkPeriods(of: spec, key, pointer: "#/spec/periods")
+        try await calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
         let old = present.flatMap { record in
             ifValid { try CalendarDocument.decodeBody(record.body) }
         }
-        let moment = await clock.moment()
+        let moment = await clock.timestamp()
         let edit = Editor.put(
             old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec),
             as: key,

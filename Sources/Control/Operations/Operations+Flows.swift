@@ -9,37 +9,37 @@ extension Operations {
     ///
     /// - Returns: The jobs that run again; empty if there was nothing to fix.
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
-        try caller.demand(.retryRun)
+        try caller.require(.retryRun)
         let (run, first) = try await chain(of: id, caller)
         try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
         let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-        try await requireOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
-        return try await steer(order, "chain.retry", run, caller).jobs
+        try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.instant, caller)
+        return try await submit(order, "chain.retry", run, caller).jobs
     }
 
-    /// Retries the unsuccessful steps of a chain at `instant`, from the job `name` on.
+    /// Retries the unsuccessful steps of a chain at `scheduledTime`, from the job `name` on.
     package func retryChain(
         from name: String,
-        at instant: Instant,
+        at scheduledTime: Instant,
         as caller: Caller
     ) async throws(Problem) -> [String] {
-        try caller.demand(.retryRun)
+        try caller.require(.retryRun)
         let record = try await editor.record(caller.job(name))
         _ = try await graph(around: name, as: caller)
-        try await requireApprover(toRetry: instant, from: name, caller)
-        let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(instant)"])
-        let order = FlowOrder.retry(record.uid, instant, by: caller.name)
-        try await requireOwnData(for: order, from: name, at: instant, caller)
-        return try await steer(order, of: name, posting: entry).jobs
+        try await requireApprover(toRetry: scheduledTime, from: name, caller)
+        let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(scheduledTime)"])
+        let order = FlowOrder.retry(record.uid, scheduledTime, by: caller.name)
+        try await requireNotOvertaken(for: order, from: name, at: scheduledTime, caller)
+        return try await submit(order, of: name, posting: entry).jobs
     }
 
     /// Kills the runs in a run's chain, and stops further starts for the same scheduled time.
     ///
     /// - Returns: The jobs that were under way.
     package func killChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
-        try caller.demand(.killRun)
+        try caller.require(.killRun)
         let (run, first) = try await chain(of: id, caller)
-        return try await steer(
+        return try await submit(
             .kill(first.uid, run.key.instant, by: caller.name),
             "chain.kill",
             run,
@@ -50,42 +50,42 @@ extension Operations {
     /// Approves or refuses a run that waits for approval; the first answer counts.
     ///
     /// - Throws: If the run is not waiting for approval, or the caller is not an approver.
-    package func answer(
+    package func decideApproval(
         _ id: RunID,
         approving: Bool,
         reason: String,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
-        try caller.demand(.approveRun)
-        let run = try await asking(after: try await run(id, of: caller))
+        try caller.require(.approveRun)
+        let run = try await pendingApproval(after: try await run(id, of: caller))
         let id = run.id
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
         guard record.uid == run.key.job, case .approval(let task) = job.spec.task else {
             throw Refusals.starts.notAnApproval(id)
         }
         guard task.admits(caller.name) else {
-            throw Refusals.starts.onlyApproversAnswer(task.approvers.map(\.plain))
+            throw Refusals.starts.onlyApproversDecide(task.approvers.map(\.plain))
         }
         guard reason.utf8.count <= 1_000 else {
-            throw .field("reason", Refusals.starts.answerTooLong())
+            throw .field("reason", Refusals.starts.reasonTooLong())
         }
         let endings = Reasons.endings
-        let words =
+        let decision =
             reason.isEmpty
             ? (approving ? endings.approved : endings.refused)(caller.name)
             : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain)
-        _ = try await steer(
-            .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: words),
+        _ = try await submit(
+            .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: decision),
             approving ? "run.approve" : "run.refuse",
             run,
             caller
         )
         let ended = try await self.run(id, of: caller)
-        guard ended.ending.reason == words else {
+        guard ended.ending.reason == decision else {
             throw Refusals.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
         // Have the node free the run's slot; if this order is lost, it does so at the deadline.
-        await fleet.tell(
+        await fleet.send(
             KillOrder(run: id, author: caller.name, grace: nil, requestedAt: clock.now),
             to: run.node
         )
@@ -95,20 +95,20 @@ extension Operations {
     /// Moves a waiting approval to another node, without counting against the approval.
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
         let reason = Reasons.endings.approvalMoved(run.node)
-        _ = try await steer(
+        _ = try await submit(
             .forceClose(run.key.job, run.id, .returned, reason: reason),
             "run.move",
             run,
             caller
         )
-        await fleet.tell(
+        await fleet.send(
             KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now),
             to: run.node
         )
     }
 
     /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
-    private func asking(after run: RunRecord) async throws(Problem) -> RunRecord {
+    private func pendingApproval(after run: RunRecord) async throws(Problem) -> RunRecord {
         guard run.state == .returned || run.state == .lost else { return run }
         var filter = RunFilter()
         filter.job = run.key.job
@@ -126,7 +126,7 @@ extension Operations {
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
-            throw Refusals.apps.chainBeyondApp()
+            throw Refusals.apps.chainOutsideApp()
         }
         return graph
     }
@@ -146,38 +146,38 @@ extension Operations {
         return (run, (name, first.uid))
     }
 
-    private func steer(
+    private func submit(
         _ order: FlowOrder,
         _ action: String,
         _ run: RunRecord,
         _ caller: Caller
     ) async throws(Problem) -> FlowOutcome {
         let entry = audit(action, run.name.name, by: caller, diff: ["run: \(run.id)"])
-        return try await steer(order, of: run.name.name, run: run.id, posting: entry)
+        return try await submit(order, of: run.name.name, run: run.id, posting: entry)
     }
 
     /// Has the store carry out `order`, which is about the job `name` and perhaps its `run`.
     ///
     /// - Throws: An error for the obstacle that blocks the order.
-    func steer(
+    func submit(
         _ order: FlowOrder,
         of name: String,
         run: RunID? = nil,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> FlowOutcome {
-        let outcome = try await ask { store async throws(StoreError) in
+        let outcome = try await withStore { store async throws(StoreError) in
             try await store.steer(order, posting: writes)
         }
         let subject = run?.text ?? name
         switch outcome.blocker {
-        case .inProgress(let job)?: throw Refusals.starts.instantUnderWay(job, subject)
-        case .alreadySucceeded?: throw Refusals.starts.instantWentWell(name, subject)
+        case .inProgress(let job)?: throw Refusals.starts.stepInProgress(job, subject)
+        case .alreadySucceeded?: throw Refusals.starts.stepSucceeded(name, subject)
         case .upstreamNotMet?: throw Refusals.starts.stepNotReached(name, subject)
-        case .chainBusy(let instant)?: throw Refusals.starts.chainBusy(name, instant)
-        case .overtaken(let instant)?: throw Refusals.starts.instantOvertaken(instant, name)
+        case .chainBusy(let scheduledTime)?: throw Refusals.starts.chainBusy(name, scheduledTime)
+        case .overtaken(let scheduledTime)?: throw Refusals.starts.timeOvertaken(scheduledTime, name)
         case nil: break
         }
-        if !writes.isEmpty { await fleet.tellOfStarts() }
+        if !writes.isEmpty { await fleet.announceStarts() }
         return outcome
     }
 }

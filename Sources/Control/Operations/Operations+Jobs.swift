@@ -22,13 +22,13 @@ extension Operations {
     ///   error if the name is taken.
     /// - Complexity: One read of the store for the job and one for each calendar that it names, and
     ///   one commit.
-    package func addJob(
+    package func add(
         _ name: String,
         _ spec: Value,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         return try await putJob(name, spec, expecting: .absent, as: caller, intent)
     }
 
@@ -36,27 +36,27 @@ extension Operations {
     ///
     /// Its pause stays, and scheduled times up to now keep the schedule they were due under.
     ///
-    /// - Throws: As ``addJob(_:_:as:_:)``, or if the job does not meet `expectation`.
-    /// - Complexity: As ``addJob(_:_:as:_:)``, and up to ten times that under concurrent edits,
+    /// - Throws: As ``add(_:_:as:_:)``, or if the job does not meet `expectation`.
+    /// - Complexity: As ``add(_:_:as:_:)``, and up to ten times that under concurrent edits,
     ///   unless a version is expected.
-    package func replaceJob(
+    package func replace(
         _ name: String,
         with spec: Value,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
-        try caller.demand(.editJob)
-        return try await rebased(expectation) { () async throws(Problem) in
+        try caller.require(.editJob)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
             try await putJob(name, spec, expecting: expectation, as: caller, intent)
         }
     }
 
     /// Applies a merge patch to a job's spec, in which `null` removes a field (RFC 7396).
     ///
-    /// - Throws: As ``replaceJob(_:with:expecting:as:_:)``, or if the job does not exist or cannot
+    /// - Throws: As ``replace(_:with:expecting:as:_:)``, or if the job does not exist or cannot
     ///   be decoded.
-    /// - Complexity: As ``replaceJob(_:with:expecting:as:_:)``.
+    /// - Complexity: As ``replace(_:with:expecting:as:_:)``.
     package func patchJob(
         _ name: String,
         with patch: Value,
@@ -64,13 +64,13 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.editJob)
-        return try await rebased(expectation) { () async throws(Problem) in
+        try caller.require(.editJob)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             let expecting = try expectation.edit(of: record.key, on: record)
             let merged = MergePatch.apply(patch, to: job.spec)
             let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
-            let edited = job.edited(with: spec, at: await clock.moment())
+            let edited = job.edited(with: spec, at: await clock.timestamp())
             let edit = Editor.put(
                 edited,
                 as: record.key,
@@ -85,13 +85,13 @@ extension Operations {
     /// - Returns: The job's tombstone.
     /// - Throws: If the job does not exist, or does not meet `expectation`.
     /// - Complexity: One read of the store and one commit.
-    package func removeJob(
+    package func remove(
         _ name: String,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         let record = try await editor.record(caller.job(name))
         let version = try expectation.edit(of: record.key, on: record)
         let edit = Editor.delete(
@@ -122,7 +122,7 @@ extension Operations {
             : try await editor.tenant(key.tenant).completing(value, replacing: present)
         let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
         if case .version = expecting { _ = try await editor.record(key) }
-        let moment = await clock.moment()
+        let moment = await clock.timestamp()
         var pause = former?.pause.map(Pause.init(lenient:))
         pause?.since = moment
         var job =
@@ -138,14 +138,14 @@ extension Operations {
 
 extension Operations {
     /// The most attempts of a change without an expected version, when concurrent edits conflict.
-    private static let attempts = 10
+    private static let maximumAttempts = 10
 
     /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
-    func rebased<Answer: Sendable>(
+    func retryingConflicts<Answer: Sendable>(
         _ expectation: ObjectExpectation,
         _ change: () async throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
-        for _ in 1..<Self.attempts {
+        for _ in 1..<Self.maximumAttempts {
             do throws(Problem) { return try await change() } catch {
                 // Without a precondition, the conflict may also be a concurrent creation.
                 guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)

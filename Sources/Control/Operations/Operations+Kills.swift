@@ -22,23 +22,23 @@ extension Operations {
         grace: Duration? = nil,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
-        let askedAt = clock.now
+        let requestTime = clock.now
         var run = try await kill(id, grace: grace, cancellingTimer: true, as: caller)
         while let successor = run.values.pod?.successor {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
         guard run.outlivesNode, let order = run.kill,
-            order.requestedAt.duration(to: askedAt) >= Self.podAbandonTimeout,
-            try await isBeyondReach(run)
+            order.requestedAt.duration(to: requestTime) >= Self.podAbandonTimeout,
+            try await isUnreachable(run)
         else { return run }
-        _ = try await steer(.abandon(run.key.job, run.id), of: run.name.name)
+        _ = try await submit(.abandon(run.key.job, run.id), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 
     /// Whether no node watches the Pod of `run`, or its node reports it stuck.
-    private func isBeyondReach(_ run: RunRecord) async throws(Problem) -> Bool {
+    private func isUnreachable(_ run: RunRecord) async throws(Problem) -> Bool {
         if run.isUnwatched { return true }
-        let profiles = try await ask { store async throws(StoreError) in
+        let profiles = try await withStore { store async throws(StoreError) in
             try await store.profiles(of: [run.session])
         }
         return profiles[run.session]?.stuckPods[run.id.text] != nil
@@ -54,7 +54,7 @@ extension Operations {
         cancellingTimer: Bool,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
-        try caller.demand(.killRun)
+        try caller.require(.killRun)
         let run = try await run(id, of: caller)
         guard run.state.isOpen || grace == nil else { return run }
         let order = KillOrder(
@@ -64,7 +64,7 @@ extension Operations {
             requestedAt: clock.now
         )
         let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
-        let marked = try await ask { store async throws(StoreError) in
+        let marked = try await withStore { store async throws(StoreError) in
             guard let key = run.cause.timer else {
                 return try await store.kill(order, posting: writes)
             }
@@ -77,7 +77,7 @@ extension Operations {
             if run.state.isOpen { known.kill = run.kill ?? order }
             return await ifAvailable { try await store.anyRun(id) } ?? known
         }
-        if run.state.isOpen { await fleet.tell(order, to: run.node) }
+        if run.state.isOpen { await fleet.send(order, to: run.node) }
         return marked ?? run
     }
 

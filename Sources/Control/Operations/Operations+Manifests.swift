@@ -36,10 +36,10 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> AppliedManifests {
-        try caller.demand(.applyManifests)
+        try caller.require(.applyManifests)
         guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
         func attempt() async throws(Problem) -> AppliedManifests {
-            let moment = await clock.moment()
+            let moment = await clock.timestamp()
             let stored = try await Ledger(store).tenant(caller.tenant)
             var reader = ManifestReader(self, for: caller, in: stored, marking, moment: moment)
             var steps = try await reader.steps(of: manifests)
@@ -63,7 +63,7 @@ extension Operations {
     ) async throws(Problem) -> Revision {
         var writes: [LedgerWrite] = []
         if !settings.isEmpty {
-            try caller.demand(.editTenant)
+            try caller.require(.editTenant)
             guard caller.maySetTenant else {
                 throw Refusals.apps.tokenOnlyForApp(caller.name)
             }
@@ -71,7 +71,7 @@ extension Operations {
             // The editor admits a tenant that gets a new object.
             let names = Set([caller.tenant]).subtracting(edits.growingTenants)
             switch intent {
-            case .trial: try await tenancy.announce(names)
+            case .dryRun: try await tenancy.announce(names)
             case .change:
                 writes += try await tenancy.admit(to: names)
                 if edits.isEmpty { try await Ledger(store).post(writes) }
@@ -89,7 +89,7 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.applyManifests)
+        try caller.require(.applyManifests)
         let record = try await editor.record(
             ObjectKey(tenant: caller.tenant, kind: kind, name: name)
         )
@@ -138,7 +138,7 @@ extension Operations {
 
 extension Problem {
     /// The error for input that is not a list of manifests, or has too many.
-    package static let noManifests = Refusals.edits.itemsNoList(Limits.manifestEntries).at(
+    package static let noManifests = Refusals.edits.itemsNotAList(Limits.manifestEntries).at(
         "#/items",
         Refusals.edits.noListOfManifests()
     )

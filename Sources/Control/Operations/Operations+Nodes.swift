@@ -27,10 +27,10 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.drainNode)
+        try caller.require(.drainNode)
         let nodes =
             try await fleet.nodes
-            + ask { store async throws(StoreError) in
+            + withStore { store async throws(StoreError) in
                 try await store.sessions().filter(\.isLive).map(\.node.name)
             }
         guard nodes.contains(name) else {
@@ -72,7 +72,7 @@ extension Operations {
             let node = NodeName(key.name)
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
-            let runs = try await ask { store async throws(StoreError) in
+            let runs = try await withStore { store async throws(StoreError) in
                 try await store.runs(filter)
                     + store.openTimerRuns(in: nil).filter { $0.node == node }
             }

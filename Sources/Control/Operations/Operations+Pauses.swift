@@ -34,7 +34,7 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.pauseJob)
+        try caller.require(.pauseJob)
         if let end { try requireFuture(end) }
         if let start, start > clock.now {
             guard let end, end > start else {
@@ -45,9 +45,9 @@ extension Operations {
         // A client undoes a resume or a deletion by sending the pauses that the job had. The pause
         // of an existing window, or of the job's app, must then go back to that owner.
         let ofWindows =
-            end == nil ? [] : try await windows(in: caller.tenant).flatMap(\.pause.parts)
-        return try await rebased(expectation) { () async throws(Problem) in
-            let moment = await clock.moment()
+            end == nil ? [] : try await list(in: caller.tenant).flatMap(\.pause.parts)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
             do throws(Problem) {
                 return try await editPause(of: name, expectation, caller, intent) {
                     job throws(Problem) in
@@ -81,9 +81,9 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.resumeJob)
-        return try await rebased(expectation) { () async throws(Problem) in
-            let moment = await clock.moment()
+        try caller.require(.resumeJob)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
             return try await editPause(of: name, expectation, caller, intent) { job in
                 job.pause == nil && !job.isPaused(at: moment)
                     ? nil : job.resumed(from: reason, at: moment)
@@ -100,9 +100,9 @@ extension Operations {
         job name: String,
         as caller: Caller
     ) async throws(Problem) -> Pause? {
-        try caller.demand(isDisabled ? .pauseJob : .resumeJob)
-        let record = try await rebased(.anything) { () async throws(Problem) in
-            let moment = await clock.moment()
+        try caller.require(isDisabled ? .pauseJob : .resumeJob)
+        let record = try await retryingConflicts(.anything) { () async throws(Problem) in
+            let moment = await clock.timestamp()
             return try await editPause(of: name, .anything, caller, .once) { job in
                 let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
                 return changed == job ? nil : changed
@@ -122,13 +122,13 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.resumeJob)
-        return try await rebased(expectation) { () async throws(Problem) in
-            let moment = await clock.moment()
+        try caller.require(.resumeJob)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
             return try await editPause(of: name, expectation, caller, intent) { job in
                 let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
-                let toCome = job.plannedPauses.count { $0.since > moment }
-                return rest.plannedPauses.count == toCome ? nil : rest
+                let futureCount = job.plannedPauses.count { $0.since > moment }
+                return rest.plannedPauses.count == futureCount ? nil : rest
             }
         }
     }
@@ -136,39 +136,39 @@ extension Operations {
     /// The scheduled times whose chain is still stopped at the job by its last pause, oldest first.
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
-    package func cutInstants(of record: ObjectRecord) async throws(Problem) -> [Instant] {
+    package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
         guard let job = ifValid({ try Editor.decode(record) }), job.spec.isFollower else {
             return []
         }
         let now = clock.now
-        let stretches = job.stretches
-        let starts = [.startOfTime] + stretches.map(\.through)
-        let spans = Array(zip(starts, stretches))
+        let periods = job.stretches
+        let starts = [.startOfTime] + periods.map(\.through)
+        let spans = Array(zip(starts, periods))
         let paused = spans.last { $1.isPaused && $0 < now }
         // One pause may span several stretches.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
-        return try await instants(
+        return try await scheduledTimes(
             of: record.uid,
-            cutIn: (since ?? .startOfTime)..<Instant.endOfTime
+            interruptedIn: (since ?? .startOfTime)..<Instant.endOfTime
         )
     }
 
     /// The scheduled times whose chain stopped at `job` in `span` and is still stopped, oldest
     /// first.
-    func instants(
+    func scheduledTimes(
         of job: UID,
-        cutIn span: Range<Instant>,
+        interruptedIn span: Range<Instant>,
         butNotIn others: [Range<Instant>] = []
     ) async throws(Problem) -> [Instant] {
-        try await ask { store async throws(StoreError) in
-            let instants = try await store.stepInstants(of: job)
-            let steps = try await store.steps(of: instants.map { RunKey(job: job, instant: $0) })
-            return zip(instants, steps).compactMap { instant, step in
+        try await withStore { store async throws(StoreError) in
+            let scheduledTimes = try await store.stepInstants(of: job)
+            let steps = try await store.steps(of: scheduledTimes.map { RunKey(job: job, instant: $0) })
+            return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
                 guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
                 let time = step.pausedAt ?? clock.now
                 let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
-                return span.overlaps(near) && !others.contains { $0.contains(time) } ? instant : nil
+                return span.overlaps(near) && !others.contains { $0.contains(time) } ? scheduledTime : nil
             }
         }
     }
@@ -187,7 +187,7 @@ extension Operations {
     /// Throws unless the pause's `end` is in the future.
     private func requireFuture(_ end: Instant) throws(Problem) {
         guard end <= clock.now else { return }
-        throw Refusals.edits.pauseInPast(end).at("#/until", Refusals.edits.writeInstantToCome())
+        throw Refusals.edits.pauseInPast(end).at("#/until", Refusals.edits.futureTimeRequired())
     }
 
     /// Edits a job's pause state, even if this member cannot parse its spec.
@@ -201,13 +201,13 @@ extension Operations {
         _ change: (Job) throws(Problem) -> Job?
     ) async throws(Problem) -> ObjectRecord {
         let record = try await editor.record(caller.job(name))
-        let (job, faults) = try Editor.salvage(record)
+        let (job, errors) = try Editor.salvage(record)
         guard let changed = try change(job) else {
             try expectation.check(record)
             return record
         }
         let expecting = try expectation.edit(of: record.key, on: record)
-        let body = faults.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
+        let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
         let edit = Editor.put(
             changed,
             body ?? JobDocument.encodeBody(changed),
@@ -215,10 +215,10 @@ extension Operations {
             expecting: expecting ?? .version(record.version)
         )
         // Pauses and eras are rewritten, so only errors in other fields are tolerated.
-        let known = faults.filter { fault in
-            !["#/pause", "#/planned_pauses", "#/eras"].contains { fault.pointer.hasPrefix($0) }
+        let known = errors.filter { fieldError in
+            !["#/pause", "#/planned_pauses", "#/eras"].contains { fieldError.pointer.hasPrefix($0) }
         }
-        return try await editor.change(edit, as: caller, intent, knowing: known)
+        return try await editor.change(edit, as: caller, intent, tolerating: known)
     }
 }
 

@@ -25,14 +25,14 @@ extension Operations {
         as caller: Caller,
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
-        try caller.demand(.retryRun)
+        try caller.require(.retryRun)
         let run = try await self.run(run, of: caller)
-        let memory = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
-        if let attempt = try await Ledger(store).value(memory)?.integer {
+        let requestKey = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
+        if let attempt = try await Ledger(store).value(requestKey)?.integer {
             return try await start(ofAttempt: Int(attempt), after: run, caller)
         }
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
-        try await requireRoomToWait(of: job)
+        try await requireQueueCapacity(of: job)
         order.attempt = plan.attempt
         let isInChain =
             run.cause.isPart || ifValid { try Editor.decode(job) }?.links.isEmpty == false
@@ -41,11 +41,11 @@ extension Operations {
         let writes =
             audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
             + [
-                .put(memory, JSON.bytes(.of(plan.attempt))),
-                .expire(memory, at: clock.now.advanced(by: .seconds(900))),
+                .put(requestKey, JSON.bytes(.of(plan.attempt))),
+                .expire(requestKey, at: clock.now.advanced(by: .seconds(900))),
             ]
         guard
-            let attempt = try await steer(
+            let attempt = try await submit(
                 .rerun(order),
                 of: run.name.name,
                 run: run.id,
@@ -55,24 +55,24 @@ extension Operations {
         return try await start(ofAttempt: attempt, after: run, caller)
     }
 
-    /// A dry run of ``retry(_:isAgain:as:_:)``, or with `isOfChain` of ``retryChain(of:as:)``.
+    /// A dry run of ``retry(_:isAgain:as:_:)``, or with `isWholeChain` of ``retryChain(of:as:)``.
     ///
     /// - Throws: The same errors as the real operation.
     package func planRetry(
         of id: RunID,
         isAgain: Bool,
-        isOfChain: Bool,
+        isWholeChain: Bool,
         as caller: Caller
     ) async throws(Problem) -> RetryPlan {
-        try caller.demand(.retryRun)
+        try caller.require(.retryRun)
         let run = try await run(id, of: caller)
         let outcome: FlowOutcome
-        if isOfChain {
+        if isWholeChain {
             let first = try await chain(of: id, caller).first
             try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
             let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-            try await requireOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
-            outcome = try await steer(.dryRun(order), of: run.name.name, run: id)
+            try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.instant, caller)
+            outcome = try await submit(.dryRun(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
@@ -95,7 +95,7 @@ extension Operations {
         _ options: MarkOptions,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
-        try caller.demand(.markRun)
+        try caller.require(.markRun)
         try options.check()
         let run = try await run(id, of: caller)
         try Self.refuse(ofTimer: run)
@@ -108,32 +108,32 @@ extension Operations {
         }
         if case .approval = job.spec.task { throw Refusals.starts.approvalNotMarked(name, id) }
         if case .ping = job.spec.task { throw Refusals.starts.pingNotStarted(name) }
-        let instant = run.key.instant
+        let scheduledTime = run.key.instant
         try await requireApprover(before: [record], caller)
-        try await requireApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
+        try await requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
         if !options.isForced, !job.links.followers.isEmpty,
-            let later = try await restoredOvertaker(of: name, at: instant, caller)
+            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
         {
-            throw Refusals.starts.instantOvertaken(later, name)
+            throw Refusals.starts.timeOvertaken(later, name)
         }
-        var chance = SystemRandomNumberGenerator()
-        let made = RunID.make(at: clock.now, using: &chance)
-        var mark = FlowOrder.Mark(record.uid, instant, as: options.state, made, by: caller.name)
+        var random = SystemRandomNumberGenerator()
+        let markID = RunID.make(at: clock.now, using: &random)
+        var mark = FlowOrder.Mark(record.uid, scheduledTime, as: options.state, markID, by: caller.name)
         mark.reason = options.reason(by: caller.name)
         mark.results = options.results
         mark.isForced = options.isForced
         let diff: [String] =
-            ["run: \(id)", "instant: \(instant)", "state: \(options.state.rawValue)"]
+            ["run: \(id)", "instant: \(scheduledTime)", "state: \(options.state.rawValue)"]
             + (options.why.isEmpty ? [] : ["reason: \(options.why)"])
             + (options.isForced ? ["force: true"] : [])
             + options.results.map { "result.\($0): \($1)" }.sorted()
-        _ = try await steer(
+        _ = try await submit(
             .mark(mark),
             of: name,
             run: id,
             posting: audit("run.mark", name, by: caller, diff: diff)
         )
-        return try await self.run(made, of: caller)
+        return try await self.run(markID, of: caller)
     }
 
     /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
@@ -149,13 +149,13 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
         try Self.refuse(ofTimer: run)
-        guard !run.state.isOpen else { throw Refusals.starts.runUnderWay(run.id) }
+        guard !run.state.isOpen else { throw Refusals.starts.runInProgress(run.id) }
         let record = try await job(of: run)
         let name = run.name.name
-        let instant = run.key.instant
+        let scheduledTime = run.key.instant
         guard PingTask(record.body) == nil else { throw Refusals.starts.pingNotStarted(name) }
         let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.wentWell ? .withoutDownstream : .failure
-        let order = FlowOrder.Rerun(record.uid, instant, scope, by: caller.name)
+        let order = FlowOrder.Rerun(record.uid, scheduledTime, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
         if !job.links.isEmpty {
@@ -164,71 +164,72 @@ extension Operations {
             let isApproval = if case .approval = job.spec.task { true } else { false }
             try await requireApprover(
                 before: [record],
-                unlessGivenAt: isApproval ? instant : nil,
+                unlessGivenAt: isApproval ? scheduledTime : nil,
                 caller
             )
             let graph =
                 isAgain
                 ? try await graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await requireApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
+            try await requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
         }
-        let plan = try await steer(.dryRun(.rerun(order)), of: name, run: run.id)
+        let plan = try await submit(.dryRun(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.shards != nil,
-            let later = try await restoredOvertaker(of: name, at: instant, caller)
+            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
         {
-            throw Refusals.starts.instantOvertaken(later, name)
+            throw Refusals.starts.timeOvertaken(later, name)
         }
         return (order, record, plan)
     }
 
     /// Rejects a retry that would resume a chain midway with another scheduled time's data.
-    func requireOwnData(
+    func requireNotOvertaken(
         for order: FlowOrder,
         from name: String,
-        at instant: Instant,
+        at scheduledTime: Instant,
         _ caller: Caller
     ) async throws(Problem) {
-        guard let later = try await restoredOvertaker(of: name, at: instant, caller),
-            let next = try await steer(.dryRun(order), of: name).jobs.first
+        guard let later = try await overtakingTime(of: name, at: scheduledTime, caller),
+            let next = try await submit(.dryRun(order), of: name).jobs.first
         else { return }
         let spec = try await editor.job(next, tenant: caller.tenant).job.spec
         guard spec.isFollower || spec.flow.shards != nil else { return }
-        throw Refusals.starts.instantOvertaken(later, next)
+        throw Refusals.starts.timeOvertaken(later, next)
     }
 
-    /// The scheduled time that last entered the serial chain of `name`, if it is not `instant`.
+    /// The scheduled time that last entered the serial chain of `name`, if it is not
+    /// `scheduledTime`.
     ///
     /// The store detects this from steps, but backups have none. This uses runs if steps are
     /// missing.
-    private func restoredOvertaker(
+    private func overtakingTime(
         of name: String,
-        at instant: Instant,
+        at scheduledTime: Instant,
         _ caller: Caller
     ) async throws(Problem) -> Instant? {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard let head = graph.chainRoots[name], let first = graph.members[head],
             first.job.spec.flow.isSerial
         else { return nil }
-        let steps = try await steps(in: graph, at: instant)
+        let steps = try await steps(in: graph, at: scheduledTime)
         guard steps[name]?.isStandalone != true else { return nil }
-        let runs: [RunRecord] = try await ask { store async throws(StoreError) in
+        let runs: [RunRecord] = try await withStore { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = first.uid
             return try await store.runs(filter)
         }
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
-        if let lost = try await lostInstant(of: last.name, after: last.claimedAt) { return lost }
-        return steps[head] != nil || last.key.instant == instant ? nil : last.key.instant
+        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) { return lost }
+        return steps[head] != nil || last.key.instant == scheduledTime ? nil : last.key.instant
     }
 
     /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
-    private func lostInstant(
+    private func lostScheduledTime(
         of key: ObjectKey,
         after start: Instant
     ) async throws(Problem) -> Instant? {
         let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await ask { store async throws(StoreError) in
+        let skips = try await withStore { store async throws(StoreError) in
             try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
         }
         let timeline = try await timeline(of: record, job)
@@ -253,7 +254,7 @@ extension Operations {
         after run: RunRecord,
         _ caller: Caller
     ) async throws(Problem) -> Trigger {
-        let waiting = try await ask { store async throws(StoreError) in
+        let waiting = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: run.key.job)
         }
         return waiting.first { $0.key.instant == run.key.instant && $0.key.attempt == attempt }
@@ -266,12 +267,12 @@ extension Operations {
             )
     }
 
-    /// The retained steps of `instant`, keyed by job name.
-    func steps(in graph: JobGraph, at instant: Instant) async throws(Problem) -> [String: FlowStep]
+    /// The retained steps of `scheduledTime`, keyed by job name.
+    func steps(in graph: JobGraph, at scheduledTime: Instant) async throws(Problem) -> [String: FlowStep]
     {
         let members = graph.members.sorted { $0.key < $1.key }
-        let steps = try await ask { store async throws(StoreError) in
-            try await store.steps(of: members.map { RunKey(job: $1.uid, instant: instant) })
+        let steps = try await withStore { store async throws(StoreError) in
+            try await store.steps(of: members.map { RunKey(job: $1.uid, instant: scheduledTime) })
         }
         return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
             \.self

@@ -25,41 +25,41 @@ extension Operations {
         _ jobs: [UID: JobDefinition],
         renewKeys: () async throws(StoreError) -> Void
     ) async throws(StoreError) -> [UID: JobDefinition] {
-        let needy = jobs.filter { !$1.spec.secrets.storedNames.isEmpty }
-        guard !needy.isEmpty else { return jobs }
-        let others = jobs.filter { needy[$0.key] == nil }
+        let usingSecrets = jobs.filter { !$1.spec.secrets.storedNames.isEmpty }
+        guard !usingSecrets.isEmpty else { return jobs }
+        let others = jobs.filter { usingSecrets[$0.key] == nil }
         let head = try await store.identify().head.revision
         guard await ifSuccessful({ try await editor.catchUp(to: head) }) != nil else {
             return others
         }
         // Check this first: a restore that ends during the read may add values that the read
         // missed.
-        guard let isRestoring = await ifSuccessful({ try await restoreTrouble() != nil }) else {
+        guard let isRestoring = await ifSuccessful({ try await restoreProblem() != nil }) else {
             return others
         }
-        var opened = await opening(needy)
-        if opened.values.contains(where: \.lacksSecrets) {
+        var decrypted = await decryptingSecrets(usingSecrets)
+        if decrypted.values.contains(where: \.lacksSecrets) {
             try await renewKeys()
-            opened = await opening(needy).filter { !isRestoring || !$1.lacksSecrets }
+            decrypted = await decryptingSecrets(usingSecrets).filter { !isRestoring || !$1.lacksSecrets }
         }
-        return others.merging(opened) { $1 }
+        return others.merging(decrypted) { $1 }
     }
 
     /// Decrypts the secrets of `jobs`, omitting jobs for which the replica cannot be read.
-    private func opening(_ jobs: [UID: JobDefinition]) async -> [UID: JobDefinition] {
-        var opener = SecretOpener(editor.replica, vault: fleet.vault)
-        var opened: [UID: JobDefinition] = [:]
+    private func decryptingSecrets(_ jobs: [UID: JobDefinition]) async -> [UID: JobDefinition] {
+        var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
+        var decrypted: [UID: JobDefinition] = [:]
         for (uid, var job) in jobs {
             let names = job.spec.secrets.storedNames
             guard
                 let secrets = await ifSuccessful({
-                    try await opener.open(names, of: job.name.tenant)
+                    try await decryptor.decrypt(names, of: job.name.tenant)
                 })
             else { continue }
             job.secrets = secrets
-            opened[uid] = job
+            decrypted[uid] = job
         }
-        return opened
+        return decrypted
     }
 }
 
@@ -68,7 +68,7 @@ extension JobDefinition {
 }
 
 /// Decrypts secrets from a member's replica, and caches the values.
-package struct SecretOpener {
+package struct SecretDecryptor {
     private let replica: Replica
     private let vault: Vault
     private var known: [ObjectKey: String?] = [:]
@@ -81,17 +81,17 @@ package struct SecretOpener {
     /// Decrypts the secrets in `names` for which `tenant` has a value.
     ///
     /// - Throws: If the replica cannot be read.
-    package mutating func open(
+    package mutating func decrypt(
         _ names: [String],
         of tenant: String
     ) async throws(Problem) -> OpenedSecrets {
-        var opened = OpenedSecrets()
+        var decrypted = OpenedSecrets()
         for name in names {
             let key = Reference(.secret, name).key(in: tenant)
             if known[key] == nil { known[key] = .some(try await value(of: key)) }
-            opened.values[name] = known[key] ?? nil
+            decrypted.values[name] = known[key] ?? nil
         }
-        return opened
+        return decrypted
     }
 
     private func value(of key: ObjectKey) async throws(Problem) -> String? {

@@ -31,20 +31,20 @@ extension Operations {
         as caller: Caller,
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
-        try caller.demand(.startJob)
+        try caller.require(.startJob)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
         let given = try job.spec.inputs(ofParameters: parameters)
-        try await requireTaken(given.under(InputName.parameterPrefix), behind: job, caller)
+        try await requireAccepted(given.under(InputName.parameterPrefix), downstreamOf: job, caller)
         return try await start(record, given.merging(inputs) { $1 }, caller, id)
     }
 
     /// Throws if a downstream job would receive `parameters` that it does not accept.
     ///
     /// - Complexity: With parameters, one read of the store for each job of the chain.
-    private func requireTaken(
+    private func requireAccepted(
         _ parameters: [String: String],
-        behind first: Job,
+        downstreamOf first: Job,
         _ caller: Caller
     ) async throws(Problem) {
         guard !parameters.isEmpty, !first.spec.isFollower else { return }
@@ -57,17 +57,17 @@ extension Operations {
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
             // Each job stores the parameters, and one commit may write them for every job.
             guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
-                let fault = Refusals.starts.parametersTooLargeForChain(Self.chainParameterBytes)
-                throw .fault(fault, at: "#/parameters")
+                let reason = Refusals.starts.parametersTooLargeForChain(Self.chainParameterBytes)
+                throw .fault(reason, at: "#/parameters")
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
                 guard TokenScope.app(caller.app, mayAccess: name) else {
-                    throw Refusals.apps.chainBeyondApp()
+                    throw Refusals.apps.chainOutsideApp()
                 }
                 guard let advice = declared.advice(on: value) else { continue }
-                let fault = Refusals.starts.followerRefusesParameter(parameter, name, advice)
-                throw .fault(fault, at: "#/parameters/\(parameter)")
+                let reason = Refusals.starts.followerRefusesParameter(parameter, name, advice)
+                throw .fault(reason, at: "#/parameters/\(parameter)")
             }
         }
     }
@@ -95,7 +95,7 @@ extension Operations {
     package func cancelStarts(
         of name: String,
         limit: Int,
-        within time: Duration = WaitingStarts.cancellingTime,
+        within time: Duration = WaitingStarts.cancelTimeLimit,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller
     ) async throws(Problem) -> (cancelled: [Trigger], left: Int) {
@@ -116,10 +116,10 @@ extension Operations {
         _ expectation: ObjectExpectation,
         _ caller: Caller
     ) async throws(Problem) -> [Trigger] {
-        try caller.demand(.cancelStarts)
+        try caller.require(.cancelStarts)
         let record = try await editor.record(caller.job(name))
         try expectation.check(record)
-        return try await ask { store async throws(StoreError) in
+        return try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: record.uid)
         }
     }
@@ -132,8 +132,8 @@ extension Operations {
         _ id: String,
         as caller: Caller
     ) async throws(Problem) -> [Trigger] {
-        try caller.demand(.cancelStarts)
-        let all = try await ask { store async throws(StoreError) in
+        try caller.require(.cancelStarts)
+        let all = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(in: caller.tenant, limit: .max)
         }
         let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
@@ -153,9 +153,9 @@ extension Operations {
             throw Refusals.starts.pingNotStarted(record.key.name)
         }
         try await requireApprover(before: [record], caller)
-        try await requireRoomToWait(of: record)
+        try await requireQueueCapacity(of: record)
         let job = record.key
-        let trigger = try await ask { store async throws(StoreError) in
+        let trigger = try await withStore { store async throws(StoreError) in
             try await store.trigger(
                 job,
                 id: id,
@@ -169,7 +169,7 @@ extension Operations {
                 )
             )
         }
-        await fleet.tellOfStarts()
+        await fleet.announceStarts()
         return trigger
     }
 
@@ -184,7 +184,7 @@ extension Operations {
                 by: caller,
                 diff: ["instant: \(trigger.key.instant)"]
             )
-            let found = try await ask { store async throws(StoreError) in
+            let found = try await withStore { store async throws(StoreError) in
                 try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)
             }
             if let found { cancelled.append(found) }

@@ -8,7 +8,7 @@ package import Vocabulary
 
 extension Operations {
     /// The sorted names of all existing tenants, including `default`.
-    package func tenants() async throws(Problem) -> [String] {
+    package func list() async throws(Problem) -> [String] {
         var names: Set = [Tenancy.standard]
         for kind in [LedgerKind.addition, .settings] {
             names.formUnion(try await Ledger(store).values(under: kind.prefix).map(\.name))
@@ -40,12 +40,12 @@ extension Operations {
     ///
     /// - Throws: Validation errors below `#/spec`. For quotas, also if the caller is not a cluster
     ///   admin or a member of an older release would not enforce them.
-    package func setTenant(
+    package func update(
         _ patch: Value,
         replacing isReplacing: Bool = false,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.demand(.editTenant)
+        try caller.require(.editTenant)
         try await changeTenant(as: caller) { old throws(Problem) in
             try TenantSpec(
                 isReplacing ? patch : MergePatch.apply(patch, to: old),
@@ -77,7 +77,7 @@ extension Operations {
         as caller: Caller
     ) throws(Problem) -> [LedgerWrite] {
         let old = stored.spec
-        if new.quotas != old.quotas { try caller.demand(.governTenants) }
+        if new.quotas != old.quotas { try caller.require(.governTenants) }
         let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
         let outdated = fleet.lacking(.runQuotas)
         if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {

@@ -13,27 +13,27 @@ extension Operations {
     ///
     /// - Throws: If its tenant is not the caller's or has reached its token limit, or if it would
     ///   expire after the caller's token.
-    package func createToken(
+    package func create(
         _ scope: TokenScope,
         as caller: Caller
     ) async throws(Problem) -> (token: AccessToken, record: ObjectRecord) {
-        try caller.demand(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
+        try caller.require(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
         if let limit = caller.expires, let end = scope.expires, end > limit {
             throw Refusals.people.tokenOutlastsYours(limit)
         }
         var scope = scope
         scope.expires = scope.expires ?? caller.expires
-        scope.creator = caller.maker
+        scope.creator = caller.creator
         let token = AccessToken.generate()
         return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
     }
 
     /// The tokens that the caller may manage, oldest first, optionally filtered by `tenant`.
-    package func tokens(
+    package func list(
         of tenant: String? = nil,
         as caller: Caller
     ) async throws(Problem) -> [ObjectRecord] {
-        try caller.demand(.manageTokens)
+        try caller.require(.manageTokens)
         try await editor.catchUp()
         var found: [ObjectRecord] = []
         try await editor.replica.forEach(.token, in: "system") { record in
@@ -46,8 +46,8 @@ extension Operations {
     }
 
     /// The unexpired tokens in ``tokens(of:as:)`` that the user `name` created.
-    func tokens(madeBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
-        try await tokens(as: caller).filter { record in
+    func tokens(createdBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
+        try await list(as: caller).filter { record in
             guard let scope = TokenScope(record) else { return false }
             return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
         }
@@ -55,10 +55,10 @@ extension Operations {
 
     /// Revokes the unexpired tokens that the user `name` created in one commit, and returns them.
     func removeTokens(
-        madeBy name: String,
+        createdBy name: String,
         as caller: Caller
     ) async throws(Problem) -> [ObjectRecord] {
-        let tokens = try await tokens(madeBy: name, as: caller)
+        let tokens = try await tokens(createdBy: name, as: caller)
         let edits = tokens.map { Editor.delete($0, expecting: .version($0.version)) }
         if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
         return tokens
@@ -67,12 +67,12 @@ extension Operations {
     /// Revokes a token and its sessions; members reject it once gossip has reached them.
     ///
     /// - Throws: If `id` is not among ``tokens(of:as:)``.
-    package func removeToken(
+    package func remove(
         _ id: String,
         of tenant: String? = nil,
         as caller: Caller
     ) async throws(Problem) -> ObjectRecord {
-        let known = try await tokens(of: tenant, as: caller)
+        let known = try await list(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             if let named = known.first(where: { TokenScope($0)?.name == id }) {
                 throw Refusals.people.tokenNamedByName(id.plain, TokenScope.id(of: named.key.name))

@@ -12,7 +12,7 @@ package struct ChangedUser: Sendable {
     package let isUnchanged: Bool
     /// Which of `password`, `link` and `sessions` were revoked because their issuer has fewer
     /// rights.
-    package let ended: [String]
+    package let revoked: [String]
     /// The code of the sign-in link that replaces a revoked password or link.
     package let code: LoginSecret?
 }
@@ -28,8 +28,8 @@ extension Operations {
     /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
     package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
     {
-        try caller.demand(.manageUsers)
-        let users = try await accounts.users().filter(caller.sees).map(caller.view)
+        try caller.require(.manageUsers)
+        let users = try await accounts.users().filter(caller.canSee).map(caller.view)
         guard let tenant else { return users }
         return users.filter { $0.roles[tenant] != nil }
     }
@@ -38,26 +38,26 @@ extension Operations {
     package func user(
         _ name: String,
         as caller: Caller
-    ) async throws(Problem) -> (user: User, sessions: [Login.Pass]) {
-        try caller.demand(.manageUsers)
+    ) async throws(Problem) -> (user: User, sessions: [Login.Credential]) {
+        try caller.require(.manageUsers)
         let state = try await accounts.state(of: .user(name))
         let user = try caller.visible(state.user, name)
-        return (caller.view(user), caller.governs(user) ? state.login.sessions : [])
+        return (caller.view(user), caller.canManage(user) ? state.login.sessions : [])
     }
 
     /// Creates a user, a reader by default, and returns them with their invitation code.
-    package func addUser(
+    package func add(
         _ request: NewUserRequest,
         as caller: Caller
     ) async throws(Problem) -> (user: User, code: LoginSecret) {
-        try caller.demand(.manageUsers)
+        try caller.require(.manageUsers)
         var user = try request.fields.applied(
             to: User(name: request.name),
             in: caller.tenant,
             zones: editor.zones
         )
         if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
-        if !caller.governs(user) { try caller.demand(.governAccess) }
+        if !caller.canManage(user) { try caller.require(.governAccess) }
         return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
             state throws(Problem) in
             guard state.user == nil else {
@@ -71,28 +71,28 @@ extension Operations {
     /// Updates a user, effective from their next request.
     ///
     /// Granting rights beyond one tenant revokes credentials that its admins could hold.
-    package func setUser(
+    package func update(
         _ name: String,
         _ patch: UserChangeRequest,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
-        try await changeUser(name, "user.update", isRoleAlone: patch.changesOnlyRole, caller) {
+        try await changeUser(name, "user.update", isRoleOnly: patch.changesOnlyRole, caller) {
             user,
             state throws(Problem) in
             let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
-            if changed.clusterRole != user.clusterRole { try caller.demand(.governAccess) }
-            if user.subject != nil { throw .ofProvider(name) }
+            if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
+            if user.subject != nil { throw .managedByProvider(name) }
             state.user = changed
-            let isLockedOut = state.ended.contains { $0 != "sessions" } && state.login.isLocked
+            let isLockedOut = state.revoked.contains { $0 != "sessions" } && state.login.isLocked
             let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty
             var code: LoginSecret?
-            if isLockedOut, hasRole, caller.governs(changed) {
+            if isLockedOut, hasRole, caller.canManage(changed) {
                 code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
             }
             return ChangedUser(
                 user: caller.view(changed),
                 isUnchanged: changed == user,
-                ended: state.ended,
+                revoked: state.revoked,
                 code: code
             )
         }
@@ -110,24 +110,24 @@ extension Operations {
     /// Removes a user with their password and sessions.
     ///
     /// - Returns: The unexpired tokens that the user created and the caller may manage.
-    package func removeUser(
+    package func remove(
         _ name: String,
-        tokens fate: UserTokens = .kept,
+        tokens tokenPolicy: UserTokens = .kept,
         as caller: Caller
     ) async throws(Problem) -> [ObjectRecord] {
         var revoked: [ObjectRecord] = []
-        if fate == .revoked {
+        if tokenPolicy == .revoked {
             // Revoke first, so that the request can be repeated if this master dies between the
             // steps.
-            try caller.demand(.manageUsers)
+            try caller.require(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
-            try caller.requireGoverning(user)
-            revoked = try await removeTokens(madeBy: name, as: caller)
+            try caller.requireCanManage(user)
+            revoked = try await removeTokens(createdBy: name, as: caller)
         }
         try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
-        switch fate {
-        case .kept: return try await tokens(madeBy: name, as: caller)
-        case .revoked: return revoked + (try await removeTokens(madeBy: name, as: caller))
+        switch tokenPolicy {
+        case .kept: return try await tokens(createdBy: name, as: caller)
+        case .revoked: return revoked + (try await removeTokens(createdBy: name, as: caller))
         }
     }
 
@@ -149,42 +149,42 @@ extension Operations {
     private func changeUser<Answer>(
         _ name: String,
         _ action: String,
-        isRoleAlone: Bool = false,
+        isRoleOnly: Bool = false,
         _ caller: Caller,
         _ change: (User, inout Accounts.State) throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
-        try caller.demand(.manageUsers)
+        try caller.require(.manageUsers)
         return try await accounts.change(
             .user(name),
             action,
             by: caller.source,
-            in: isRoleAlone ? caller.tenant : nil
+            in: isRoleOnly ? caller.tenant : nil
         ) { state throws(Problem) in
             let user = try caller.visible(state.user, name)
-            if !isRoleAlone { try caller.requireGoverning(user) }
+            if !isRoleOnly { try caller.requireCanManage(user) }
             return try change(user, &state)
         }
     }
 }
 
 extension Caller {
-    fileprivate func sees(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
+    fileprivate func canSee(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
 
     fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
 
     /// Returns `user`, or throws "not found" if it is `nil` or hidden from this caller.
     fileprivate func visible(_ user: User?, _ name: String) throws(Problem) -> User {
-        guard let user, sees(user) else { throw .noUser(name) }
+        guard let user, canSee(user) else { throw .noUser(name) }
         return user
     }
 
-    fileprivate func governs(_ user: User) -> Bool {
+    fileprivate func canManage(_ user: User) -> Bool {
         may(.governAccess) || user.onlyTenant == tenant
     }
 
     /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
-    fileprivate func requireGoverning(_ user: User) throws(Problem) {
-        guard !governs(user) else { return }
+    fileprivate func requireCanManage(_ user: User) throws(Problem) {
+        guard !canManage(user) else { return }
         throw Refusals.people.userBeyondTenant(user.name, tenant)
     }
 

@@ -59,7 +59,7 @@ extension Operations {
             if let former { known.insert(former, at: 0) }
         }
         let version = known.first(where: isClaimed) ?? known.last { $0["spec"] != nil }
-        try caller.requireWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
+        try caller.requireWorkerAccess(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
     }
 
     /// The retained versions of a job that changed its spec, oldest first.
@@ -131,7 +131,7 @@ extension Operations {
 
     func formerVersions(of job: UID) -> FormerVersions {
         FormerVersions(of: job) { range, limit async throws(Problem) in
-            try await ask { store async throws(StoreError) in
+            try await withStore { store async throws(StoreError) in
                 try await store.ledger(in: range, limit: limit)
             }
         }
@@ -163,9 +163,9 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         let former = try await version(number, of: name, as: caller)
-        return try await rebased(expectation) { () async throws(Problem) in
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
             try await putJob(
                 name,
                 former.spec?.value ?? [:],

@@ -17,11 +17,11 @@ package struct Operations: Sendable {
     /// Reads the job list as it currently is in the store.
     package let editor: Editor
     /// The calendars in this member's replica.
-    package let calendars: CalendarCache
+    package let calendarCache: CalendarCache
     let tailer: StoreTailer
     let fleet: any Fleet
     let timerBatcher: TimerBatcher
-    let refusals = RefusalTally()
+    let rejectionTally = RefusalTally()
 
     /// - Parameters:
     ///   - store: The store that changes are committed to.
@@ -46,7 +46,7 @@ package struct Operations: Sendable {
             clock: clock,
             fleet: fleet
         )
-        calendars = CalendarCache(replica: replica)
+        calendarCache = CalendarCache(replica: replica)
         timerBatcher = TimerBatcher(editor)
         self.tailer = tailer
         self.fleet = fleet
@@ -80,10 +80,10 @@ package struct Operations: Sendable {
     }
 
     /// Calls the store, converting its errors to `Problem`.
-    func ask<Answer: Sendable>(
-        _ question: (any LeaseStore) async throws(StoreError) -> Answer
+    func withStore<Answer: Sendable>(
+        _ body: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await question(store) } catch { throw Problem(error) }
+        do throws(StoreError) { return try await body(store) } catch { throw Problem(error) }
     }
 }
 
@@ -92,7 +92,7 @@ package protocol EditTime: Sendable {
     var now: Instant { get }
 
     /// Returns the timestamp for an edit, waiting until the time is known accurately enough.
-    func moment() async -> Instant
+    func timestamp() async -> Instant
 
     /// Throws if the store would use this member's clock and that clock is wrong.
     func requireAccurateClock() throws(Problem)
@@ -117,14 +117,14 @@ package protocol Fleet: Sendable {
     /// Encrypts values so that every member can decrypt them.
     var vault: Vault { get }
     /// Announces a change to the job list.
-    func tell(_ batch: ChangeBatch)
+    func announce(_ batch: ChangeBatch)
 
     /// Notifies `node` of a kill order for one of its runs.
-    func tell(_ order: KillOrder, to node: NodeName) async
+    func send(_ order: KillOrder, to node: NodeName) async
 
     /// Announces that the store has pending starts.
-    func tellOfStarts() async
+    func announceStarts() async
 
     /// Announces that timers will be due soon.
-    func tell(_ hint: TimerHint) async
+    func announce(_ hint: TimerHint) async
 }

@@ -29,7 +29,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     }
 
     /// Throws if `tenant`, which has `present` items, has no room for another.
-    func requireRoom(beside present: Int, in tenant: String) throws(Problem) {
+    func requireCapacity(beside present: Int, in tenant: String) throws(Problem) {
         guard present >= count else { return }
         throw Refusals.tenants.overLimit(tenant, count, rawValue, hint)
     }

@@ -6,9 +6,9 @@ internal import Vocabulary
 /// Limits on the pending starts of one job.
 package enum WaitingStarts {
     /// The maximum number of pending starts, which fits the largest backfill.
-    package static let limit = BackfillOptions.most
+    package static let limit = BackfillOptions.maximumLimit
     /// The time budget for cancelling one batch of starts, well below a client's timeout.
-    package static let cancellingTime = Duration.seconds(2)
+    package static let cancelTimeLimit = Duration.seconds(2)
 }
 
 extension Operations {
@@ -22,15 +22,15 @@ extension Operations {
     ///   - count: Returns how many of them would be queued. It is called only if not all would fit.
     /// - Throws: If the limit would be exceeded.
     /// - Complexity: One read of the store, O(pending starts of the job).
-    func requireRoomToWait(
+    func requireQueueCapacity(
         of job: ObjectRecord,
-        for most: Int = 1,
+        for requested: Int = 1,
         count: () async throws(Problem) -> Int = { 1 }
     ) async throws(Problem) {
-        let waiting = try await ask { store async throws(StoreError) in
+        let waiting = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: job.uid)
         }
-        guard waiting.count + most > WaitingStarts.limit else { return }
+        guard waiting.count + requested > WaitingStarts.limit else { return }
         let more = try await count()
         guard more > 0, waiting.count + more > WaitingStarts.limit else { return }
         throw Refusals.starts.tooManyStartsWait(

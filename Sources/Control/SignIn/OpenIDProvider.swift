@@ -169,8 +169,8 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// The person of `claims`, with the highest role that their groups have in each tenant.
-    func user(of claims: Claims) -> ProvidedUser {
-        var user = ProvidedUser(subject: claims.subject, name: claims.userName)
+    func user(of claims: Claims) -> ProviderUser {
+        var user = ProviderUser(subject: claims.subject, name: claims.userName)
         user.mail = claims.verifiedAddress
         user.unverifiedAddress = claims.unverifiedAddress
         let groups = Set(claims.groups ?? [])

@@ -13,11 +13,11 @@ package enum CalendarWords {
         in span: JobTimeline.Span,
         zones: ZoneCatalog
     ) -> [Reason] {
-        guard let use = span.stretch.rules.calendar else { return [] }
+        guard let use = span.period.rules.calendar else { return [] }
         guard let calendars = span.calendars else {
             return [Reasons.why.calendarsMissing(use.names)]
         }
-        guard let bare = span.bare, let zone = zones.rules(named: bare.zoneName) else { return [] }
+        guard let bare = span.withoutCalendars, let zone = zones.rules(named: bare.zoneName) else { return [] }
         // Calendars apply to the scheduled day, before jitter is added.
         let named = instant.advanced(by: .zero - bare.delay(at: instant))
         let allowed = use.rule(calendars.map(\.calendar)).allowed

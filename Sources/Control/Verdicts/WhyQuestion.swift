@@ -54,14 +54,14 @@ package struct WhyQuestion: Equatable, Sendable {
         // A job that is due several times a second may be due at the whole second, too.
         if timeline.instant(atOrBefore: asked) == asked { return (asked, .due) }
         let reach = reach(of: asked)
-        let hasSchedule = timeline.span(at: asked)?.stretch.schedule != nil
+        let hasSchedule = timeline.span(at: asked)?.period.schedule != nil
         if let due = timeline.instant(atOrBefore: reach.upperBound), reach.contains(due) {
             return (due, .due)
         }
-        if let bare = timeline.bareInstant(atOrBefore: reach.upperBound), reach.contains(bare) {
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: reach.upperBound), reach.contains(bare) {
             return (bare, .takenOut)
         }
-        if let unborn = timeline.unborn(in: reach) { return (unborn, .due) }
+        if let unborn = timeline.timeBeforeCreation(in: reach) { return (unborn, .due) }
         let other = others.filter(reach.contains).min()
         if other == nil, let start = timeline.start(scheduledIn: reach) { return (start, .due) }
         let end = reach.upperBound
@@ -81,7 +81,7 @@ package struct WhyQuestion: Equatable, Sendable {
     ) -> (Instant, WhyFacts.Calling) {
         let due = timeline.instant(atOrBefore: now)
         // If this is later than the last due time, a calendar excluded or moved it.
-        if let bare = timeline.bareInstant(atOrBefore: now), due.map({ $0 < bare }) ?? true {
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: now), due.map({ $0 < bare }) ?? true {
             return (bare, .takenOut)
         }
         if let withdrawn = timeline.withdrawnStart(scheduledBy: now),
@@ -90,7 +90,7 @@ package struct WhyQuestion: Equatable, Sendable {
             return (withdrawn.start, .withdrawn(editedAt: withdrawn.editedAt))
         }
         if let due = due ?? timeline.instant(after: now) { return (due, .due) }
-        let hasSchedule = timeline.span(at: now)?.stretch.schedule != nil
+        let hasSchedule = timeline.span(at: now)?.period.schedule != nil
         return (now, hasSchedule ? .notDue : .noSchedule)
     }
 }

@@ -35,7 +35,7 @@ struct PingEndpoint: Endpoint {
         do {
             try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
         } catch {
-            member.operations.note(error, from: .ping, for: job.key.name, in: job.key.tenant)
+            member.operations.recordRefusal(error, from: .ping, for: job.key.name, in: job.key.tenant)
             throw error
         }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
@@ -62,7 +62,7 @@ struct PingEndpoint: Endpoint {
             let key = await ifAvailable {
                 try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call)).0.key
             }
-            if let key { member.operations.note(error, from: .ping, for: key.name, in: key.tenant) }
+            if let key { member.operations.recordRefusal(error, from: .ping, for: key.name, in: key.tenant) }
             throw error
         }
     }
@@ -124,7 +124,7 @@ struct PingEndpoint: Endpoint {
             let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
                 return (
-                    try await member.operations.addJob(slug, spec, as: caller).record,
+                    try await member.operations.add(slug, spec, as: caller).record,
                     caller, true
                 )
             } catch { if error.kind != .nameTaken { throw error } }

@@ -31,7 +31,7 @@ final class XcronEndpoint: Endpoint {
         case ("POST", "xcron/deleteTask"):
             let id = try Self.id(in: call)
             if let record = try await job(id, caller) {
-                try await member.operations.removeAdopted(record, as: caller)
+                try await member.operations.removeForeignJob(record, as: caller)
             } else {
                 try await timers(caller).delete(id)
             }
@@ -118,7 +118,7 @@ final class XcronEndpoint: Endpoint {
         ])
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
         do {
-            _ = try await member.operations.adopt(
+            _ = try await member.operations.putForeignJob(
                 "xcron/" + id,
                 password?.completing(spec) ?? spec,
                 original: body.setting(["callback", "url"], to: .string(password?.masked ?? url)),
@@ -187,7 +187,7 @@ final class XcronEndpoint: Endpoint {
                 return time ?? XcronID.end(ofJob: name) ?? .max < bound
             }
             for (record, _) in over.jobs {
-                try await operations.removeAdopted(record, as: caller)
+                try await operations.removeForeignJob(record, as: caller)
             }
         }
     }

@@ -120,7 +120,7 @@ struct XcronTimers {
     private func ensureCreated(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do throws(Problem) {
-            _ = try await operations.adopt(
+            _ = try await operations.putForeignJob(
                 name,
                 Self.spec(for: task),
                 original: ["url": .string(task.url)],

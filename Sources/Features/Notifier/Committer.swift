@@ -58,7 +58,7 @@ struct Committer {
 
     /// Returns the next commit, which always writes the record and is repeated until decided.
     ///
-    /// `commitID` distinguishes it from every other commit of any notifier.
+    /// `turn` distinguishes it from every other commit of any notifier.
     mutating func writes(commitID: String) -> [LedgerWrite] {
         let commit = open ?? prepare(commitID: commitID)
         open = commit
@@ -69,12 +69,12 @@ struct Committer {
     private func prepare(commitID: String) -> Commit {
         let changes = pending.next(within: limit)
         var next = record
-        next.place = changes.compactMap(\.checkpoint).last ?? record.place
-        next.paces = Self.smallest(of: record.paces, within: limit.bytes / 8)
-        return Commit(changes: changes, checkpoint: next.place, record: next.bytes(turn: commitID))
+        next.checkpoint = changes.compactMap(\.checkpoint).last ?? record.checkpoint
+        next.sendRates = Self.smallest(of: record.sendRates, within: limit.bytes / 8)
+        return Commit(changes: changes, checkpoint: next.checkpoint, record: next.bytes(nonce: commitID))
     }
 
-    /// Handles the store's response to ``writes(commitID:)``.
+    /// Handles the store's response to ``writes(turn:)``.
     ///
     /// Retries never stop, because recent provider responses are recorded nowhere else. A change
     /// that is too large by itself is set aside, and this is reported to its tenant.
@@ -98,7 +98,7 @@ struct Committer {
         }
         open = nil
         stored = commit.record
-        record.place = commit.checkpoint
+        record.checkpoint = commit.checkpoint
         pending.removeFirst(commit.changes.count)
         return pending.changes.isEmpty ? .done : .more
     }
@@ -108,7 +108,7 @@ struct Committer {
         if pending.hasWrites || !changes.isEmpty {
             pending.add(together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)])
         } else {
-            record.place = checkpoint
+            record.checkpoint = checkpoint
         }
     }
 
@@ -116,10 +116,10 @@ struct Committer {
         let size = SizeText.format(change.size)
         let reason =
             change.substitute == nil
-            ? Reasons.omissions.incidentRefused(size)
-            : Reasons.omissions.messageRefused(size)
+            ? Reasons.notifierFailures.incidentRefused(size)
+            : Reasons.notifierFailures.messageRefused(size)
         logEvents.append(.setAside(tenant: change.tenant, why: reason.text))
-        record.note(omission: reason, in: change.tenant, at: now)
+        record.record(failure: reason, in: change.tenant, at: now)
         pending.setFirstAside()
     }
 

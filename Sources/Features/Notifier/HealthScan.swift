@@ -303,7 +303,7 @@ extension AlertMachine {
         for (name, failures) in failing where known[name]?.state != .failed {
             var seen: Set<String> = []
             // For a stopped member, the only relevant failure is that it is back but unreachable.
-            let current = known[name]?.state == .left ? failures.filter(\.isOfPorts) : failures
+            let current = known[name]?.state == .left ? failures.filter(\.isPortCheck) : failures
             let reasons = current.filter {
                 !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
             }.map(\.reason)

@@ -109,7 +109,7 @@ struct LeaderElection {
         let isLast = hasLeft && record.handOvers[me.text] == record.handOvers.values.max()
         handOverFailed = isLast && record.node.isEmpty
         let wait =
-            if !isVacant { NotifierRecord.patience } else if unfitness > 0 || isLast {
+            if !isVacant { NotifierRecord.stallTimeout } else if unfitness > 0 || isLast {
                 Self.takeoverDelay * 2
             } else { hasLeft ? Self.takeoverDelay : Duration.zero }
         return isStandby && since.duration(to: now) >= wait
@@ -126,7 +126,7 @@ struct LeaderElection {
             guard node.name != me else { return false }
             return node.unfitness < unfitness
                 || node.unfitness == 0
-                    && failing.contains { !record.hasFault(node.name, at: $0, at: now) }
+                    && failing.contains { !record.hasHostFailure(node.name, at: $0, at: now) }
         }
     }
 

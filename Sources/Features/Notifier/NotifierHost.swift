@@ -49,10 +49,10 @@ extension SendingHost {
         }
         // Use the stored spec: a decrypted value is a literal, even if it looks like a reference.
         let names = rules.channels[key]?.spec.secretReferences.storedNames ?? []
-        var opener = SecretOpener(replica, vault: vault)
+        var opener = SecretDecryptor(replica, vault: vault)
         let secrets: OpenedSecrets
         do throws(Problem) {
-            secrets = try await opener.open(names, of: key.tenant)
+            secrets = try await opener.decrypt(names, of: key.tenant)
         } catch { return Attempt(.later, error.detail) }
         if let name = names.first(where: { secrets.values[$0] == nil }) {
             return Attempt(.later, OpenedSecrets.lack(of: name))

@@ -43,12 +43,12 @@ struct NotifierTerm {
         committer = Committer(after: record)
         committer.record.node = node.text
         // Repeatedly starting a term must not count as progress.
-        committer.record.worked = committer.record.worked ?? now
+        committer.record.lastActive = committer.record.lastActive ?? now
         committer.record.handOvers = committer.record.handOvers.filter {
             $1.duration(to: now).magnitude < LeaderElection.handOverPause
         }
-        outbox = Outbox(on: node, sendRates: committer.record.paces)
-        checkpoint = committer.record.place
+        outbox = Outbox(on: node, sendRates: committer.record.sendRates)
+        checkpoint = committer.record.checkpoint
     }
 
     mutating func load(_ recoveredState: RecoveredState, at now: Instant) {
@@ -56,7 +56,7 @@ struct NotifierTerm {
         alerts.refreshInterval = timings.alertRefresh
         outbox.load(recoveredState)
         outbox.retryNow(at: now) { [record = committer.record] in
-            record.hasOnlyOthersFaults(at: $0, at: now)
+            record.hasFailedOnlyElsewhere(at: $0, at: now)
         }
     }
 
@@ -78,7 +78,7 @@ struct NotifierTerm {
     ) {
         hasInput = true
         alerts.rules = input.rules
-        committer.record.worked = now
+        committer.record.lastActive = now
         updateEventLoss(by: input, at: now)
         outbox.apply(input.inbox)
         for alert in input.inbox.unanswered { alerts.handleUnanswered(alert, at: now) }
@@ -116,7 +116,7 @@ struct NotifierTerm {
         failedChecks = input.failedChecks ?? failedChecks
         var checks = failedChecks
         if let error = input.scanError, failedScans >= Self.failedScanLimit {
-            let reason = Reasons.omissions.scanFails(error.cut(to: 200))
+            let reason = Reasons.notifierFailures.scanFails(error.cut(to: 200))
             checks = (checks ?? []) + [.notifier(on: NodeName(committer.record.node), reason)]
         }
         if let loss = committer.record.eventLoss {
@@ -145,9 +145,9 @@ struct NotifierTerm {
         outbox.record(attempt, from: channel)
         if attempt.isHostFailure {
             failingChannels.insert(channel)
-            committer.record.noteFault(at: channel, at: now)
+            committer.record.recordHostFailure(at: channel, at: now)
         } else if attempt.outcome == .sent {
-            committer.record.forgetFaults(at: channel)
+            committer.record.clearHostFailures(at: channel)
         }
         if !attempt.isHostFailure { failingChannels.remove(channel) }
     }
@@ -159,7 +159,7 @@ struct NotifierTerm {
         let former = alerts.changed.count
         for report in exchange(&outbox.reports, with: []) { alerts.apply(report, at: now) }
         if alerts.changed.count > former { hasMore = true }
-        committer.record.paces = outbox.sendRates
+        committer.record.sendRates = outbox.sendRates
         collectByTenant(at: now)
     }
 
@@ -183,8 +183,8 @@ struct NotifierTerm {
                 change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
             changes.append(LedgerChange(tenant: change.tenant, writes: [write]))
             guard let incident = change.incident, incident.isAudienceFull else { continue }
-            let reason = Reasons.omissions.tooManyRecipients(incident.topic.subject)
-            committer.record.note(omission: reason, in: change.tenant, at: now)
+            let reason = Reasons.notifierFailures.tooManyRecipients(incident.topic.subject)
+            committer.record.record(failure: reason, in: change.tenant, at: now)
         }
         return changes
     }

@@ -49,7 +49,7 @@ final class WorkRoutes: Sendable {
 
     private func poll(_ call: Call) async throws(Problem) -> HTTPResponse {
         let poll = try WorkPoll(call.document(), tenant: call.tenant)
-        try node.caller(call).requireWork(of: poll.worker.app.name)
+        try node.caller(call).requireWorkerAccess(of: poll.worker.app.name)
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", "application/json")],
@@ -62,7 +62,7 @@ final class WorkRoutes: Sendable {
             throw Refusals.nodes.reportTooLarge(call.request.body.count)
         }
         let report = try WorkReport(call.document(), tenant: call.tenant)
-        try node.caller(call).requireWork(of: report.worker.app.name)
+        try node.caller(call).requireWorkerAccess(of: report.worker.app.name)
         try await node.broker.admit(report)
         var (answer, others) = await node.broker.hear(report, isDirect: true)
         var parts: [NodeName: [WorkReport.Item]] = [:]
@@ -144,7 +144,7 @@ final class WorkRoutes: Sendable {
             items,
             of: app,
             build: request.query.build,
-            greatestLiving: living.max() ?? 0,
+            newestLiveBuild: living.max() ?? 0,
             isOnlyWorker: workersHere == 1 && !isElsewhere,
             timings: node.settings.member.timings,
             as: node.caller(call)

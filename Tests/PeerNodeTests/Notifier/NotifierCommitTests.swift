@@ -105,7 +105,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         committer.pending.add(each: [long, incident, change("next", bytes: 1, of: "bank")])
         try await narrow.commit(&committer)
         #expect(narrow.commits.withLock { Array($0.joined()) } == ["abridged", "next"])
-        let troubles = try await narrow.record().troubles(
+        let troubles = try await narrow.record().incidents(
             since: SystemClock.wall,
             at: SystemClock.wall
         )
@@ -115,13 +115,13 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     @Test func `move the place in the events only with the last of their changes`() async throws {
         let narrow = NarrowStore()
         var committer = try await narrow.committer()
-        var place = committer.record.place
+        var place = committer.record.checkpoint
         place.position = EventPosition(epoch: 1, commit: 7)
         committer.move(to: place, with: (0..<3).map { change("k\($0)", bytes: 200_000) })
         let first = committer.pending.next(within: committer.limit)
-        #expect(first.map(\.checkpoint) == [nil, nil] && committer.record.place != place)
+        #expect(first.map(\.checkpoint) == [nil, nil] && committer.record.checkpoint != place)
         try await narrow.commit(&committer)
-        #expect(try await narrow.record().place == place)
+        #expect(try await narrow.record().checkpoint == place)
     }
 
     @Test func `outlast a full store and a lost answer, and are made once`() async throws {
@@ -147,14 +147,14 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         let narrow = NarrowStore()
         var committer = try await narrow.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
-        for number in 0..<500 { committer.record.paces["fast\(number)"] = ["starts": starts] }
+        for number in 0..<500 { committer.record.sendRates["fast\(number)"] = ["starts": starts] }
         // More than fit into what the fast ones would leave over.
         let slow = (0..<100).map { "slow\($0)" }
-        for name in slow { committer.record.paces[name] = ["starts": [1]] }
-        let whole = committer.record.bytes(turn: "").count
+        for name in slow { committer.record.sendRates[name] = ["starts": [1]] }
+        let whole = committer.record.bytes(nonce: "").count
         try #require(whole > 3 << 19)
         try await narrow.commit(&committer)
-        let paces = try await narrow.record().paces
+        let paces = try await narrow.record().sendRates
         #expect(slow.allSatisfy { paces[$0] == ["starts": [1]] })
     }
 }

@@ -96,9 +96,9 @@ import Vocabulary
         var record = NotifierRecord(nil)
         record.node = "n1"
         let channel = { ObjectKey(tenant: $0, kind: .channel, name: $1) }
-        for number in 0..<100 { record.noteFault(at: channel("greedy", "c\(number)"), at: .epoch) }
+        for number in 0..<100 { record.recordHostFailure(at: channel("greedy", "c\(number)"), at: .epoch) }
         let faults = ["greedy", "shop"].map {
-            record.hasFault(NodeName("n2"), at: channel($0, "ops"), at: .epoch)
+            record.hasHostFailure(NodeName("n2"), at: channel($0, "ops"), at: .epoch)
         }
         #expect(faults == [true, false])
     }

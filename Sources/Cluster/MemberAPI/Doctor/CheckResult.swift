@@ -91,7 +91,7 @@ package struct CheckResult: Equatable, Sendable {
     }
 
     /// Returns a failure if `failure` blocks all messages, or a warning if it affects one tenant.
-    package static func of(_ failure: NotifierTrouble) -> Self {
+    package static func of(_ failure: NotifierIncident) -> Self {
         guard let tenant = failure.tenant else {
             return .fail(.notifier, failure.what, fix: failure.hint)
         }

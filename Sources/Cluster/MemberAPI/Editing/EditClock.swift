@@ -37,7 +37,7 @@ package struct EditClock: EditTime {
     package var now: Instant { wall().advanced(by: correction) }
 
     /// Returns the timestamp for an edit, waiting briefly after startup for clock comparisons.
-    package func moment() async -> Instant {
+    package func timestamp() async -> Instant {
         let deadline = openedAt.advanced(by: Self.startupTimeout)
         while peerOffsets().contains(nil), SystemClock.monotonic < deadline {
             await Task.pause(for: .milliseconds(20))

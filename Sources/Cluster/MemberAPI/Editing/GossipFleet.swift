@@ -27,14 +27,14 @@ struct GossipFleet: Fleet {
         return await replica.hasRemoved(known)
     }
 
-    func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
+    func announce(_ batch: ChangeBatch) { gossip.publish(batch) }
 
-    func tell(_ order: KillOrder, to node: NodeName) async {
+    func send(_ order: KillOrder, to node: NodeName) async {
         await gossip.send(.kill(order), to: node)
     }
 
     func announceMessage() async { await gossip.send(.notifier, to: nil) }
 
-    func tell(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
-    func tellOfStarts() async { await gossip.send(.triggers, to: nil) }
+    func announce(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
+    func announceStarts() async { await gossip.send(.triggers, to: nil) }
 }

@@ -48,7 +48,7 @@ extension Principal {
         )
         caller.app = scope?.app
         caller.expires = scope?.expires
-        caller.maker = isMember ? "" : scope?.creator ?? name
+        caller.creator = isMember ? "" : scope?.creator ?? name
         return caller
     }
 }

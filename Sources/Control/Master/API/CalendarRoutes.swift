@@ -80,7 +80,7 @@ struct CalendarRoutes: Sendable {
         try call.checkTenant(request.body.tenant)
         let calendar: WrittenObject
         do throws(Problem) {
-            calendar = try await master.operations.putCalendar(
+            calendar = try await master.operations.put(
                 request.path,
                 request.body.spec.value,
                 expecting: expectation,
@@ -120,7 +120,7 @@ struct CalendarRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
         let call = request.call
-        let record = try await master.operations.removeCalendar(
+        let record = try await master.operations.remove(
             request.path,
             expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),

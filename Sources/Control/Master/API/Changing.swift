@@ -30,14 +30,14 @@ extension MasterContext {
 extension Call {
     /// Whether this is a dry run or a real change, with the change's request ID.
     func intent(_ query: TrialQuery) throws(Problem) -> Intent {
-        query.isDryRun ? .trial : .change(try requestID())
+        query.isDryRun ? .dryRun : .change(try requestID())
     }
 }
 
 extension Access {
     /// Access for callers who have `permission`.
     static func to(_ permission: Permission) -> Self {
-        permission.isOfCluster ? .clusterRole(permission.role) : .role(permission.role)
+        permission.isClusterWide ? .clusterRole(permission.role) : .role(permission.role)
     }
 }
 

@@ -143,13 +143,13 @@ struct RunRoutes: Sendable {
         let plan = try await master.operations.planRetry(
             of: request.path,
             isAgain: query.isRerun,
-            isOfChain: query.includesChain,
+            isWholeChain: query.includesChain,
             as: master.caller(request.call)
         )
         return RetryPlanView { view in
-            view.scheduledTime = plan.instant
+            view.scheduledTime = plan.scheduledTime
             view.attempt = plan.attempt
-            view.shards = plan.parts
+            view.shards = plan.shards
             view.jobs = plan.jobs
             view.following = plan.following
             view.paused = plan.paused

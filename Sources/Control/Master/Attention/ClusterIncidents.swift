@@ -30,7 +30,7 @@ struct ClusterIncidents {
             )
             entries.append(.init(topic, view, since: master.nodeWatch.outageStart))
         }
-        if let restore = try await master.operations.restoreTrouble() {
+        if let restore = try await master.operations.restoreProblem() {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
             entries.append(entry(.restore, "restore", view))
         }
@@ -91,7 +91,7 @@ extension AttentionView {
 
 extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
-    func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierTrouble] {
-        try await operations.notifierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
+    func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierIncident] {
+        try await operations.notifierIncidents(of: tenant, nodesSince: nodeWatch.aliveSince)
     }
 }

@@ -9,7 +9,7 @@ enum BackupCursor: Equatable {
     case objects(after: ObjectKey?, since: Revision)
     case ledger(after: String)
     case timers(after: TimerID?)
-    case skips(Backup.SkipPlace)
+    case skips(Backup.SkipCursor)
     case runs(before: RunID?)
     /// In the middle of a long log; older runs follow it.
     case log(RunID, rest: Range<Int64>)

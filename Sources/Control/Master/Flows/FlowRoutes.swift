@@ -26,7 +26,7 @@ struct FlowRoutes: Sendable {
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
             Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
-                guard let scheduledTime = request.query.at else { throw Refusals.starts.instantNeeded() }
+                guard let scheduledTime = request.query.at else { throw Refusals.starts.timeRequired() }
                 let caller = master.caller(request.call)
                 return SteeredView(
                     jobs: try await master.operations.retryChain(
@@ -86,7 +86,7 @@ struct FlowRoutes: Sendable {
     ) -> Route {
         Route(endpoint, .to(.approveRun)) { request async throws(Problem) in
             RunView(
-                try await master.operations.answer(
+                try await master.operations.decideApproval(
                     request.path,
                     approving: approving,
                     reason: request.body.reason ?? "",

@@ -74,7 +74,7 @@ struct DoctorRoutes: Sendable {
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {
-            try await master.operations.restoreTrouble().map {
+            try await master.operations.restoreProblem().map {
                 [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
         }.views(of: "")
@@ -111,7 +111,7 @@ struct DoctorRoutes: Sendable {
         let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             CheckResult.of(
-                NotifierTrouble(
+                NotifierIncident(
                     tenant: $0.topic.tenant,
                     what: $0.reason,
                     hint: "rota channel test \($0.topic.subject) --tenant \($0.topic.tenant)"

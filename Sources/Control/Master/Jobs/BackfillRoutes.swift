@@ -35,7 +35,7 @@ struct BackfillRoutes: Sendable {
         _ request: APIRequest<Nothing, TriggersQuery, Nothing>
     ) async throws(Problem) -> BackfillListing {
         let limit = request.query.limit ?? 20
-        let (found, hasMore) = try await master.operations.backfills(
+        let (found, hasMore) = try await master.operations.list(
             of: request.query.job,
             limit: limit,
             as: master.caller(request.call)
@@ -65,7 +65,7 @@ struct BackfillRoutes: Sendable {
             options,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
-            isPlan ? .trial : .change(id)
+            isPlan ? .dryRun : .change(id)
         )
         var view = BackfillView(backfill, of: options)
         view.isDryRun = isPlan
@@ -86,7 +86,7 @@ extension BackfillView {
         for verdict in BackfillVerdict.allCases {
             counts[verdict.outcome.word] = backfill.items.count { $0.verdict == verdict }
         }
-        items = backfill.items.map { Encoded(Item($0.instant, $0.verdict.outcome)) }
+        items = backfill.items.map { Encoded(Item($0.scheduledTime, $0.verdict.outcome)) }
         next = backfill.next
         pause = backfill.pause.map(PauseView.init)
         id = backfill.id
@@ -104,8 +104,8 @@ extension BackfillStatusView {
         job = record.name.name
         author = record.author
         created = record.created
-        from = progress.items.first?.instant ?? .epoch
-        to = progress.items.last?.instant ?? .epoch
+        from = progress.items.first?.scheduledTime ?? .epoch
+        to = progress.items.last?.scheduledTime ?? .epoch
         isSerial = record.isSerial
         cancelledBy = record.cancelledBy
         total = progress.items.count
@@ -119,7 +119,7 @@ extension BackfillStatusView {
         )
         items = progress.items.map { found in
             Item { item in
-                item.scheduledTime = found.instant
+                item.scheduledTime = found.scheduledTime
                 item.state = OpenEnum(found.state)
                 item.job = found.run?.name.name ?? found.pausedJob
                 item.run = found.run?.id

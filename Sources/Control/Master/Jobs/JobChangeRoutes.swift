@@ -29,7 +29,7 @@ struct JobChangeRoutes: Sendable {
             throw Refusals.routes.nameMissing().at("#/name", Refusals.routes.writeNameAndSpec())
         }
         try call.checkTenant(request.body.tenant)
-        let job = try await master.operations.addJob(
+        let job = try await master.operations.add(
             name,
             request.body.spec.value,
             as: master.caller(call),
@@ -46,7 +46,7 @@ struct JobChangeRoutes: Sendable {
         try call.checkTenant(request.body.tenant)
         let job: WrittenObject
         do throws(Problem) {
-            job = try await master.operations.replaceJob(
+            job = try await master.operations.replace(
                 request.path,
                 with: request.body.spec.value,
                 expecting: expectation,
@@ -78,7 +78,7 @@ struct JobChangeRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
         let call = request.call
-        let record = try await master.operations.removeJob(
+        let record = try await master.operations.remove(
             request.path,
             expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),

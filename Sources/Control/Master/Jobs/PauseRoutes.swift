@@ -73,7 +73,7 @@ struct PauseRoutes: Sendable {
             }
         return try await master.reply(withJob: record, to: request) { job async throws(Problem) in
             guard job.status.pause == nil, !request.body.cancelsPlanned else { return }
-            job.status.skippedByPause = try await operations.cutInstants(of: record)
+            job.status.skippedByPause = try await operations.interruptedTimes(of: record)
         }
     }
 }

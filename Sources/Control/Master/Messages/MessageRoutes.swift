@@ -132,7 +132,7 @@ struct MessageRoutes: Sendable {
             let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last
         else { throw .field("status", Reasons.faults.fieldMissing("delivered or failed")) }
-        try await log.note(receipt: status, of: id, at: master.clock.now)
+        try await log.record(receipt: status, of: id, at: master.clock.now)
         return EmptyView()
     }
 }

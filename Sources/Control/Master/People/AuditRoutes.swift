@@ -19,11 +19,11 @@ struct AuditRoutes: Sendable {
         _ request: APIRequest<Nothing, AuditQuery, Nothing>
     ) async throws(Problem) -> Reply<AuditListing> {
         let call = request.call
-        var search = try AuditQuestion(request.query)
+        var search = try AuditFilter(request.query)
         // An admin of the cluster sees everything, unless they name a tenant.
         search.isForAllTenants =
             call.principal.clusterRole == .admin && call.request.parameter("tenant") ?? "*" == "*"
-        let found = try await master.operations.audit(search, as: master.caller(call))
+        let found = try await master.operations.list(search, as: master.caller(call))
         let entries = ListSlice(found.items, next: found.next.map { "\($0)" }) { "\($0.number)" }
         let page = entries.listing(
             of: found.items.map(AuditEntryView.init),
@@ -41,7 +41,7 @@ struct AuditRoutes: Sendable {
     }
 }
 
-extension AuditQuestion {
+extension AuditFilter {
     fileprivate init(_ query: AuditQuery) throws(Problem) {
         self.init()
         actors = query.actors

@@ -27,7 +27,7 @@ struct TenantRoutes: Sendable {
     }
 
     private func names(for principal: Principal) async throws(Problem) -> [String] {
-        let all = principal.clusterRole == nil ? [] : try await master.operations.tenants()
+        let all = principal.clusterRole == nil ? [] : try await master.operations.list()
         return Set(all).union(principal.roles.keys).sorted()
     }
 
@@ -56,7 +56,7 @@ struct TenantRoutes: Sendable {
         _ call: Call
     ) async throws(Problem) -> TenantView {
         let caller = master.caller(call)
-        try await master.operations.setTenant(settings.spec.value, replacing: replacing, as: caller)
+        try await master.operations.update(settings.spec.value, replacing: replacing, as: caller)
         return try await view(call.tenant)
     }
 

@@ -39,7 +39,7 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, NewUserRequest>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let (user, code) = try await master.operations.addUser(request.body, as: caller)
+        let (user, code) = try await master.operations.add(request.body, as: caller)
         var view = UserView(user)
         view.link = link(code, request.call)
         return view
@@ -59,19 +59,19 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<String, Nothing, UserChangeRequest>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let changed = try await master.operations.setUser(request.path, request.body, as: caller)
+        let changed = try await master.operations.update(request.path, request.body, as: caller)
         var view = UserView(changed.user)
         view.isUnchanged = changed.isUnchanged
         guard !changed.isUnchanged else { return view }
         view.link = changed.code.map { link($0, request.call) }
-        view.ended = changed.ended
+        view.ended = changed.revoked
         return view
     }
 
     private func remove(
         _ request: APIRequest<String, UserRemovalQuery, Nothing>
     ) async throws(Problem) -> RemovedUserView {
-        let tokens = try await master.operations.removeUser(
+        let tokens = try await master.operations.remove(
             request.path,
             tokens: request.query.revokesTokens ? .revoked : .kept,
             as: master.caller(request.call)

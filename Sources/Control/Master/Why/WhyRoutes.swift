@@ -64,7 +64,7 @@ struct WhyRoutes: Sendable {
         }
         try await addRecords(of: record, to: &facts)
         if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
-            let forgotten = try await master.operations.forgottenBackfills(
+            let forgotten = try await master.operations.prunedBackfillRanges(
                 of: record,
                 in: facts.at...facts.at,
                 keeping: job.spec.keep,
@@ -318,12 +318,12 @@ extension JobTimeline {
             return WhyFacts.Clock(schedule: nil, zone: job.spec.timeZone, words: "")
         }
         return WhyFacts.Clock(
-            schedule: span.stretch.schedule,
-            zone: span.stretch.timeZone,
-            words: span.bare?.summary(in: language) ?? "",
-            until: span.stretch.isPast ? span.stretch.through : nil,
-            isGuessed: span.stretch.through <= job.uncertainThrough ?? .startOfTime,
-            isPaused: span.stretch.isPaused
+            schedule: span.period.schedule,
+            zone: span.period.timeZone,
+            words: span.withoutCalendars?.summary(in: language) ?? "",
+            until: span.period.isPast ? span.period.through : nil,
+            isGuessed: span.period.through <= job.uncertainThrough ?? .startOfTime,
+            isPaused: span.period.isPaused
         )
     }
 }

@@ -18,7 +18,7 @@ package struct AppRegistry: Sendable {
         let token: String
     }
 
-    private static let term = Duration.seconds(90)
+    private static let registrationLifetime = Duration.seconds(90)
 
     let operations: Operations
 
@@ -40,14 +40,14 @@ package struct AppRegistry: Sendable {
         of app: String,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.requireWork(of: app)
+        try caller.requireWorkerAccess(of: app)
         let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
         let now = operations.clock.now
         let present = try await ledger.values(under: prefix)
         let others = present.filter { $0.name != address }
         let stale = others.filter { Self.isStale($1, at: now) }
         if token != nil, others.count == present.count {
-            try await makeRoom(in: caller.tenant, at: now)
+            try await ensureCapacity(in: caller.tenant, at: now)
         }
         guard token == nil || others.count - stale.count < 1_000 else {
             throw Refusals.apps.tooManyExecutors("\(app)")
@@ -66,15 +66,15 @@ package struct AppRegistry: Sendable {
     }
 
     private static func isStale(_ executor: Value, at now: Instant) -> Bool {
-        (executor["seen"]?.instant ?? .epoch).duration(to: now) > term * 10
+        (executor["seen"]?.instant ?? .epoch).duration(to: now) > registrationLifetime * 10
     }
 
     /// Refuses a new executor beyond its tenant's limit, and deletes some stale registrations.
-    private func makeRoom(in tenant: String, at now: Instant) async throws(Problem) {
+    private func ensureCapacity(in tenant: String, at now: Instant) async throws(Problem) {
         let prefix = LedgerKind.executor.key("\(tenant) ")
         let all = try await ledger.values(under: prefix)
         let stale = all.filter { Self.isStale($1, at: now) }
-        try TenantLimit.executors.requireRoom(beside: all.count - stale.count, in: tenant)
+        try TenantLimit.executors.requireCapacity(beside: all.count - stale.count, in: tenant)
         guard !stale.isEmpty else { return }
         try await ledger.post(stale.prefix(20).map { .remove(prefix + $0.name) })
     }
@@ -101,7 +101,7 @@ package struct AppRegistry: Sendable {
             under: LedgerKind.executor.key("\(tenant) ") + (app.map { $0 + " " } ?? "")
         ).compactMap { _, entry -> Executor? in
             guard let seen = entry["seen"]?.instant,
-                seen.duration(to: operations.clock.now) < Self.term
+                seen.duration(to: operations.clock.now) < Self.registrationLifetime
             else { return nil }
             let address = entry.text("address")
             let token = operations.fleet.vault.open(entry.text("token"), for: address) ?? []
@@ -112,19 +112,19 @@ package struct AppRegistry: Sendable {
                 token: String(decoding: token, as: UTF8.self)
             )
         }
-        let byHand = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
-        guard !byHand.isEmpty else { return registered }
+        let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
+        guard !manualGroups.isEmpty else { return registered }
         try await operations.editor.catchUp()
-        var opener = SecretOpener(operations.editor.replica, vault: operations.fleet.vault)
-        let token = try await opener.open([ExecutorGroup.tokenSecret], of: tenant).values.first?
+        var decryptor = SecretDecryptor(operations.editor.replica, vault: operations.fleet.vault)
+        let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values.first?
             .value
-        let entered = byHand.flatMap { app, group in
+        let entered = manualGroups.flatMap { app, group in
             group.addresses.map { address in
                 registered.first { $0.app == app && [address, address + "/"].contains($0.address) }
                     ?? executor(address, of: app, seen: nil, token: token ?? "")
             }
         }
-        return (registered.filter { byHand[$0.app] == nil } + entered).sorted {
+        return (registered.filter { manualGroups[$0.app] == nil } + entered).sorted {
             ($0.app, $0.address) < ($1.app, $1.address)
         }
     }
@@ -164,7 +164,7 @@ package struct AppRegistry: Sendable {
     /// Adds to `jobs` the executors that may run them.
     ///
     /// - Throws: If the store cannot be read.
-    package func completing(
+    package func addingExecutors(
         _ jobs: [UID: JobDefinition]
     ) async throws(Problem) -> [UID: JobDefinition] {
         var jobs = jobs

@@ -24,9 +24,9 @@ struct AppScope {
     }
 
     /// The rules for fields that an application's code may declare.
-    private static let ofCode = rules(ofFieldsWith: [.declarableByCode])
+    private static let codeRules = rules(ofFieldsWith: [.declarableByCode])
     /// The rules for fields that tokens with a user's role may write.
-    private static let ofPeople = rules(ofFieldsWith: [.declarableByCode, .writableInApp])
+    private static let userRules = rules(ofFieldsWith: [.declarableByCode, .writableInApp])
 
     private static func rules(ofFieldsWith traits: Set<FieldTrait>) -> [String: Rule] {
         func listed(_ fields: [FieldDescription]) -> [FieldDescription] {
@@ -62,7 +62,7 @@ struct AppScope {
         isCode = true
     }
 
-    private var rules: [String: Rule] { isCode ? Self.ofCode : Self.ofPeople }
+    private var rules: [String: Rule] { isCode ? Self.codeRules : Self.userRules }
 
     /// Whether the job `name` is the app's, by its name or because the app carries it out.
     func owns(_ name: String, _ spec: JobSpec?) -> Bool { isOwn(name) || spec?.task.app == app }
@@ -73,7 +73,7 @@ struct AppScope {
     func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
         let isFree = isNew && isCode && !key.name.contains("/")
         guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
-        throw Refusals.apps.notOfApp(key.kind.rawValue, key.name, app, app.lowercased())
+        throw Refusals.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 
     /// Throws if any of `fields` is not allowed in this scope.
@@ -161,6 +161,6 @@ struct AppScope {
     }
 
     private func refusal(_ job: String, _ what: Reason) -> Problem {
-        Refusals.apps.beyondApp(job, isCode, app, what.mappingTexts(\.plain))
+        Refusals.apps.outsideAppScope(job, isCode, app, what.mappingTexts(\.plain))
     }
 }

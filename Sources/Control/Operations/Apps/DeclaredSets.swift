@@ -29,7 +29,7 @@ struct DeclaredSets: Equatable {
 
     /// The timeout for a silent worker, which has then missed two of its once-a-minute
     /// declarations.
-    static let patience = Duration.seconds(180)
+    static let timeout = Duration.seconds(180)
     /// The resolution of stored times, so that many processes cause no more writes than one.
     private static let precision = Duration.seconds(30)
     private static let entryLimit = 32
@@ -39,9 +39,9 @@ struct DeclaredSets: Equatable {
     private var build = 0
     /// When that build's unbroken series of declarations began, and when it last declared.
     private var since = Instant.epoch
-    private(set) var heard = Instant.epoch
+    private(set) var lastDeclared = Instant.epoch
     /// The conflicts by job, only for jobs whose spec recently changed within the build.
-    private var contests: [String: SpecContest] = [:]
+    private var conflicts: [String: SpecConflict] = [:]
 
     private init() {}
 
@@ -59,7 +59,7 @@ struct DeclaredSets: Equatable {
     }
 
     /// Records that a process which declares `names` is alive, although its build is superseded.
-    mutating func hearSuperseded(_ names: Set<String>, at now: Instant) {
+    mutating func recordSuperseded(_ names: Set<String>, at now: Instant) {
         guard let index = entries.firstIndex(where: { $0.names == names }) else { return }
         entries[index].seen = Self.renewed(entries[index].seen, at: now)
     }
@@ -67,12 +67,12 @@ struct DeclaredSets: Equatable {
     /// Records a declaration from the current build, and drops the sets that it makes obsolete.
     mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
         // Silence means nothing while no declaration arrived at all, as when all nodes were down.
-        if build != self.build || heard.duration(to: now) >= Self.patience { since = now }
-        let gap = heard.duration(to: now)
-        for name in contests.keys { contests[name]?.resume(after: gap, at: now) }
-        contests = contests.filter { build == self.build && !$1.isOver(at: now) }
+        if build != self.build || lastDeclared.duration(to: now) >= Self.timeout { since = now }
+        let gap = lastDeclared.duration(to: now)
+        for name in conflicts.keys { conflicts[name]?.resume(after: gap, at: now) }
+        conflicts = conflicts.filter { build == self.build && !$1.isOver(at: now) }
         self.build = build
-        heard = Self.renewed(heard, at: now)
+        lastDeclared = Self.renewed(lastDeclared, at: now)
         if let index = entries.firstIndex(where: { $0.names == names }) {
             entries[index].build = build
             entries[index].seen = Self.renewed(entries[index].seen, at: now)
@@ -84,29 +84,29 @@ struct DeclaredSets: Equatable {
         entries.removeAll { entry in
             // For an app without build numbers, silence is the only sign of new code.
             let isOutdated = entry.build != build || build == 0
-            return isOutdated && max(since, entry.seen).duration(to: now) >= Self.patience
+            return isOutdated && max(since, entry.seen).duration(to: now) >= Self.timeout
         }
     }
 
     /// Returns the `present` specs that must stay, although the same build now declares `specs`.
-    mutating func defend(
+    mutating func specsToKeep(
         _ present: [String: Value],
         against specs: [String: Value],
         at now: Instant
     ) -> [String: Value] {
         var kept: [String: Value] = [:]
         for (name, spec) in specs {
-            guard let old = present[name], old != spec || contests[name] != nil else { continue }
-            var contest = contests[name] ?? SpecContest(replacing: old, at: now)
-            if !contest.admit(spec, over: old, at: now) { kept[name] = old }
-            contests[name] = contest
+            guard let old = present[name], old != spec || conflicts[name] != nil else { continue }
+            var conflict = conflicts[name] ?? SpecConflict(replacing: old, at: now)
+            if !conflict.admit(spec, over: old, at: now) { kept[name] = old }
+            conflicts[name] = conflict
         }
         return kept
     }
 
     /// The jobs that have been contested since `time` or longer.
     func contested(since time: Instant) -> Set<String> {
-        Set(contests.filter { $1.since <= time }.keys)
+        Set(conflicts.filter { $1.since <= time }.keys)
     }
 
     /// The set that shares the most names with `names`, if it is unique and from another build.
@@ -143,13 +143,13 @@ extension DeclaredSets: Document {
             Field("sets", \.entries, sets, help: "One for each kind of process."),
             Field("build", \.build, .anyInteger, help: "The one that counts."),
             Field("since", \.since, .instant, help: "Since when it has declared."),
-            Field("heard", \.heard, .instant, help: "When it last did."),
+            Field("heard", \.lastDeclared, .instant, help: "When it last did."),
         ].map(\.alwaysEncoded),
-        [Field("contests", \.contests, byJob, help: "Jobs that are declared in several ways.")]
+        [Field("contests", \.conflicts, byJob, help: "Jobs that are declared in several ways.")]
     )
 
-    private static let byJob = Format<[String: SpecContest]>.map(
-        of: .document(defaults: SpecContest.blank),
+    private static let byJob = Format<[String: SpecConflict]>.map(
+        of: .document(defaults: SpecConflict.blank),
         count: .max
     )
     private static let sets = Format.list(of: .document(defaults: Entry.blank), count: .max)

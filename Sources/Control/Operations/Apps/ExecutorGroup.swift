@@ -52,7 +52,7 @@ extension AppRegistry {
         of app: String,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
@@ -60,9 +60,9 @@ extension AppRegistry {
             guard outdated.isEmpty || group.addresses.isEmpty else {
                 throw Refusals.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }
-            try TenantLimit.apps.requireRoom(beside: others.count, in: caller.tenant)
+            try TenantLimit.apps.requireCapacity(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
-            try TenantLimit.executors.requireRoom(beside: count - 1, in: caller.tenant)
+            try TenantLimit.executors.requireCapacity(beside: count - 1, in: caller.tenant)
         }
         try await Ledger.retrying { () async throws(Problem) in
             var writes: [LedgerWrite] = [

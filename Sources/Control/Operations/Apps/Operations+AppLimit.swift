@@ -6,20 +6,20 @@ internal import Vocabulary
 
 extension Operations {
     /// The time without a declaration after which an app that has no jobs may be evicted.
-    private static let appPatience = Duration.seconds(86_400)
+    private static let appIdleTimeout = Duration.seconds(86_400)
     /// The number of apps read at once, each of which holds the names of all its jobs.
     private static let appsAtOnce = 100
 
     /// Refuses a new app beyond its tenant's limit, unless an abandoned one can be evicted.
     ///
     /// - Complexity: O(apps of the tenant), and at the limit O(jobs of the silent apps).
-    func makeRoomForApp(in tenant: String) async throws(Problem) {
+    func ensureAppCapacity(in tenant: String) async throws(Problem) {
         let prefix = LedgerKind.workerSets.key("\(tenant) ")
         var range = LedgerRange(under: prefix)
         var count = 0
         var silent: [String] = []
         while true {
-            let entries = try await ask { [range] store async throws(StoreError) in
+            let entries = try await withStore { [range] store async throws(StoreError) in
                 try await store.ledger(in: range, limit: Self.appsAtOnce)
             }
             count += entries.count
@@ -30,17 +30,17 @@ extension Operations {
             range.after = last.key
         }
         for app in silent where count >= TenantLimit.apps.count {
-            if try await forgetIfGone(app, in: tenant) { count -= 1 }
+            if try await evictIfAbandoned(app, in: tenant) { count -= 1 }
         }
-        try TenantLimit.apps.requireRoom(beside: count, in: tenant)
+        try TenantLimit.apps.requireCapacity(beside: count, in: tenant)
     }
 
     private func isSilent(_ sets: Value?) -> Bool {
-        DeclaredSets(sets).heard.duration(to: clock.now) >= Self.appPatience
+        DeclaredSets(sets).lastDeclared.duration(to: clock.now) >= Self.appIdleTimeout
     }
 
     /// Removes what `app` has declared if it is silent and none of its jobs is left.
-    private func forgetIfGone(_ app: String, in tenant: String) async throws(Problem) -> Bool {
+    private func evictIfAbandoned(_ app: String, in tenant: String) async throws(Problem) -> Bool {
         let codeKey = Self.codeKey(of: app, in: tenant)
         let setsKey = LedgerKind.workerSets.key("\(tenant) \(app)")
         let found = try await Ledger(store).values([codeKey, setsKey])

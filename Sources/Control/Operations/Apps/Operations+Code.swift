@@ -21,25 +21,25 @@ extension Operations {
         _ items: [Value],
         of app: String,
         build: Int,
-        greatestLiving: Int,
+        newestLiveBuild: Int,
         isOnlyWorker: Bool = false,
         timings: Timings = Timings(),
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
-        try caller.requireWork(of: app)
-        if caller.role != .worker { try caller.demand(.editJob) }
+        try caller.requireWorkerAccess(of: app)
+        if caller.role != .worker { try caller.require(.editJob) }
         // Code has a worker's rights, whatever token it has been given.
         let worker = caller.asWorker(of: app)
         do throws(Problem) {
             let (specs, warnings) = try await specs(of: items, app, as: worker)
-            let code = Code(
+            let code = CodeDeclaration(
                 app: app,
                 build: build,
                 specs: specs,
                 isOnlyWorker: isOnlyWorker
             )
             var view = try await Ledger.retrying { () async throws(Problem) in
-                try await commit(code, beside: greatestLiving, timings, as: worker)
+                try await commit(code, beside: newestLiveBuild, timings, as: worker)
             }
             for (index, result) in view.results.enumerated() {
                 let found = warnings[result.name] ?? []
@@ -48,13 +48,13 @@ extension Operations {
             }
             return view
         } catch {
-            note(error, from: .declaration, for: app, in: caller.tenant)
+            recordRefusal(error, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
     }
 
     /// What one process has declared.
-    private struct Code {
+    private struct CodeDeclaration {
         let app: String
         let build: Int
         let specs: [String: Value]
@@ -62,8 +62,8 @@ extension Operations {
     }
 
     private func commit(
-        _ code: Code,
-        beside greatestLiving: Int,
+        _ code: CodeDeclaration,
+        beside newestLiveBuild: Int,
         _ timings: Timings,
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
@@ -72,18 +72,18 @@ extension Operations {
         // A separate key, since the sets change every minute and 0.2.0 nodes would drop them.
         let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
         let found = try await Ledger(store).values([key, setsKey])
-        if found.isEmpty { try await makeRoomForApp(in: caller.tenant) }
+        if found.isEmpty { try await ensureAppCapacity(in: caller.tenant) }
         let former = found[key]
         let formerBuild = former?.count("build") ?? 0
-        let said = former?["jobs"]?.object ?? [:]
+        let lastDeclared = former?["jobs"]?.object ?? [:]
         let now = clock.now
         var sets = DeclaredSets(found[setsKey])
-        let undropped = said.filter { $0.value["dropped"] == nil }
+        let undropped = lastDeclared.filter { $0.value["dropped"] == nil }
         sets.adopt(Set(undropped.keys), of: formerBuild, at: now)
         let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
-        let greatest = max(greatestLiving, isRecent ? formerBuild : 0)
+        let greatest = max(newestLiveBuild, isRecent ? formerBuild : 0)
         guard build >= greatest else {
-            sets.hearSuperseded(Set(specs.keys), at: now)
+            sets.recordSuperseded(Set(specs.keys), at: now)
             try await post(sets, over: found[setsKey], at: setsKey)
             let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
             return DeclarationView(results, supersededBy: greatest)
@@ -92,12 +92,12 @@ extension Operations {
         let wasContested = !sets.contested(since: cutoff).isEmpty
         sets.declare(Set(specs.keys), of: build, at: now)
         let present = build == formerBuild ? undropped.compactMapValues { $0["spec"] } : [:]
-        let defended = sets.defend(present, against: specs, at: now)
+        let defended = sets.specsToKeep(present, against: specs, at: now)
         let kept = code.isOnlyWorker ? [:] : defended
         let contested = sets.contested(since: cutoff)
-        var plan = CodePlan(app: app, said: said, moment: await clock.moment())
-        try await plan.make(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
-        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.said)]
+        var plan = CodePlan(app: app, lastDeclared: lastDeclared, moment: await clock.timestamp())
+        try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
+        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared)]
         let isChanged = former?["jobs"] != next["jobs"] || former?["build"] != next["build"]
         let writes =
             LedgerWrite.replace(key, former, by: next)
@@ -114,7 +114,7 @@ extension Operations {
         }
         // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
-            note(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
+            recordRefusal(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
         }
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
@@ -204,7 +204,7 @@ private struct CodePlan {
 
     let app: String
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
-    var said: [String: Value]
+    var lastDeclared: [String: Value]
     let moment: Instant
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
@@ -223,13 +223,13 @@ private struct CodePlan {
     }
 
     /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
-    mutating func make(
+    mutating func planEdits(
         _ specs: [String: Value],
         sparing named: Set<String>,
         _ editor: Editor,
         _ caller: Caller
     ) async throws(Problem) {
-        let names = Set(specs.keys).union(said.keys).sorted()
+        let names = Set(specs.keys).union(lastDeclared.keys).sorted()
         var present: [String: (record: ObjectRecord, job: Job)] = [:]
         for name in names {
             if let record = try await editor.current(caller.job(name)) {
@@ -239,9 +239,9 @@ private struct CodePlan {
         let appPause = Pause.Part.ofApp(app)
         for name in names where specs[name] != nil || !named.contains(name) {
             if let (record, job) = present[name] {
-                try await change(job, record, to: specs[name], editor, caller)
+                try await planChange(job, record, to: specs[name], editor, caller)
             } else if let spec = specs[name] {
-                guard said.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
+                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
                     results.append(Outcome(name, .unchanged, kept: ["deleted"]))
                     continue
                 }
@@ -252,12 +252,12 @@ private struct CodePlan {
                 edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
                 results.append(Outcome(name, .create))
             } else {
-                said[name] = nil
+                lastDeclared[name] = nil
             }
         }
     }
 
-    private mutating func change(
+    private mutating func planChange(
         _ job: Job,
         _ record: ObjectRecord,
         to spec: Value?,
@@ -266,9 +266,9 @@ private struct CodePlan {
     ) async throws(Problem) {
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
-            if spec == nil { said[name] = said[name]?.with(["dropped": true]) }
-            guard said[name] != nil else {
-                throw Refusals.apps.jobNotOfApp(name, app)
+            if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
+            guard lastDeclared[name] != nil else {
+                throw Refusals.apps.jobNotOwnedByApp(name, app)
             }
             return results.append(Outcome(name, .unchanged, kept: ["worker"]))
         }
@@ -283,9 +283,9 @@ private struct CodePlan {
             let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var present = job.spec
             // Rota chose the anchor, so do not report it as a user's change.
-            if said[name]?["spec"]?[Self.anchorField] == nil { present.rules.bounds.anchor = nil }
+            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil { present.rules.bounds.anchor = nil }
             var merge = SpecMerge(
-                former: said[name]?["spec"] ?? [:],
+                former: lastDeclared[name]?["spec"] ?? [:],
                 next: spec,
                 present: JobDocument.encodeSpec(present),
                 granted: foreign
@@ -302,13 +302,13 @@ private struct CodePlan {
             )
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.setting(.undeclared(by: app), to: false, at: moment)
-            said[name] = ["spec": spec]
+            lastDeclared[name] = ["spec": spec]
             results.append(
                 Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
             )
-        } else if said[name]?["dropped"] == nil {
+        } else if lastDeclared[name]?["dropped"] == nil {
             changed = job.setting(.undeclared(by: app), to: true, at: moment)
-            said[name] = said[name]?.with(["dropped": true])
+            lastDeclared[name] = lastDeclared[name]?.with(["dropped": true])
             results.append(Outcome(name, .pause))
         }
         if changed != job {

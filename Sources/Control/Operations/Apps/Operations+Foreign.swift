@@ -8,7 +8,7 @@ package import Vocabulary
 
 extension Operations {
     /// The most bytes by which a job's original document may exceed the spec converted from it.
-    package static let unreadBytes = 64 << 10
+    package static let ignoredBytesLimit = 64 << 10
     private static let leftOutKey = "left_out"
 
     /// Creates or replaces a job together with its pause, in one commit.
@@ -25,7 +25,7 @@ extension Operations {
     ///   - caller: The author of the edit.
     /// - Returns: The job after the commit.
     /// - Throws: As ``addJob(_:_:as:_:)``.
-    package func adopt(
+    package func putForeignJob(
         _ name: String,
         _ value: Value,
         replacing fields: Set<String>? = nil,
@@ -35,12 +35,12 @@ extension Operations {
         password: String? = nil,
         as caller: Caller
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         try ObjectName.check(name)
         if let original { try Self.checkSize(of: original, beside: value) }
         let key = caller.job(name)
         return try await Ledger.retrying { () async throws(Problem) in
-            try await rebased(fields == nil ? .absent : .anything) { () async throws(Problem) in
+            try await retryingConflicts(fields == nil ? .absent : .anything) { () async throws(Problem) in
                 let present = fields == nil ? nil : try await editor.current(key)
                 let former = try present.map(Editor.decode).flatMap {
                     JobDocument.encodeSpec($0.spec).object
@@ -50,13 +50,13 @@ extension Operations {
                 var merged = Value.object(
                     (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
                 ).with(value.object ?? [:])
-                let secret = try await settle(password, of: name, in: &merged, as: caller)
+                let secret = try await applyPassword(password, of: name, in: &merged, as: caller)
                 let spec = try await editor.spec(
                     try await editor.tenant(key.tenant).completing(merged, replacing: present),
                     replacing: present,
                     tenant: key.tenant
                 )
-                let moment = await clock.moment()
+                let moment = await clock.timestamp()
                 var job =
                     present.map { Editor.job($0, replacedBy: spec, at: moment) } ?? Job(spec: spec)
                 if let isPaused { job = job.setting(.disabledByClient, to: isPaused, at: moment) }
@@ -65,7 +65,7 @@ extension Operations {
                 if !leftOut.isEmpty {
                     origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.inMessage))
                 }
-                let place = Editor.originKey(key)
+                let originKey = Editor.originKey(key)
                 _ = try await editor.change(
                     secret + [
                         Editor.put(
@@ -77,7 +77,7 @@ extension Operations {
                     as: caller,
                     .once,
                     posting: [
-                        origin.isEmpty ? .remove(place) : .put(place, JSON.bytes(.object(origin)))
+                        origin.isEmpty ? .remove(originKey) : .put(originKey, JSON.bytes(.object(origin)))
                     ]
                 )
                 return (try await editor.record(key), job)
@@ -104,8 +104,8 @@ extension Operations {
     }
 
     /// Deletes a job, with its original document and its ``URLSecret``.
-    package func removeAdopted(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
-        try caller.demand(.editJob)
+    package func removeForeignJob(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
+        try caller.require(.editJob)
         _ = try await Ledger.retrying { () async throws(Problem) in
             let secret = try await removalOfPassword(of: job.key.name, as: caller)
             return try await editor.change(
@@ -118,7 +118,7 @@ extension Operations {
 
     /// Makes `spec` refer to the job's ``URLSecret`` only if it uses it; returns the secret's
     /// edits.
-    private func settle(
+    private func applyPassword(
         _ password: String?,
         of job: String,
         in spec: inout Value,
@@ -138,7 +138,7 @@ extension Operations {
         let manifest: Value = [
             "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
         ]
-        return try await apply([manifest], as: caller, .trial).steps.compactMap(\.edit)
+        return try await apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
     }
 
     private func removalOfPassword(
@@ -150,11 +150,11 @@ extension Operations {
     }
 
     private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
-        guard JSON.bytes(original).count - JSON.bytes(spec).count > unreadBytes else { return }
+        guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else { return }
         let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
         let largest = sizes.max { $0.value < $1.value }?.key ?? ""
         throw Refusals.apps.unreadFieldsTooLarge(
-            SizeText.format(unreadBytes),
+            SizeText.format(ignoredBytesLimit),
             String(largest.prefix(60)).showingTheInvisible
         )
     }

@@ -34,7 +34,7 @@ extension Operations {
         body: String,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.demand(.startJob)
+        try caller.require(.startJob)
         try await Ledger.retrying { () async throws(Problem) in
             try await record(
                 signal,
@@ -47,7 +47,7 @@ extension Operations {
     }
 
     /// Creates a failed run for each job whose pings have stopped; any member may call this.
-    package func findSilentJobs() async throws {
+    package func recordMissedPings() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
             let state = ifValid { try JSON.parse(entry.value) }
             guard
@@ -55,7 +55,7 @@ extension Operations {
                     uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
                 ), let job = ifValid({ try JobDocument.decodeBody(found.body) }),
                 case .ping(let task) = job.spec.task,
-                let why = PingState(state).silence(
+                let why = PingState(state).downReason(
                     task,
                     of: job,
                     zones: editor.zones,
@@ -79,10 +79,10 @@ extension Operations {
         after former: Value?
     ) async throws(Problem) {
         var state = PingState(former)
-        let inputs = state.hear(signal, id: id, body: body, at: clock.now)
+        let inputs = state.record(signal, id: id, body: body, at: clock.now)
         let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
         guard let inputs else { return try await Ledger(store).post(writes) }
-        _ = try await ask { store async throws(StoreError) in
+        _ = try await withStore { store async throws(StoreError) in
             try await store.trigger(
                 job.key,
                 id: .random,
@@ -91,7 +91,7 @@ extension Operations {
                 posting: writes
             )
         }
-        await fleet.tellOfStarts()
+        await fleet.announceStarts()
     }
 }
 
@@ -122,7 +122,7 @@ extension LeaseStore {
         by time: Instant
     ) async throws(Problem) -> Bool {
         guard case .ping(let task) = job.spec.task else { return false }
-        return try await pingState(of: uid).silence(task, of: job, zones: zones, at: time) != nil
+        return try await pingState(of: uid).downReason(task, of: job, zones: zones, at: time) != nil
     }
 
     /// When a job expects its next ping; `nil` if it expects none, or is down already.

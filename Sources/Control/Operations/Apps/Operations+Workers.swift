@@ -21,16 +21,16 @@ extension Operations {
         app: String,
         as caller: Caller
     ) async throws(Problem) -> [String] {
-        try caller.demand(isPaused ? .pauseJob : .resumeJob)
+        try caller.require(isPaused ? .pauseJob : .resumeJob)
         var names: [String] = []
         var isDone = false
         while !isDone {
             let done = Set(names)
-            let part = try await rebased(.anything) { () async throws(Problem) in
+            let batch = try await retryingConflicts(.anything) { () async throws(Problem) in
                 try await setPaused(isPaused, app: app, besides: done, as: caller)
             }
-            names += part.names
-            isDone = part.isLast
+            names += batch.names
+            isDone = batch.isLast
         }
         guard !names.isEmpty else {
             throw Refusals.apps.noSuchApp(app.plain)
@@ -48,7 +48,7 @@ extension Operations {
         let found = try await firstJobs(in: caller.tenant) { name, spec in
             spec.task.app == app && !done.contains(name)
         }
-        let moment = await clock.moment()
+        let moment = await clock.timestamp()
         var edits: [ObjectEdit] = []
         var budget = CommitBudget()
         for (record, job) in found.jobs {
@@ -76,7 +76,7 @@ extension Operations {
         host: String,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.demand(.pauseJob)
+        try caller.require(.pauseJob)
         guard host.utf8.count <= 255, host == host.plain else {
             throw Refusals.apps.workerNameInvalid()
         }
@@ -85,7 +85,7 @@ extension Operations {
             guard isDrained else {
                 throw Refusals.apps.notDrained(host)
             }
-            try TenantLimit.drains.requireRoom(beside: drained.count, in: caller.tenant)
+            try TenantLimit.drains.requireCapacity(beside: drained.count, in: caller.tenant)
         }
         let key = AppRegistry.drainKey(caller.tenant, host)
         try await Ledger(store).post(

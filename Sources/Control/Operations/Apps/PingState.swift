@@ -50,14 +50,14 @@ package struct PingState: Equatable, Sendable {
     var value: Value { encoded }
 
     /// Records a ping, and returns the inputs of a run if it is an end and not a duplicate.
-    mutating func hear(
+    mutating func record(
         _ signal: Signal,
         id: String,
         body: String,
         at now: Instant
     ) -> [String: String]? {
-        let mark = "\(id) \(signal.failure == nil)"
-        if ![.start, .log].contains(signal), !id.isEmpty, lastEnd == mark { return nil }
+        let endMarker = "\(id) \(signal.failure == nil)"
+        if ![.start, .log].contains(signal), !id.isEmpty, lastEnd == endMarker { return nil }
         if !body.isEmpty {
             text =
                 String(decoding: (text + body).utf8.suffix(Self.textBytes), as: UTF8.self)
@@ -83,7 +83,7 @@ package struct PingState: Equatable, Sendable {
             }
         }
         ended = now
-        lastEnd = mark
+        lastEnd = endMarker
         isDown = signal.failure != nil
         if isDown, let start = started.take() { measuredFrom = start }
         inputs[PingTask.failureInput] = signal.failure
@@ -110,7 +110,7 @@ package struct PingState: Equatable, Sendable {
     }
 
     /// The reason why the job is down at `now`; `nil` if no ping is overdue.
-    func silence(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
+    func downReason(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
         guard job.pause(at: now) == nil else { return nil }
         let resumed = max(job.resumedAt, job.pauseEnd(by: now) ?? .startOfTime)
         if let started, max(started, resumed).advanced(by: task.grace) < now {

@@ -13,7 +13,7 @@ struct SpecMerge: Equatable {
     /// A difference only in the `granted` jobs of `after` does not count as a change to that field.
     init(former: Value, next: Value, present: Value, granted: Set<String> = []) {
         func own(_ spec: Value) -> [String: Value] {
-            Self.ends(in: spec["after"]).filter { !granted.contains($0.key) }
+            Self.outcomes(in: spec["after"]).filter { !granted.contains($0.key) }
         }
         var former = former
         if let after = present["after"], !granted.isEmpty, own(former) == own(present) {
@@ -30,7 +30,7 @@ struct SpecMerge: Equatable {
     ///   - priority: The job's priority in that pool.
     mutating func keepGranted(after jobs: [String: WantedEnd], pool: String?, priority: Int) {
         var granted: [String: Value] = [:]
-        var after = Self.ends(in: spec["after"])
+        var after = Self.outcomes(in: spec["after"])
         for (name, end) in jobs where after[name] == nil {
             after[name] = .string(end.rawValue)
             granted["after"] = .object(after)
@@ -48,9 +48,9 @@ struct SpecMerge: Equatable {
     }
 
     /// Parses any stored form of `after` into the required outcome for each job name.
-    private static func ends(in after: Value?) -> [String: Value] {
+    private static func outcomes(in after: Value?) -> [String: Value] {
         guard let after else { return [:] }
-        if let ends = after.object { return ends }
+        if let outcomes = after.object { return outcomes }
         let succeeded = Value.string(WantedEnd.succeeded.rawValue)
         let names = (after.array ?? [after]).compactMap(\.string)
         return Dictionary(names.map { ($0, succeeded) }) { first, _ in first }

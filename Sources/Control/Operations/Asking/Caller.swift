@@ -19,31 +19,31 @@ package struct Caller: Equatable, Sendable {
     package var expires: Instant?
     /// The user to whom new tokens are attributed: the caller, or the creator of the caller's
     /// token.
-    package var maker: String
+    package var creator: String
 
     package init(name: String, tenant: String, role: Role, clusterRole: Role? = nil) {
         source = AuditSource(name: name)
         self.tenant = tenant
         self.role = role
         self.clusterRole = clusterRole
-        maker = name
+        creator = name
     }
 
     /// The name recorded as the author of the caller's changes.
     package var name: String { source.name }
 
     package func may(_ permission: Permission) -> Bool {
-        (permission.isOfCluster ? clusterRole : role).map { $0 >= permission.role } ?? false
+        (permission.isClusterWide ? clusterRole : role).map { $0 >= permission.role } ?? false
     }
 
     /// Refuses a caller who may not take the runs of the app `name`.
     ///
     /// A worker reports a run's outcome and the inputs of the jobs after it. So this requires a
     /// token for that app, or permission to edit the job anyway.
-    package func requireWork(of name: String) throws(Problem) {
+    package func requireWorkerAccess(of name: String) throws(Problem) {
         let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
         guard !isAllowed else { return }
-        throw Refusals.apps.tokenNotForWork(self.name, name.plain)
+        throw Refusals.apps.tokenNotForWorker(self.name, name.plain)
     }
 
     /// The same caller with no more rights than a worker of `app` has.
@@ -55,8 +55,8 @@ package struct Caller: Equatable, Sendable {
     }
 
     /// Refuses a caller who does not have `permission`.
-    package func demand(_ permission: Permission) throws(Problem) {
+    package func require(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
-        throw .needs(permission.role, ofCluster: permission.isOfCluster, name, is: role, in: tenant)
+        throw .needs(permission.role, ofCluster: permission.isClusterWide, name, is: role, in: tenant)
     }
 }

@@ -8,7 +8,7 @@ package enum Intent: Equatable, Sendable {
     /// Commit the change; a retry with the same id changes nothing and returns the first outcome.
     case change(RequestID)
     /// Compute the result as a dry run, without changing anything.
-    case trial
+    case dryRun
 
     /// Commit the change under a new request id.
     package static var once: Self { .change(.random) }

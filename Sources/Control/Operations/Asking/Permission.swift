@@ -48,7 +48,7 @@ package enum Permission: CaseIterable, Sendable {
     }
 
     /// Whether the permission covers resources shared by all tenants, and so needs a cluster role.
-    package var isOfCluster: Bool {
+    package var isClusterWide: Bool {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,

@@ -8,7 +8,7 @@ package import Vocabulary
 extension Operations {
     /// Lets an admin of all tenants read a backup.
     package func backup(as caller: Caller) throws(Problem) -> Backup {
-        try caller.demand(.backUpCluster)
+        try caller.require(.backUpCluster)
         return Backup(operations: self)
     }
 }
@@ -19,7 +19,7 @@ extension Operations {
 /// every scheduled time up to a job's saved cursor, whatever runs meanwhile.
 package struct Backup: Sendable {
     /// Where a page of skips begins.
-    package struct SkipPlace: Equatable, Sendable {
+    package struct SkipCursor: Equatable, Sendable {
         /// The last object examined; `nil` at the start.
         package let job: ObjectKey?
         /// The time from which that job has more skips to read.
@@ -51,7 +51,7 @@ package struct Backup: Sendable {
         if let unfinished = try await operations.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
-        let identity = try await operations.ask { store async throws(StoreError) in
+        let identity = try await operations.withStore { store async throws(StoreError) in
             try await store.identify()
         }
         return BackupIdentity(
@@ -77,7 +77,7 @@ package struct Backup: Sendable {
         after key: ObjectKey?,
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        try await operations.ask { store async throws(StoreError) in
+        try await operations.withStore { store async throws(StoreError) in
             var (page, size) = ([ObjectRecord](), 0)
             for record in try await store.snapshot(after: key, limit: Self.objectLimit).records {
                 size += record.body.count
@@ -119,18 +119,18 @@ package struct Backup: Sendable {
         return referents
     }
 
-    /// The skips from `place` on, and the place to continue at, which is `nil` at the end.
+    /// The skips from `cursor` on, and the place to continue at, which is `nil` at the end.
     ///
     /// A scheduled run that still waits to start counts as skipped.
     package func skips(
-        at place: SkipPlace
-    ) async throws(Problem) -> (skips: [RunEvent], next: SkipPlace?) {
-        try await operations.ask { store async throws(StoreError) in
-            if let key = place.job, let from = place.from, let job = try await store.object(key) {
+        at cursor: SkipCursor
+    ) async throws(Problem) -> (skips: [RunEvent], next: SkipCursor?) {
+        try await operations.withStore { store async throws(StoreError) in
+            if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
                 let rest = try await skips(of: job, from: from)
                 return (rest.skips, rest.next)
             }
-            let page = try await store.snapshot(after: place.job, limit: Self.objectLimit).records
+            let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
             var found: [RunEvent] = []
             let deadline = operations.clock.now.advanced(by: Self.timeLimit)
             let isAnyWaiting = try await !store.waitingTriggers(in: nil, limit: 1).isEmpty
@@ -144,30 +144,30 @@ package struct Backup: Sendable {
                     return (found, first.next)
                 }
             }
-            return (found, page.last.map { SkipPlace(job: $0.key) })
+            return (found, page.last.map { SkipCursor(job: $0.key) })
         }
     }
 
     private func skips(
         of job: ObjectRecord,
         from: Instant
-    ) async throws(StoreError) -> (skips: [RunEvent], next: SkipPlace) {
+    ) async throws(StoreError) -> (skips: [RunEvent], next: SkipCursor) {
         let ranges = try await operations.store
             .skips(of: job.uid, from: from, through: Self.endOfTime, limit: Self.skipLimit)
         let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil
-        let next = SkipPlace(job: job.key, from: last?.advanced(by: .milliseconds(1)))
+        let next = SkipCursor(job: job.key, from: last?.advanced(by: .milliseconds(1)))
         return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
     }
 
     /// Entries for the new cluster's ledger that name what this backup leaves out.
-    package func omissions() async throws(Problem) -> [LedgerEntry] {
-        let waiting = try await operations.ask { store async throws(StoreError) in
+    package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
+        let waiting = try await operations.withStore { store async throws(StoreError) in
             // The store limits the first result, so a single backlog could fill it.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
                 .map(\.name)
         }
         // The new cluster finds the other kinds by itself.
-        let troubled = try await operations.messages.incidents(in: nil)
+        let failing = try await operations.messages.incidents(in: nil)
             .filter {
                 $0.isListed && $0.healthySince == nil
                     && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
@@ -175,7 +175,7 @@ package struct Backup: Sendable {
             .compactMap(\.topic.job)
         let ledger = Ledger(operations.store)
         return try await DroppedWork.entries(.waitingStarts, of: waiting, addedTo: ledger)
-            + DroppedWork.entries(.incidents, of: troubled, addedTo: ledger)
+            + DroppedWork.entries(.incidents, of: failing, addedTo: ledger)
     }
 
     /// At most `limit` runs of all tenants that are older than `run`, newest first.
@@ -183,7 +183,7 @@ package struct Backup: Sendable {
         var filter = RunFilter()
         filter.before = run
         filter.limit = limit
-        return try await operations.ask { store async throws(StoreError) in
+        return try await operations.withStore { store async throws(StoreError) in
             try await store.runs(filter)
         }
     }
@@ -196,7 +196,7 @@ package struct Backup: Sendable {
         var budget = ByteBudget(Self.pageBytes)
         while true {
             let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
-            let more = try await operations.ask { store async throws(StoreError) in
+            let more = try await operations.withStore { store async throws(StoreError) in
                 try await store.timers(query)
             }
             for timer in more {
@@ -213,11 +213,11 @@ package struct Backup: Sendable {
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
         var page: [LedgerEntry] = []
         var budget = ByteBudget(Self.pageBytes)
-        for (part, count) in Self.ledgerParts {
+        for (part, count) in Self.ledgerRanges {
             var range = part
             range.after = max(key, part.after)
             while range.after < range.before, page.count < Self.entryLimit {
-                let entries = try await operations.ask { [range] store async throws(StoreError) in
+                let entries = try await operations.withStore { [range] store async throws(StoreError) in
                     try await store.ledger(in: range, limit: count)
                 }
                 for entry in entries {
@@ -237,7 +237,7 @@ package struct Backup: Sendable {
     ///
     /// A store limits a read only by the number of entries. Messages, under `local/`, are never
     /// backed up, and old job versions may have megabytes each.
-    private static var ledgerParts: [(range: LedgerRange, count: Int)] {
+    private static var ledgerRanges: [(range: LedgerRange, count: Int)] {
         let local = LedgerRange(under: "local/")
         var first = LedgerRange(under: "")
         first.before = local.after

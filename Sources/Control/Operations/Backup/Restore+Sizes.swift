@@ -40,12 +40,12 @@ extension Restore {
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]
     ) async throws(Problem) -> [Piece] {
-        if try await operations.unfinishedRestore() == nil { try await requireEmptiness() }
+        if try await operations.unfinishedRestore() == nil { try await requireEmptyCluster() }
         var refused: [Piece] = []
-        for piece in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
-        where piece.bytes > Backup.pageBytes {
-            if try await !Ledger(operations.store).takesRequest(ofBytes: piece.requestBytes) {
-                refused.append(piece)
+        for item in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
+        where item.bytes > Backup.pageBytes {
+            if try await !Ledger(operations.store).acceptsRequest(ofBytes: item.requestBytes) {
+                refused.append(item)
             }
         }
         return refused
@@ -54,7 +54,7 @@ extension Restore {
 
 extension Ledger {
     /// Tests a request size by writing and removing `bytes`, since etcd does not report its limit.
-    func takesRequest(ofBytes bytes: Int) async throws(Problem) -> Bool {
+    func acceptsRequest(ofBytes bytes: Int) async throws(Problem) -> Bool {
         let key = LedgerKind.sizeProbe.prefix
         do throws(Problem) {
             try await post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
@@ -68,9 +68,9 @@ extension Ledger {
 }
 
 extension Problem {
-    /// Adds the name of the largest of `pieces` to this error, if the error is about size.
-    func naming(largestOf pieces: [Restore.Piece]) -> Self {
-        guard kind == .tooLarge, let largest = pieces.max(by: { $0.bytes < $1.bytes }) else {
+    /// Adds the name of the largest of `items` to this error, if the error is about size.
+    func naming(largestOf items: [Restore.Piece]) -> Self {
+        guard kind == .tooLarge, let largest = items.max(by: { $0.bytes < $1.bytes }) else {
             return self
         }
         return Refusals.restores.pageTooLargeForStore(largest.name, largest.bytes)

@@ -9,22 +9,22 @@ package import Vocabulary
 extension Operations {
     /// Lets an admin of all tenants restore a backup.
     package func restore(as caller: Caller) throws(Problem) -> Restore {
-        try caller.demand(.restoreCluster)
+        try caller.require(.restoreCluster)
         return Restore(operations: self, caller: caller)
     }
 
     /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)? {
-        let record = try await ask { store async throws(StoreError) in
+        let record = try await withStore { store async throws(StoreError) in
             try await store.object(Restore.key)
         }
-        guard let record, let body = JSON.parseIfValid(record.body), let mark = BackupIdentity(body)
+        guard let record, let body = JSON.parseIfValid(record.body), let marker = BackupIdentity(body)
         else { return nil }
-        return (mark, record)
+        return (marker, record)
     }
 
     /// The error caused by an unfinished restore, according to this member's replica.
-    package func restoreTrouble() async throws(Problem) -> Problem? {
+    package func restoreProblem() async throws(Problem) -> Problem? {
         guard let record = try await editor.replica.object(Restore.key), !record.isDeleted,
             let body = JSON.parseIfValid(record.body)
         else { return nil }
@@ -52,7 +52,7 @@ package struct Restore: Sendable {
         if let unfinished = try await operations.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
-            try await requireEmptiness()
+            try await requireEmptyCluster()
             let edit = ObjectEdit(
                 key: Self.key,
                 expecting: .absent,
@@ -66,7 +66,7 @@ package struct Restore: Sendable {
                 posting: audit("restore.begin", backup.id)
             )
         }
-        try await operations.ask { store async throws(StoreError) in
+        try await operations.withStore { store async throws(StoreError) in
             // Accepting twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
@@ -74,10 +74,10 @@ package struct Restore: Sendable {
         _ = await operations.tailer.catchUp()
     }
 
-    func requireEmptiness() async throws(Problem) {
+    func requireEmptyCluster() async throws(Problem) {
         var last: ObjectKey?
         repeat {
-            let page = try await operations.ask { store async throws(StoreError) in
+            let page = try await operations.withStore { store async throws(StoreError) in
                 try await store.snapshot(after: last, limit: 200).records
             }
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
@@ -96,15 +96,15 @@ package struct Restore: Sendable {
     ///
     /// - Throws: If its restore has not begun, or is over.
     package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
-        guard let mark = try await operations.unfinishedRestore()?.mark, mark.id == id else {
-            throw Refusals.restores.noRestoreUnderWay()
+        guard let marker = try await operations.unfinishedRestore()?.mark, marker.id == id else {
+            throw Refusals.restores.noRestoreInProgress()
         }
-        return mark
+        return marker
     }
 
     /// Records runs and skips; see ``LeaseStore/restore(past:)``.
     package func add(_ past: [RunEvent]) async throws(Problem) {
-        try await operations.ask { store async throws(StoreError) in
+        try await operations.withStore { store async throws(StoreError) in
             try await store.restore(past: past)
         }
     }
@@ -113,7 +113,7 @@ package struct Restore: Sendable {
     /// out.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
-            _ = try await operations.ask { store async throws(StoreError) in
+            _ = try await operations.withStore { store async throws(StoreError) in
                 try await store.timers(TimerOrder(.restore(own), of: job), posting: [])
             }
         }
@@ -166,14 +166,14 @@ package struct Restore: Sendable {
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
-        try await noteMissedTimes(of: objects, since: backup.createdAt, until: until)
+        try await recordMissedTimes(of: objects, since: backup.createdAt, until: until)
         return taken
     }
 
     /// When `job` was restored: the end of the skip that its commit has recorded.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
         let first = job.cursor.advanced(by: .milliseconds(1))
-        let skips = try await operations.ask { store async throws(StoreError) in
+        let skips = try await operations.withStore { store async throws(StoreError) in
             try await store.skips(of: job.record.uid, from: first, through: first, limit: 10)
         }
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
@@ -181,7 +181,7 @@ package struct Restore: Sendable {
 
     /// Records the jobs that have come due since the backup; their calendars must be restored
     /// first.
-    private func noteMissedTimes(
+    private func recordMissedTimes(
         of objects: [SavedObject],
         since: Instant,
         until: Instant
@@ -189,7 +189,7 @@ package struct Restore: Sendable {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
         _ = await operations.tailer.catchUp()
         let schedules = JobSchedules(
-            calendars: operations.calendars,
+            calendars: operations.calendarCache,
             zones: operations.editor.zones
         )
         var missed: [ObjectKey] = []
@@ -228,14 +228,14 @@ package struct Restore: Sendable {
 
     /// The stored uids for `keys`; a page's keys are adjacent, so a few reads find them all.
     private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
-        try await operations.ask { store async throws(StoreError) in
+        try await operations.withStore { store async throws(StoreError) in
             var found: [ObjectKey: UID] = [:]
             var rest = keys.sorted()[...]
             while let first = rest.first {
                 found[first] = try await store.object(first)?.uid
-                let behind = try await store.snapshot(after: first, limit: rest.count).records
-                for record in behind { found[record.key] = record.uid }
-                guard let last = behind.last?.key else { break }
+                let following = try await store.snapshot(after: first, limit: rest.count).records
+                for record in following { found[record.key] = record.uid }
+                guard let last = following.last?.key else { break }
                 rest = rest.drop { $0 <= last }
             }
             return found
@@ -244,8 +244,8 @@ package struct Restore: Sendable {
 
     /// Ends the restore of backup `id` if it is under way, and returns the job list's revision.
     package func finish(_ id: String) async throws(Problem) -> Revision {
-        if let (mark, record) = try await operations.unfinishedRestore() {
-            guard mark.id == id else { throw .unfinished(mark) }
+        if let (marker, record) = try await operations.unfinishedRestore() {
+            guard marker.id == id else { throw .unfinished(marker) }
             let edit = Editor.delete(record, expecting: .version(record.version))
             _ = try await operations.editor.commit(
                 [edit],
@@ -255,7 +255,7 @@ package struct Restore: Sendable {
             )
         }
         _ = await operations.tailer.catchUp()
-        return try await operations.ask { store async throws(StoreError) in
+        return try await operations.withStore { store async throws(StoreError) in
             try await store.identify().head.revision
         }
     }

@@ -17,7 +17,7 @@ struct AttachedDiff {
 
     /// The sizes of each changed file, followed by lines such as `shell.script:12: + exit 1`.
     private(set) var lines: [String] = []
-    private var room = shownLines
+    private var linesLeft = shownLines
 
     init(from old: Value, to new: Value) {
         let before = Self.texts(in: old)
@@ -32,7 +32,7 @@ struct AttachedDiff {
     }
 
     /// `spec` without its script and files.
-    static func rest(of spec: Value) -> Value {
+    static func withoutAttachments(of spec: Value) -> Value {
         guard let fields = spec[task]?.object else { return spec }
         return spec.with([task: .object(fields.filter { $0.key != script && $0.key != files })])
     }
@@ -71,8 +71,8 @@ struct AttachedDiff {
                 ("-", old.prefix(change.removed)), ("+", new.prefix(change.added)),
             ] {
                 for index in part.indices {
-                    guard room > 0 else { return lines.append("\(path): and more") }
-                    room -= 1
+                    guard linesLeft > 0 else { return lines.append("\(path): and more") }
+                    linesLeft -= 1
                     let text = String(decoding: part[index], as: UTF8.self).cut(to: Self.lineBytes)
                     lines.append("\(path):\(index + 1): \(sign) \(text)")
                 }

@@ -11,10 +11,10 @@ package actor CalendarCache {
     private static let limit = 1_000
     private static let pageSize = 1_000
     /// The bytes that appear in the body of every job that uses a calendar.
-    private static let mark = Array("\"calendar\"".utf8)
+    private static let calendarMarker = Array("\"calendar\"".utf8)
 
     private let replica: Replica
-    private var kept: [ObjectKey: (digest: Digest, calendar: DatedCalendar)] = [:]
+    private var cached: [ObjectKey: (digest: Digest, calendar: DatedCalendar)] = [:]
 
     package init(replica: Replica) {
         self.replica = replica
@@ -29,13 +29,13 @@ package actor CalendarCache {
         for name in use.names {
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             guard let record = try await replica.object(key) else { continue }
-            if let known = kept[key], known.digest == record.digest,
+            if let known = cached[key], known.digest == record.digest,
                 known.calendar.since == record.createdAt
             {
                 found[name] = known.calendar
             } else if let calendar = ifValid({ try CalendarDocument.decode(record) }) {
-                if kept.count >= Self.limit { kept.removeAll() }
-                kept[key] = (record.digest, calendar)
+                if cached.count >= Self.limit { cached.removeAll() }
+                cached[key] = (record.digest, calendar)
                 found[name] = calendar
             }
         }
@@ -69,7 +69,7 @@ package actor CalendarCache {
                 after: after,
                 limit: Self.pageSize
             )
-            for record in page where record.body.contains(Self.mark) {
+            for record in page where record.body.contains(Self.calendarMarker) {
                 // An unreadable job may still name the calendar that it uses.
                 guard let use = JobDocument.salvage(record.body)?.job.spec.rules.calendar,
                     use.names.contains(key.name)

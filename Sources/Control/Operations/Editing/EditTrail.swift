@@ -45,7 +45,7 @@ package struct EditTrail {
                 verb = after["pause"] == nil ? "resume" : "pause"
             }
             if edit.formerKey != nil { verb = "rename" }
-            if let old { writes = keep(old, isDeleted: edit.body == nil) }
+            if let old { writes = archiveWrites(old, isDeleted: edit.body == nil) }
         case .token:
             (subject, tenant) = (
                 TokenScope.id(of: key.name), (old == nil ? after : before).text("tenant")
@@ -105,10 +105,10 @@ package struct EditTrail {
         }
         let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
         return SpecDiff.lines(from: fields(old), to: fields(new))
-            + (isRewritten && new[EncryptedValues.timeField] != nil ? [SpecDiff.newSealedValue] : [])
+            + (isRewritten && new[EncryptedValues.timeField] != nil ? [SpecDiff.encryptedValueChanged] : [])
     }
 
-    private func keep(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {
+    private func archiveWrites(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {
         let (prefix, version) = (Self.versions(of: old.uid), old.version.rawValue)
         var writes = [
             LedgerWrite.put(prefix + version.ledgerKey, JSON.bytes(Self.version(of: old)))

@@ -22,7 +22,7 @@ extension Editor {
     /// - Complexity: One read of the store for each.
     package func graph(around name: String, tenant: String) async throws(Problem) -> JobGraph {
         _ = try await job(name, tenant: tenant)
-        return try JobGraph(try await tiedJobs(to: [name], in: tenant).mapValues(\.member))
+        return try JobGraph(try await linkedJobs(to: [name], in: tenant).mapValues(\.member))
     }
 
     /// Calls `commit` with `edits`, plus the edits that update the links of neighbouring jobs.
@@ -36,8 +36,9 @@ extension Editor {
         if edits.contains(where: { $0.body != nil }) { try requireUpdatedFleet() }
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
-            let turn = try await Ledger(store).value(key)
-            // Check after reading `turn`, which a job that joins a pool meanwhile would change.
+            let guardValue = try await Ledger(store).value(key)
+            // Check after reading `guardValue`, which a job that joins a pool meanwhile would
+            // change.
             try await requireUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             let writes =
@@ -49,10 +50,10 @@ extension Editor {
             do throws(Problem) {
                 return try await commit(
                     linked,
-                    writes + LedgerWrite.replace(key, turn, by: .string(RequestID.random.text))
+                    writes + LedgerWrite.replace(key, guardValue, by: .string(RequestID.random.text))
                 )
             } catch {
-                guard error.kind == .changed, try await Ledger(store).value(key) != turn else {
+                guard error.kind == .changed, try await Ledger(store).value(key) != guardValue else {
                     throw error
                 }
                 throw .concurrentChange
@@ -73,7 +74,7 @@ extension Editor {
     ) async throws(Problem) -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
-        let own = linked.filter { $0.0.key.kind == .job }.map { OwnJob($0.0, replacing: $0.1) }
+        let own = linked.filter { $0.0.key.kind == .job }.map { EditedJob($0.0, replacing: $0.1) }
         let stored = try await neighbours(of: own, in: tenant)
         var members = stored.mapValues(\.member)
         for one in own {
@@ -113,8 +114,8 @@ extension Editor {
     /// That commit copies the parameters of the schedule to the followers.
     private func checkParameters(
         in graph: JobGraph,
-        of own: [OwnJob],
-        beside stored: [String: TiedJob]
+        of own: [EditedJob],
+        beside stored: [String: LinkedJob]
     ) async throws(Problem) {
         var sizes = stored.mapValues(\.scheduleParameterBytes)
         for one in own { sizes[one.edit.key.name] = one.job?.spec.scheduleParameterBytes }
@@ -126,7 +127,7 @@ extension Editor {
         // The rest of the commit needs room too.
         let reserve = Operations.chainParameterBytes
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
-            try await !Ledger(store).takesRequest(ofBytes: largest.bytes + reserve)
+            try await !Ledger(store).acceptsRequest(ofBytes: largest.bytes + reserve)
         else { return }
         throw Refusals.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
     }
@@ -136,19 +137,19 @@ extension Editor {
     /// The size limit applies only to edits that add something, so that a graph which grew beyond
     /// it under an earlier release can be paused and dismantled.
     private func neighbours(
-        of own: [OwnJob],
+        of own: [EditedJob],
         in tenant: String
-    ) async throws(Problem) -> [String: TiedJob] {
+    ) async throws(Problem) -> [String: LinkedJob] {
         let known = Dictionary(own.map { ($0.edit.key.name, $0.former) }) { first, _ in first }
         let named = own.flatMap {
             [$0.edit.key.name] + ($0.job?.spec.flow.after.keys.sorted() ?? [])
         }
         guard own.contains(where: \.grows) else {
-            return try await tiedJobs(to: named, in: tenant, knowing: known)
+            return try await linkedJobs(to: named, in: tenant, knowing: known)
         }
         var budget = GraphBudget()
         for body in own.compactMap(\.edit.body) { try budget.add(body.count) }
-        return try await tiedJobs(to: named, in: tenant, knowing: known) { record throws(Problem) in
+        return try await linkedJobs(to: named, in: tenant, knowing: known) { record throws(Problem) in
             try budget.add(record.body.count)
         }
     }
@@ -182,7 +183,7 @@ extension Editor {
 }
 
 /// A job that an edit itself puts or deletes.
-private struct OwnJob {
+private struct EditedJob {
     let edit: ObjectEdit
     let former: ObjectRecord?
     /// The job after the edit; `nil` if it is deleted.

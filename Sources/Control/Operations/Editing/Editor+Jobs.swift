@@ -48,7 +48,7 @@ extension Editor {
                 !old.links.followers.isEmpty, !AppScope(codeOf: app).owns(key.name, spec)
             else { continue }
             let code = try await Ledger(store).value(Operations.codeKey(of: app, in: key.tenant))
-            var listeners: [String] = []
+            var followers: [String] = []
             for name in old.links.followers.keys.sorted() where code?["jobs"]?[name] != nil {
                 let other = ObjectKey(tenant: key.tenant, kind: .job, name: name)
                 let follower: JobSpec?
@@ -58,41 +58,41 @@ extension Editor {
                     follower = try await current(other)?.jobSpec
                 }
                 guard let follower, follower.task.app == app else { continue }
-                if follower.flow.after[key.name] != nil { listeners.append(name) }
+                if follower.flow.after[key.name] != nil { followers.append(name) }
             }
-            guard let first = listeners.first else { continue }
-            throw Refusals.edits.jobHasListeners(key.name, app, listeners, first)
+            guard let first = followers.first else { continue }
+            throw Refusals.edits.jobHasAppFollowers(key.name, app, followers, first)
         }
     }
 
     /// Refuses edits that use a feature which some member's release does not support.
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
-        try holdBack("{{json.…}}", from: fleet.lacking(.jsonNames), whoCannot: "fill", in: steps) {
+        try requireSupport("{{json.…}}", from: fleet.lacking(.jsonNames), whoCannot: "fill", in: steps) {
             $0.hasJSONNames
         }
         let outdated = fleet.lacking(.attachedFiles)
-        try holdBack("a script or files", from: outdated, whoCannot: "read", in: steps) {
+        try requireSupport("a script or files", from: outdated, whoCannot: "read", in: steps) {
             !$0.attached.isEmpty
         }
         let older = fleet.lacking(.serialChains)
-        try holdBack("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)
-        try holdBack("the results of all parts", from: older, whoCannot: "fill", in: steps) {
+        try requireSupport("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)
+        try requireSupport("the results of all parts", from: older, whoCannot: "fill", in: steps) {
             $0.hasShardResults
         }
-        try holdBack("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
+        try requireSupport("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
             $0.timers != nil
         }
-        try holdBack("fallbacks", from: fleet.lacking(.fallbacks), whoCannot: "read", in: steps) {
+        try requireSupport("fallbacks", from: fleet.lacking(.fallbacks), whoCannot: "read", in: steps) {
             $0.hasFallbacks
         }
-        try holdBack(
+        try requireSupport(
             "first_day, last_day or cooldown",
             from: fleet.lacking(.boundsAndCooldowns),
             whoCannot: "read",
             in: steps,
             isUsed: \.hasBoundsOrCooldown
         )
-        try holdBack(
+        try requireSupport(
             #"\b or *?"#,
             from: fleet.lacking(.extendedPatterns),
             whoCannot: "read",
@@ -100,30 +100,30 @@ extension Editor {
         ) {
             $0.hasLaterPatterns
         }
-        try holdBack(
+        try requireSupport(
             "a container or a Pod",
             from: fleet.lacking(.containers),
             whoCannot: "read",
             in: steps,
             isUsed: { $0.hasContainer || $0.pod != nil }
         )
-        try holdBack(
+        try requireSupport(
             FlowSpec.name(of: \.outageGrace),
             from: fleet.lacking(.outageGrace),
             whoCannot: "read",
             in: steps,
             isUsed: ClusterFeature.outageGrace.isNeeded
         )
-        try holdBack(
+        try requireSupport(
             "a cycle or an anchor",
             from: fleet.lacking(.cycles),
             whoCannot: "read",
             in: steps
         ) { $0.hasCycleOrAnchor }
-        try holdBackLaterNames(in: steps)
-        try holdBackSets(in: steps)
-        try holdBackChannelFields(in: steps)
-        try await holdBackSecrets(in: steps)
+        try requireNewNameSupport(in: steps)
+        try requireSetSupport(in: steps)
+        try requireChannelFieldSupport(in: steps)
+        try await requireSecretSupport(in: steps)
     }
 
     /// The notes on a saved job's task, including which members would ignore its `#!` line.
@@ -141,7 +141,7 @@ extension Editor {
     /// Leaves out the parts of pauses and ``Era/keepsDelay`` while a member is too old for them.
     ///
     /// Unlike other features they are not refused: a pause cannot wait for an upgrade to end.
-    func inFormThatAllRead(_ edits: [ObjectEdit]) -> [ObjectEdit] {
+    func inCompatibleForm(_ edits: [ObjectEdit]) -> [ObjectEdit] {
         guard !fleet.lacking(.pauseOwners).isEmpty else { return edits }
         return edits.map { edit in
             guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
@@ -157,17 +157,17 @@ extension Editor {
         }
     }
 
-    private func holdBackSecrets(in steps: [Replacement]) async throws(Problem) {
+    private func requireSecretSupport(in steps: [Replacement]) async throws(Problem) {
         guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
-        var blind: [NodeName] = []
+        var outdated: [NodeName] = []
         for member in fleet.lacking(.storedSecrets) where await !fleet.hasRemoved(member) {
-            blind.append(member)
+            outdated.append(member)
         }
-        guard blind.isEmpty else { throw Refusals.edits.releaseLacksSecrets(blind) }
+        guard outdated.isEmpty else { throw Refusals.edits.releaseLacksSecrets(outdated) }
     }
 
     /// Refuses to add an object to a set while a member is too old; one already in a set may stay.
-    private func holdBackSets(in steps: [Replacement]) throws(Problem) {
+    private func requireSetSupport(in steps: [Replacement]) throws(Problem) {
         let outdated = fleet.lacking(.applySets)
         guard !outdated.isEmpty else { return }
         for (edit, former) in steps
@@ -179,7 +179,7 @@ extension Editor {
     }
 
     /// Refuses channel fields that a member is too old for, unless the channel already has one.
-    private func holdBackChannelFields(in steps: [Replacement]) throws(Problem) {
+    private func requireChannelFieldSupport(in steps: [Replacement]) throws(Problem) {
         func isNew(_ body: [UInt8]?) -> Bool {
             body.flatMap { JSON.parseIfValid($0)?["spec"] }.flatMap { Channel($0) }?.needsRelease3
                 == true
@@ -193,7 +193,7 @@ extension Editor {
         }
     }
 
-    private func holdBackLaterNames(in steps: [Replacement]) throws(Problem) {
+    private func requireNewNameSupport(in steps: [Replacement]) throws(Problem) {
         func isNew(_ body: [UInt8]?) -> Bool {
             let texts = body.flatMap { JSON.parseIfValid($0) }?.allTexts ?? []
             return texts.compactMap { text in ifValid { try MessageTemplate.parse(text) } }
@@ -202,7 +202,7 @@ extension Editor {
         let outdated = fleet.lacking(.extendedPlaceholders)
         guard !outdated.isEmpty else { return }
         let feature = "fill_names, the local time in a template, or a timer in a message"
-        try holdBack(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasLaterNames)
+        try requireSupport(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasLaterNames)
         for (edit, former) in steps
         where edit.key.kind == .template && isNew(edit.body) && !isNew(former?.body) {
             throw Refusals.edits.releaseLacksFeature(edit.key.name, feature, outdated, "fill")
@@ -210,7 +210,7 @@ extension Editor {
     }
 
     /// Refuses to add `feature` to a job while `members` lack it; a job that has it may keep it.
-    private func holdBack(
+    private func requireSupport(
         _ feature: String,
         from members: [NodeName],
         whoCannot verb: String,

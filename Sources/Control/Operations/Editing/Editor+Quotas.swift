@@ -24,8 +24,8 @@ extension Editor {
         let isToken = first.key.kind == .token
         let name =
             isToken ? JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? "" : first.key.tenant
-        let turn = LedgerKind.editTurn.key(name)
-        let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [turn])
+        let guardKey = LedgerKind.editTurn.key(name)
+        let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [guardKey])
         let limits = try StoredTenant(name, among: found).spec.quotas
         let kinds = Set(edits.map(\.key.kind))
         let quotas = Quota.allCases.filter {
@@ -43,9 +43,9 @@ extension Editor {
             }
             guard more > 0, let limit = limits[quota] else { continue }
             let used = try await use(of: quota, in: name)
-            try quota.requireRoom(for: more, used: used, limit: limit, in: name)
+            try quota.requireCapacity(for: more, used: used, limit: limit, in: name)
         }
-        return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
+        return LedgerWrite.replace(guardKey, found[guardKey], by: .string(RequestID.random.text))
     }
 
     /// Waits until this member's replica has everything that the store had at the call.
@@ -116,7 +116,7 @@ extension Editor {
 
 extension Quota {
     /// Throws if adding `more` to `used` would take `tenant` over `limit`.
-    func requireRoom(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
+    func requireCapacity(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
         guard used + more > limit else { return }
         throw Refusals.edits.overQuota(
             tenant,

@@ -23,7 +23,7 @@ extension Editor {
 
     /// The record at `key`, whether or not it can be decoded; throws if there is none.
     package func record(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        guard let record = try await current(key) else { throw await nothing(called: key) }
+        guard let record = try await current(key) else { throw await notFoundError(called: key) }
         return record
     }
 
@@ -86,9 +86,9 @@ extension Editor {
         }
     }
 
-    private static func unreadable(_ record: ObjectRecord, _ faults: DocumentFaults) -> Problem {
+    private static func unreadable(_ record: ObjectRecord, _ errors: DocumentFaults) -> Problem {
         let noun = record.key.kind.rawValue
-        return Refusals.edits.objectUnreadable(record.key.name, rotaVersion, "\(faults)", noun)
+        return Refusals.edits.objectUnreadable(record.key.name, rotaVersion, "\(errors)", noun)
     }
 
     /// Parses a user's job spec, and checks that its calendars exist and leave it times to run.
@@ -130,8 +130,8 @@ extension Editor {
         if use.names.contains(where: { found[$0] == nil }) {
             known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
         }
-        let faults = CalendarCheck.errors(of: spec, calendars: found, known: known, zones: zones)
-        guard faults.isEmpty else { throw Problem(DocumentFaults(faults), pointer: pointer) }
+        let errors = CalendarCheck.errors(of: spec, calendars: found, known: known, zones: zones)
+        guard errors.isEmpty else { throw Problem(DocumentFaults(errors), pointer: pointer) }
         return spec
     }
 
@@ -156,7 +156,7 @@ extension Editor {
     }
 
     /// The error "There is no job etl-order", with the closest existing name.
-    private func nothing(called key: ObjectKey) async -> Problem {
+    private func notFoundError(called key: ObjectKey) async -> Problem {
         let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
         let noun = key.kind.rawValue
         return Refusals.general.noSuchObject(noun, key.name, key.tenant, near)

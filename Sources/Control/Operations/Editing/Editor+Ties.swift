@@ -5,7 +5,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The parts of a stored job that a graph needs.
-struct TiedJob {
+struct LinkedJob {
     let version: Version
     /// The job without its large fields, which do not affect its place in the graph.
     let member: JobGraph.Member
@@ -36,13 +36,13 @@ extension Editor {
     /// each further record before the next is read, and may end the search by throwing.
     ///
     /// - Complexity: One read of the store for each job.
-    func tiedJobs(
+    func linkedJobs(
         to names: [String],
         in tenant: String,
         knowing known: [String: ObjectRecord?] = [:],
         count: (ObjectRecord) throws(Problem) -> Void = { _ in }
-    ) async throws(Problem) -> [String: TiedJob] {
-        var found: [String: TiedJob] = [:]
+    ) async throws(Problem) -> [String: LinkedJob] {
+        var found: [String: LinkedJob] = [:]
         var seen = Set(names)
         var rest = Array(seen)
         while let name = rest.popLast() {
@@ -53,7 +53,7 @@ extension Editor {
                 if let record { try count(record) }
             }
             guard let record, let job = JobDocument.salvage(record.body)?.job else { continue }
-            found[name] = TiedJob(record, job)
+            found[name] = LinkedJob(record, job)
             rest += [job.links.after.keys, job.links.followers.keys].joined().filter {
                 seen.insert($0).inserted
             }
@@ -69,7 +69,7 @@ struct GraphBudget {
 
     mutating func add(_ bytes: Int) throws(Problem) {
         guard budget.spend(bytes) else {
-            throw Refusals.edits.tiesTooLarge(SizeText.format(budget.limit))
+            throw Refusals.edits.graphTooLarge(SizeText.format(budget.limit))
         }
     }
 }

@@ -26,7 +26,7 @@ extension Editor {
     /// - Complexity: One read of the store if a job loses its timers, and one for each job whose
     ///   parameters or payload requirement change.
     func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
-        try holdBackRates(in: steps)
+        try requireRateSupport(in: steps)
         // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
         for (edit, former) in steps where caller.role != .worker {
             try await checkWaitingTimers(of: former, against: edit)
@@ -73,7 +73,7 @@ extension Editor {
         }
     }
 
-    private func holdBackRates(in steps: [Replacement]) throws(Problem) {
+    private func requireRateSupport(in steps: [Replacement]) throws(Problem) {
         let outdated = fleet.lacking(.timers)
         guard !outdated.isEmpty else { return }
         for (edit, former) in steps

@@ -28,10 +28,10 @@ package struct Editor: Sendable {
         _ edits: [ObjectEdit],
         as caller: Caller,
         _ intent: Intent,
-        knowing known: [DocumentFault] = [],
+        tolerating known: [DocumentFault] = [],
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
-        let edits = inFormThatAllRead(edits)
+        let edits = inCompatibleForm(edits)
         var budget = CommitBudget()
         var former: [ObjectRecord?] = []
         for edit in edits {
@@ -39,7 +39,7 @@ package struct Editor: Sendable {
             try budget.add(edit.body?.count ?? 0, replacing: record)
             former.append(record)
         }
-        try Self.check(edits, knowing: known)
+        try Self.check(edits, tolerating: known)
         try await checkApp(Array(zip(edits, former)), of: caller)
         try await checkReleases(Array(zip(edits, former)))
         try checkJitter(Array(zip(edits, former)))
@@ -121,9 +121,9 @@ package struct Editor: Sendable {
         _ edit: ObjectEdit,
         as caller: Caller,
         _ intent: Intent,
-        knowing known: [DocumentFault] = []
+        tolerating known: [DocumentFault] = []
     ) async throws(Problem) -> ObjectRecord {
-        let batch = try await change([edit], as: caller, intent, knowing: known)
+        let batch = try await change([edit], as: caller, intent, tolerating: known)
         guard let record = batch.records.first else {
             throw Refusals.edits.commitEmpty()
         }
@@ -141,12 +141,12 @@ package struct Editor: Sendable {
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
-        if edits.contains(where: \.makesJob) { try clock.requireAccurateClock() }
+        if edits.contains(where: \.createsJob) { try clock.requireAccurateClock() }
         var attempt = 0
         while true {
             do throws(StoreError) {
                 let batch = try await store.commit(edits, id: id, author: author, posting: writes)
-                await spread(batch)
+                await publish(batch)
                 return batch
             } catch {
                 attempt += 1
@@ -177,13 +177,13 @@ package struct Editor: Sendable {
 
     private static func check(
         _ edits: [ObjectEdit],
-        knowing known: [DocumentFault]
+        tolerating known: [DocumentFault]
     ) throws(Problem) {
         for edit in edits {
-            let faults = StoredBodyCheck.errors(of: edit).filter { !known.contains($0) }
-            guard let first = faults.first else { continue }
+            let errors = StoredBodyCheck.errors(of: edit).filter { !known.contains($0) }
+            guard let first = errors.first else { continue }
             throw Refusals.edits.wouldBeUnreadable(edit.key.name, first.reason).with(
-                faults: faults.map { .init(pointer: $0.pointer, $0.reason) }
+                faults: errors.map { .init(pointer: $0.pointer, $0.reason) }
             )
         }
     }
@@ -191,9 +191,9 @@ package struct Editor: Sendable {
     /// Applies the batch to this member's replica and notifies the nodes.
     ///
     /// A failure here costs speed only: the store's log is the outbox, and the nodes tail it.
-    private func spread(_ batch: ChangeBatch) async {
+    private func publish(_ batch: ChangeBatch) async {
         await bestEffort { try await replica.apply([batch]) }
-        fleet.tell(batch)
+        fleet.announce(batch)
     }
 }
 
@@ -248,7 +248,7 @@ extension Editor {
 
 extension ObjectEdit {
     /// Whether the edit creates a new job.
-    fileprivate var makesJob: Bool {
+    fileprivate var createsJob: Bool {
         guard case .put = change else { return false }
         return key.kind == .job && expecting == .absent
     }

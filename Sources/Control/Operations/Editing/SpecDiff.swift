@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Compares two specs as documents.
 enum SpecDiff {
     /// The only line shown for a change to an encrypted value.
-    static let newSealedValue = "a sealed value is new"
+    static let encryptedValueChanged = "a sealed value is new"
     /// The longest list shown in full; longer ones show only their added and removed entries.
     private static let listedEntries = 8
 
@@ -15,7 +15,7 @@ enum SpecDiff {
     ///
     /// No line has the UUID of a ping: they go into the audit log, histories and the logs of CI.
     static func lines(from old: Value, to new: Value) -> [String] {
-        let shown = { AttachedDiff.rest(of: PingUUID.hidden(inSpec: $0)) }
+        let shown = { AttachedDiff.withoutAttachments(of: PingUUID.hidden(inSpec: $0)) }
         var lines = compare(shown(old), shown(new), path: "")
         if let former = PingUUID.text(in: old), let next = PingUUID.text(in: new), former != next {
             lines.append("ping.uuid: another one")

@@ -55,38 +55,38 @@ struct ManifestReader {
         jobs = Set(indices[.object(.job), default: []].compactMap { items[$0][.name]?.string })
         var steps: [Int: ManifestStep] = [:]
         var refusals: [Int: Problem] = [:]
-        var faultCount = 0
+        var errorCount = 0
         for index in Manifest.Subject.allCases.flatMap({ indices[$0] ?? [] }) {
             do throws(Problem) {
                 steps[index] = try await step(items[index], at: "#/items/\(index)")
             } catch {
                 guard error.kind != .tooLarge else { throw error }
                 refusals[index] = error
-                faultCount += max(1, error.faults.count)
-                if faultCount > Problem.faultLimit { break }
+                errorCount += max(1, error.faults.count)
+                if errorCount > Problem.faultLimit { break }
             }
         }
         let found = items.indices.compactMap { steps[$0] }
-        var faults = items.indices.flatMap { index in
+        var errors = items.indices.flatMap { index in
             refusals[index].map { refusal in
                 refusal.faults.isEmpty
                     ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.faults
             } ?? [Problem.Fault]()
         }
-        let twice = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys.sorted()
-        if !twice.isEmpty {
-            faults.append(.init(pointer: "#/items", Refusals.manifests.namedTwice(twice)))
+        let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys.sorted()
+        if !duplicates.isEmpty {
+            errors.append(.init(pointer: "#/items", Refusals.manifests.namedTwice(duplicates)))
         }
-        guard !faults.isEmpty else { return found }
+        guard !errors.isEmpty else { return found }
         // If the only errors are version conflicts, the document itself is not invalid.
-        let isOutrun = twice.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
+        let isVersionConflict = duplicates.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
         throw Problem(
-            isOutrun ? .changed : .fieldInvalid,
+            isVersionConflict ? .changed : .fieldInvalid,
             Refusals.edits.nothingApplied(
-                faults.count > Problem.faultLimit,
-                min(faults.count, Problem.faultLimit)
+                errors.count > Problem.faultLimit,
+                min(errors.count, Problem.faultLimit)
             ),
-            faults: faults
+            faults: errors
         )
     }
 
@@ -98,14 +98,14 @@ struct ManifestReader {
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
             let zones = operations.editor.zones
             let spec = try TenantSpec(checking: manifest.spec, zones: zones, at: "\(pointer)/spec")
-            return settings.take(spec, from: manifest, by: caller)
+            return settings.apply(spec, from: manifest, by: caller)
         }
         let version = manifest.version
         let key = ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
         let (present, note) = try await operations.editor.target(of: manifest, key, at: pointer)
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
-            let place = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
-            throw .fault(Refusals.renames.formerNameInUse(old.name), at: place)
+            let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
+            throw .fault(Refusals.renames.formerNameInUse(old.name), at: location)
         }
         let value = manifest.spec(under: settings.new, replacing: present)
         let bytes = JSON.bytes(value).count
@@ -114,7 +114,7 @@ struct ManifestReader {
         do throws(Problem) {
             switch kind {
             case .job:
-                found = try await job(
+                found = try await jobStep(
                     key,
                     value,
                     present,
@@ -122,11 +122,11 @@ struct ManifestReader {
                     at: pointer
                 )
             case .calendar:
-                found = try await calendar(key, value, present, at: pointer)
+                found = try await calendarStep(key, value, present, at: pointer)
             case .pool, .secret, .channel, .template, .policy:
-                found = try plain(kind, key, value, present, at: pointer)
+                found = try plainStep(kind, key, value, present, at: pointer)
             }
-            try found.mark(manifest, by: marking, replacing: present, at: pointer)
+            try found.assignSet(manifest, by: marking, replacing: present, at: pointer)
             if let present, present.key != key { try found.rename(present, to: key) }
             if let note { found.warnings.append(note) }
             if found.edit != nil { try Self.check(version, key, present, at: pointer) }
@@ -141,7 +141,7 @@ struct ManifestReader {
 
     // MARK: Kinds
 
-    private mutating func job(
+    private mutating func jobStep(
         _ key: ObjectKey,
         _ value: Value,
         _ present: ObjectRecord?,
@@ -213,7 +213,7 @@ struct ManifestReader {
         return ScheduleView(schedule, of: job, at: moment)
     }
 
-    private mutating func calendar(
+    private mutating func calendarStep(
         _ key: ObjectKey,
         _ value: Value,
         _ present: ObjectRecord?,
@@ -236,7 +236,7 @@ struct ManifestReader {
             return ManifestStep(.calendar, key.name, .create, edit: edit)
         }
         let periods = "\(pointer)/spec/periods"
-        try await operations.calendars.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
+        try await operations.calendarCache.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
         let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         return ManifestStep(
             .calendar,
@@ -251,7 +251,7 @@ struct ManifestReader {
     }
 
     /// The step for an object that consists only of its spec.
-    private func plain(
+    private func plainStep(
         _ kind: ManifestKind,
         _ key: ObjectKey,
         _ value: Value,
@@ -259,10 +259,10 @@ struct ManifestReader {
         at pointer: String
     ) throws(Problem) -> ManifestStep {
         try ObjectName.check(key.name, at: "\(pointer)/name")
-        let place = "\(pointer)/spec"
-        let checked = try kind.checked(value, zones: operations.editor.zones, at: place)
+        let location = "\(pointer)/spec"
+        let checked = try kind.checked(value, zones: operations.editor.zones, at: location)
         let vault = operations.fleet.vault
-        let parted =
+        let split =
             switch kind {
             case .channel:
                 try SpecWithEncryptedValues(
@@ -270,7 +270,7 @@ struct ManifestReader {
                     key: key,
                     present: present,
                     vault: vault,
-                    at: place
+                    at: location
                 )
             case .secret:
                 SpecWithEncryptedValues(
@@ -282,12 +282,12 @@ struct ManifestReader {
                 )
             case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
-        let spec = parted.spec
+        let spec = split.spec
         // A caller that may not edit the object must not confirm a guessed value by "unchanged".
-        let isNew = parted.isChanged || parted.bringsValue && caller.app != nil
-        let unseen = isNew ? [SpecDiff.newSealedValue] : []
+        let isNew = split.isChanged || split.hasPlainValue && caller.app != nil
+        let unseen = isNew ? [SpecDiff.encryptedValueChanged] : []
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
-        let warnings = parted.warnings
+        let warnings = split.warnings
         if old == spec, unseen.isEmpty {
             return ManifestStep(kind, key.name, .unchanged, warnings: warnings, edit: nil)
         }
@@ -295,7 +295,7 @@ struct ManifestReader {
             key: key,
             expecting: present.map { .version($0.version) } ?? .absent,
             uid: Editor.newUID(),
-            change: .put(body: parted.body, gate: nil)
+            change: .put(body: split.body, gate: nil)
         )
         guard let old else {
             return ManifestStep(kind, key.name, .create, warnings: warnings, edit: edit)
@@ -318,11 +318,11 @@ struct ManifestReader {
         at pointer: String
     ) throws(Problem) {
         guard let version, present?.version ?? Version(0) != version else { return }
-        let fault = Refusals.edits.notAsSeen(
+        let reason = Refusals.edits.versionChanged(
             key.name,
             present.map { Int($0.version.rawValue) },
             present?.author
         )
-        throw .fault(fault, at: "\(pointer)/version", as: .changed)
+        throw .fault(reason, at: "\(pointer)/version", as: .changed)
     }
 }

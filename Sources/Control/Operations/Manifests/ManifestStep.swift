@@ -48,7 +48,7 @@ package struct ManifestStep: Equatable, Sendable {
 
     /// Puts the object of `manifest` into the set that `marking` gives, which may be the only
     /// change.
-    mutating func mark(
+    mutating func assignSet(
         _ manifest: Manifest,
         by marking: SetAssignment,
         replacing present: ObjectRecord?,
@@ -58,9 +58,9 @@ package struct ManifestStep: Equatable, Sendable {
         let new = try marking.set(of: manifest, in: old, at: pointer)
         guard old != nil || new != nil else { return }
         // A set's manifest for a secret usually has no value, and so will not undo this change.
-        let staysAnyway = subject == .object(.secret) && diff == [SpecDiff.newSealedValue]
-        let isByHand = manifest.applySet ?? marking.applySet == nil
-        if let old, old == new, isByHand, edit != nil, !staysAnyway {
+        let staysAnyway = subject == .object(.secret) && diff == [SpecDiff.encryptedValueChanged]
+        let isManual = manifest.applySet ?? marking.applySet == nil
+        if let old, old == new, isManual, edit != nil, !staysAnyway {
             warnings.append(Reasons.warnings.setMayUndo(old))
         }
         if let present, old != new {

@@ -20,7 +20,7 @@ struct SettingsChange {
     ///
     /// `rota export` prints a nameless tenant manifest beside the jobs, and editors may apply
     /// exports. For an editor, such a manifest changes nothing and gives a warning.
-    mutating func take(
+    mutating func apply(
         _ written: TenantSpec,
         from manifest: Manifest,
         by caller: Caller

@@ -8,7 +8,7 @@ internal import Sealing
 internal import Vocabulary
 
 extension SpecWithEncryptedValues {
-    /// Splits a channel's spec; `sealed:` in `written` keeps the value that `present` has.
+    /// Splits a channel's spec; `encrypted:` in `written` keeps the value that `present` has.
     ///
     /// A channel with only such placeholders is accepted without its secrets, unless it would lose
     /// a value that works or is still encrypted.
@@ -23,10 +23,10 @@ extension SpecWithEncryptedValues {
         var missing: [String] = []
         let body = JSON.parseIfValid(present?.body ?? []) ?? .null
         let channel = Channel(written)
-        let old = Self.opened(key, body: body, by: vault)
-        let isSameWay = body["spec"].map { Channel.keepsSecrets(written, of: $0) } ?? false
+        let old = Self.decrypted(key, body: body, by: vault)
+        let isSameDestination = body["spec"].map { Channel.keepsSecrets(written, of: $0) } ?? false
         let hasNothingToLose = present == nil || !Channel.missingSecrets(inStored: body).isEmpty
-        let mayLack = hasNothingToLose || old == nil && isSameWay
+        let mayLack = hasNothingToLose || old == nil && isSameDestination
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
             guard let text = written[name]?.string, !SecretReference.isMeant(by: text) else {
@@ -34,7 +34,7 @@ extension SpecWithEncryptedValues {
             }
             let isURL = name == ChannelSpec.name(of: \.url)
             if text.hasPrefix(Channel.encryptedPrefix) {
-                if isSameWay, let kept = old?[name] {
+                if isSameDestination, let kept = old?[name] {
                     hidden[name] = kept
                 } else {
                     missing.append(name)
@@ -42,18 +42,18 @@ extension SpecWithEncryptedValues {
             } else if !isURL || channel?.hasSecretURL == true {
                 hidden[name] = .string(text)
                 isChanged = isChanged || hidden[name] != old?[name]
-                bringsValue = true
+                hasPlainValue = true
                 let shown = Channel.encryptedPrefix + (isURL ? Channel.origin(of: text) : "hidden")
                 spec = spec.with([name: .string(shown)])
             }
         }
         // All of a channel's secrets are encrypted as one value, so they must be written together.
         if let name = missing.first, !mayLack || !hidden.isEmpty {
-            throw Self.refusal(of: name, Refusals.messages.sealNotKept(), at: pointer)
+            throw Self.refusal(of: name, Refusals.messages.encryptedValueNotKept(), at: pointer)
         }
         let url = channel?.spec.secretReferences[ChannelSpec.name(of: \.url)]
         if url?.storedName != nil, let name = hidden.keys.min() ?? missing.first {
-            throw Self.refusal(of: name, Refusals.messages.sealBesideStoredURL(), at: pointer)
+            throw Self.refusal(of: name, Refusals.messages.inlineSecretWithStoredURL(), at: pointer)
         }
         if let validationError = Channel(written.with(hidden))?.errorInHost {
             // An unchanged channel must not block the rest of an export.
@@ -69,10 +69,10 @@ extension SpecWithEncryptedValues {
             ]
         }
         if !hidden.isEmpty {
-            sealed = EncryptedValues.encrypt(hidden, for: key, by: vault)
+            encrypted = EncryptedValues.encrypt(hidden, for: key, by: vault)
         } else if !missing.isEmpty {
             // A master with a newer key may be able to decrypt what this one cannot.
-            sealed = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
+            encrypted = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
             warnings = [Reasons.warnings.cannotDecrypt(missing)]
         }
         warnings += channel.map(Self.ignoredFields) ?? []
@@ -85,16 +85,16 @@ extension SpecWithEncryptedValues {
     }
 
     /// The spec of a stored channel with its secrets; `nil` if they cannot be decrypted.
-    private static func opened(_ key: ObjectKey, body: Value, by vault: Vault) -> Value? {
+    private static func decrypted(_ key: ObjectKey, body: Value, by vault: Vault) -> Value? {
         var rules = MessageRules()
         rules.add(key, body: body)
         return rules.decrypted(key, by: vault)?.spec.encoded
     }
 
-    private static func refusal(of field: String, _ fault: Reason, at pointer: String) -> Problem {
-        Problem(.fieldInvalid, Reasons.faults.oneFault(Reasons.faults.atField(field, fault))).at(
+    private static func refusal(of field: String, _ reason: Reason, at pointer: String) -> Problem {
+        Problem(.fieldInvalid, Reasons.faults.oneFault(Reasons.faults.atField(field, reason))).at(
             "\(pointer)/\(field)",
-            fault
+            reason
         )
     }
 }

@@ -21,14 +21,14 @@ extension SpecWithEncryptedValues {
         let stored = present.map(EncryptedValues.init)
         let old = stored?.decrypted(by: vault)
         self.init(spec: secret.encoded)
-        bringsValue = values != nil
-        isChanged = bringsValue && values != old
+        hasPlainValue = values != nil
+        isChanged = hasPlainValue && values != old
         if let values, isChanged {
-            sealed = EncryptedValues.encrypt(values, for: key, by: vault)
-            sealedAt = now
+            encrypted = EncryptedValues.encrypt(values, for: key, by: vault)
+            encryptedAt = now
         } else {
-            sealed = stored?.ciphertext
-            sealedAt = stored?.writtenAt
+            encrypted = stored?.ciphertext
+            encryptedAt = stored?.writtenAt
         }
         guard values == nil, old == nil else { return }
         warnings = [Reasons.warnings.secretWithoutValue(key.name)]

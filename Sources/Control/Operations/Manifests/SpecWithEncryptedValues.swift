@@ -8,11 +8,11 @@ internal import Vocabulary
 struct SpecWithEncryptedValues {
     var spec: Value
     /// The ``EncryptedValues``, as stored in the body.
-    var sealed: String?
+    var encrypted: String?
     /// When the encrypted values last changed, for kinds that record this.
-    var sealedAt: Instant?
+    var encryptedAt: Instant?
     /// Whether the spec contained a plain-text value, which is now encrypted.
-    var bringsValue = false
+    var hasPlainValue = false
     /// Whether an encrypted value differs from the stored one.
     var isChanged = false
     /// Warnings about what must still be set before the object can be used.
@@ -23,8 +23,8 @@ struct SpecWithEncryptedValues {
     /// The body to store in the job list.
     var body: [UInt8] {
         var members = [Manifest.Key.spec.rawValue: spec]
-        members[EncryptedValues.field] = sealed.map(Value.string)
-        members[EncryptedValues.timeField] = sealedAt.map { .of($0) }
+        members[EncryptedValues.field] = encrypted.map(Value.string)
+        members[EncryptedValues.timeField] = encryptedAt.map { .of($0) }
         return JSON.bytes(.object(members))
     }
 }

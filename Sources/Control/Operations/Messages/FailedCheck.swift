@@ -26,7 +26,7 @@ package struct FailedCheck: Equatable, Sendable {
     /// The check's name in `rota doctor`.
     package var name: String { check.rawValue }
 
-    package var isOfPorts: Bool { check == .ports }
+    package var isPortCheck: Bool { check == .ports }
 
     /// Whether the check can also fail for a problem that the member's gossip flags report.
     package var mayBeGossiped: Bool {

@@ -18,7 +18,7 @@ package enum MessageKeys {
     package static let inbox = LedgerKind.inbox.prefix
     package static let outbox = LedgerKind.outbox.prefix
     package static let withdrawal = " withdrawn"
-    private static let noAnswer = " unanswered"
+    private static let unansweredSuffix = " unanswered"
     package static let incidents = LedgerKind.incident.prefix
     package static let silences = LedgerKind.silence.prefix
     /// The prefix of each tenant's usage of its message quota.
@@ -70,12 +70,12 @@ package enum MessageKeys {
     ///
     /// The entry looks like an expired message, which notifiers of every release remove.
     static func write(unanswered alert: Message) -> LedgerWrite {
-        .put(inbox + alert.id + noAnswer, JSON.bytes(["tenant": .string(alert.tenant)]))
+        .put(inbox + alert.id + unansweredSuffix, JSON.bytes(["tenant": .string(alert.tenant)]))
     }
 
     /// The id of the alert that the inbox entry `name` reports as unanswered, if any.
     package static func unanswered(in name: String) -> String? {
-        name.hasSuffix(noAnswer) ? String(name.dropLast(noAnswer.count)) : nil
+        name.hasSuffix(unansweredSuffix) ? String(name.dropLast(unansweredSuffix.count)) : nil
     }
 
     /// The writes that store a message's new state.

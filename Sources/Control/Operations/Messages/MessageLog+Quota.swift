@@ -7,7 +7,7 @@ package import Vocabulary
 
 extension MessageLog {
     /// How long a counted but partly stored mailing can be resumed without being counted again.
-    private static let receiptLife = Duration.seconds(86_400)
+    private static let receiptLifetime = Duration.seconds(86_400)
 
     /// Counts one tenant's new `messages` against its quota, if it has one.
     ///
@@ -32,11 +32,11 @@ extension MessageLog {
             let former = found[key]
             var counts = Self.counts(former, at: first.created)
             let used = counts.values.reduce(0, +)
-            try Quota.messages.requireRoom(for: more, used: used, limit: limit, in: first.tenant)
+            try Quota.messages.requireCapacity(for: more, used: used, limit: limit, in: first.tenant)
             counts["\(Self.minute(of: first.created))", default: 0] += more
             var writes = LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
             writes += LedgerWrite.replace(receipt, nil, by: ["count": .of(more)])
-            writes.append(.expire(receipt, at: first.created.advanced(by: Self.receiptLife)))
+            writes.append(.expire(receipt, at: first.created.advanced(by: Self.receiptLifetime)))
             try await ledger.post(writes)
         }
         return receipt
@@ -48,7 +48,7 @@ extension MessageLog {
         return Self.counts(stored, at: now).values.reduce(0, +)
     }
 
-    private static func minute(of instant: Instant) -> Int64 { instant.unixSeconds / 60 }
+    private static func minute(of time: Instant) -> Int64 { time.unixSeconds / 60 }
 
     /// The counts per minute, without old ones and those that a wrong clock put far ahead.
     private static func counts(_ stored: Value?, at now: Instant) -> [String: Int] {

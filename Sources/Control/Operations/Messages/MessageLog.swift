@@ -27,7 +27,7 @@ package struct MessageLog: Sendable {
     package func post(
         _ messages: [Message],
         keep: Duration,
-        noting audit: [LedgerWrite] = []
+        auditing audit: [LedgerWrite] = []
     ) async throws(Problem) {
         let receipt = try await admit(messages)
         // A commit has at most ten expectations, and room for one large document.
@@ -142,28 +142,28 @@ package struct MessageLog: Sendable {
         do throws(StoreError) {
             lines = try await store.ledger(in: range, limit: PageLimits.items + 1)
         } catch { throw Problem(error) }
-        let place = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
-        let looked = lines.prefix(PageLimits.items)
+        let cursorOf = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
+        let scanned = lines.prefix(PageLimits.items)
         var page = ListPage<Encoded<MessageView>>(
             limit: limit,
-            next: lines.count > looked.count ? looked.last.map(place) : nil
+            next: lines.count > scanned.count ? scanned.last.map(cursorOf) : nil
         )
-        let ids = looked.map { String(decoding: $0.value, as: UTF8.self) }
+        let ids = scanned.map { String(decoding: $0.value, as: UTF8.self) }
         var fitting = Set(ids)
         if let fit { fitting = Set(try await messages(ids).filter(fit).map(\.id)) }
-        for (line, id) in zip(looked, ids) where fitting.contains(id) {
+        for (line, id) in zip(scanned, ids) where fitting.contains(id) {
             guard let entry = try await entry(id, in: tenant) else { continue }
-            let goesOn =
+            let hasCapacity =
                 isWanted(entry)
-                ? page.add(entry, cursor: place(line))
-                : page.skip(bytes: JSON.bytes(entry.value).count, cursor: place(line))
-            guard goesOn else { break }
+                ? page.add(entry, cursor: cursorOf(line))
+                : page.skip(bytes: JSON.bytes(entry.value).count, cursor: cursorOf(line))
+            guard hasCapacity else { break }
         }
         return page
     }
 
     /// Records a provider's delivery status, ignoring intermediate ones, which may arrive late.
-    package func note(receipt status: String, of id: String, at now: Instant) async throws(Problem)
+    package func record(receipt status: String, of id: String, at now: Instant) async throws(Problem)
     {
         guard
             !["queued", "sending", "sent", "initiated", "ringing", "in-progress"].contains(status),

@@ -22,32 +22,33 @@ package struct NotifierRecord: Sendable {
     }
 
     /// The record's age at which the notifier counts as stalled; a working one writes every 10 s.
-    package static let patience = Duration.seconds(30)
+    package static let stallTimeout = Duration.seconds(30)
     /// How long an omission is shown to the tenant that it affected.
-    private static let omissionTerm = Duration.seconds(3_600)
-    private static let omissionLimit = 20
+    private static let tenantFailureLifetime = Duration.seconds(3_600)
+    private static let tenantFailureLimit = 20
     /// How long a node is not given a channel on which it has failed.
-    private static let faultTerm = Duration.seconds(6 * 3_600)
+    private static let hostFailureLifetime = Duration.seconds(6 * 3_600)
     /// The most channels with recorded faults, in total and for one tenant.
-    private static let faultLimit = 100
-    private static let faultShare = 10
-    private static let omitted = StoredSentences(of: Reasons.omissions)
+    private static let hostFailureLimit = 100
+    private static let hostFailuresPerTenant = 10
+    private static let failureSentences = StoredSentences(of: Reasons.notifierFailures)
 
     package var node = ""
-    package var place = Place(position: nil, readUntil: .epoch)
+    package var checkpoint = Place(position: nil, readUntil: .epoch)
     /// How fast each channel was written to.
-    package var paces: [String: Value] = [:]
+    package var sendRates: [String: Value] = [:]
     /// When the notifier last read the store and then committed; release 0.2.0 does not set it.
-    package var worked: Instant?
+    package var lastActive: Instant?
     /// When a notifier last found that the store had removed unread events.
     package var lostEventsAt: Instant?
     /// The time of each node's recent handover of the notifier role.
     package var handOvers: [String: Instant] = [:]
     /// When each node failed on a channel because of its own host, keyed by the channel's hash.
-    private var faults: [String: [String: Instant]] = [:]
-    /// Each tenant's `Omission`, left undecoded since another release may have written more fields.
-    private var omissions: [String: Value] = [:]
-    private var turn = ""
+    private var hostFailures: [String: [String: Instant]] = [:]
+    /// Each tenant's `NotifierFailure`, left undecoded since another release may have written more
+    /// fields.
+    private var tenantFailures: [String: Value] = [:]
+    private var nonce = ""
 
     private init() {}
 
@@ -56,55 +57,55 @@ package struct NotifierRecord: Sendable {
         self.init(lenient: ifValid { try JSON.parse(bytes ?? []) } ?? .null)
     }
 
-    /// Encodes the record for storing; `turn` makes each commit unique.
-    package func bytes(turn: String) -> [UInt8] {
+    /// Encodes the record for storing; `nonce` makes each commit unique.
+    package func bytes(nonce: String) -> [UInt8] {
         var record = self
-        record.turn = turn
+        record.nonce = nonce
         return JSON.bytes(record.encoded)
     }
 
     /// Records an omission for `tenant`, evicting the oldest one if there are too many.
-    package mutating func note(omission what: Reason, in tenant: String, at now: Instant) {
-        omissions[tenant] = Omission(what: what.text, time: now).encoded
-        guard omissions.count > Self.omissionLimit,
-            let oldest = omissions.mapValues(Omission.init(lenient:))
+    package mutating func record(failure what: Reason, in tenant: String, at now: Instant) {
+        tenantFailures[tenant] = NotifierFailure(what: what.text, time: now).encoded
+        guard tenantFailures.count > Self.tenantFailureLimit,
+            let oldest = tenantFailures.mapValues(NotifierFailure.init(lenient:))
                 .min(by: { $0.value.time < $1.value.time })
         else { return }
-        omissions[oldest.key] = nil
+        tenantFailures[oldest.key] = nil
     }
 
     /// Records that ``node`` has failed on `channel` because of its own host.
-    package mutating func noteFault(at channel: ObjectKey, at now: Instant) {
-        faults = faults.mapValues { $0.filter { $1.duration(to: now) < Self.faultTerm } }.filter {
+    package mutating func recordHostFailure(at channel: ObjectKey, at now: Instant) {
+        hostFailures = hostFailures.mapValues { $0.filter { $1.duration(to: now) < Self.hostFailureLifetime } }.filter {
             !$1.isEmpty
         }
         let key = Self.key(of: channel)
-        guard faults[key] != nil || hasRoom(for: channel) else { return }
-        faults[key, default: [:]][node] = now
+        guard hostFailures[key] != nil || hasCapacity(for: channel) else { return }
+        hostFailures[key, default: [:]][node] = now
     }
 
-    package mutating func forgetFaults(at channel: ObjectKey) {
-        faults[Self.key(of: channel)] = nil
+    package mutating func clearHostFailures(at channel: ObjectKey) {
+        hostFailures[Self.key(of: channel)] = nil
     }
 
     /// Whether `node` is known to fail on `channel`; always `true` if there is no room to record
     /// it.
-    package func hasFault(_ node: NodeName, at channel: ObjectKey, at now: Instant) -> Bool {
-        guard let nodes = faults[Self.key(of: channel)] else {
-            return !hasRoom(for: channel)
+    package func hasHostFailure(_ node: NodeName, at channel: ObjectKey, at now: Instant) -> Bool {
+        guard let nodes = hostFailures[Self.key(of: channel)] else {
+            return !hasCapacity(for: channel)
         }
-        return nodes[node.text].map { $0.duration(to: now) < Self.faultTerm } == true
+        return nodes[node.text].map { $0.duration(to: now) < Self.hostFailureLifetime } == true
     }
 
     /// Whether earlier notifiers failed on `channel` because of their hosts, but this one has not.
-    package func hasOnlyOthersFaults(at channel: ObjectKey, at now: Instant) -> Bool {
-        faults[Self.key(of: channel)] != nil && !hasFault(NodeName(node), at: channel, at: now)
+    package func hasFailedOnlyElsewhere(at channel: ObjectKey, at now: Instant) -> Bool {
+        hostFailures[Self.key(of: channel)] != nil && !hasHostFailure(NodeName(node), at: channel, at: now)
     }
 
-    private func hasRoom(for channel: ObjectKey) -> Bool {
+    private func hasCapacity(for channel: ObjectKey) -> Bool {
         let tenant = Self.prefix(of: channel.tenant)
-        return faults.count < Self.faultLimit
-            && faults.keys.count { $0.hasPrefix(tenant) } < Self.faultShare
+        return hostFailures.count < Self.hostFailureLimit
+            && hostFailures.keys.count { $0.hasPrefix(tenant) } < Self.hostFailuresPerTenant
     }
 
     private static func key(of channel: ObjectKey) -> String {
@@ -118,29 +119,29 @@ package struct NotifierRecord: Sendable {
 
     /// Removes the omission of `tenant` from a stored record, leaving the rest unchanged.
     static func forgetting(_ tenant: String, in stored: Value) -> Value {
-        var omissions = Self(lenient: stored).omissions
-        guard omissions.removeValue(forKey: tenant) != nil else { return stored }
-        return stored.with([name(of: \.omissions): .object(omissions)])
+        var tenantFailures = Self(lenient: stored).tenantFailures
+        guard tenantFailures.removeValue(forKey: tenant) != nil else { return stored }
+        return stored.with([name(of: \.tenantFailures): .object(tenantFailures)])
     }
 
     /// The message that events were lost, until the loss is acknowledged.
     package var eventLoss: Reason? { lostEventsAt.map { Reasons.notifier.eventsLost($0) } }
 
     /// The notifier's problems, given the time `since` which a notifier has been needed.
-    package func troubles(since: Instant, at now: Instant) -> [NotifierTrouble] {
-        let recent = omissions.mapValues(Omission.init(lenient:))
-            .filter { $1.time.duration(to: now) < Self.omissionTerm }
-        let ofTenants = recent.sorted { $0.key < $1.key }.map { tenant, omission in
-            NotifierTrouble(
+    package func incidents(since: Instant, at now: Instant) -> [NotifierIncident] {
+        let recent = tenantFailures.mapValues(NotifierFailure.init(lenient:))
+            .filter { $1.time.duration(to: now) < Self.tenantFailureLifetime }
+        let ofTenants = recent.sorted { $0.key < $1.key }.map { tenant, failure in
+            NotifierIncident(
                 tenant: tenant,
-                what: Self.omitted.reason(saying: omission.what),
+                what: Self.failureSentences.reason(saying: failure.what),
                 hint: "rota message list --tenant \(tenant)"
             )
         }
-        guard let last = worked ?? (node.isEmpty ? since : nil),
-            max(last, since).duration(to: now) > Self.patience
+        guard let last = lastActive ?? (node.isEmpty ? since : nil),
+            max(last, since).duration(to: now) > Self.stallTimeout
         else { return ofTenants }
-        let stall = NotifierTrouble(
+        let stall = NotifierIncident(
             tenant: nil,
             what: Reasons.notifier.notifierStalled(
                 Instant(unixSeconds: max(last, since).unixSeconds)
@@ -159,17 +160,17 @@ extension NotifierRecord: Document {
     package static let table = FieldTable<Self>(
         [
             Field("node", \.node, .anyText, help: "Where the courier works."),
-            Field("turn", \.turn, .anyText, help: "What tells this commit from every other."),
-            Field("read", \.place.readUntil, .instant, help: "Until when events were taken in."),
+            Field("turn", \.nonce, .anyText, help: "What tells this commit from every other."),
+            Field("read", \.checkpoint.readUntil, .instant, help: "Until when events were taken in."),
             Field("commit", \.commit, .anyInteger, help: "Of the last event."),
             Field("epoch", \.epoch, .anyInteger, help: "Of that commit."),
-            Field("paces", \.paces, entries, help: "How fast each channel was written to."),
-            Field("worked", \.worked, .instant, help: "When it last read the store."),
-            Field("omissions", \.omissions, entries, help: "What was left out, by tenant."),
+            Field("paces", \.sendRates, entries, help: "How fast each channel was written to."),
+            Field("worked", \.lastActive, .instant, help: "When it last read the store."),
+            Field("omissions", \.tenantFailures, entries, help: "What was left out, by tenant."),
         ].map(\.alwaysEncoded),
         [
             Field("left", \.handOvers, times, help: "Who has handed over."),
-            Field("faults", \.faults, .map(of: times, count: .max), help: "Who fails where."),
+            Field("faults", \.hostFailures, .map(of: times, count: .max), help: "Who fails where."),
             Field("lost", \.lostEventsAt, .instant, help: "When unread events were gone."),
         ]
     )
@@ -179,14 +180,14 @@ extension NotifierRecord: Document {
 
     /// The position's commit; setting it creates the position, so it is decoded before ``epoch``.
     private var commit: Int? {
-        get { place.position.map { Int($0.commit) } }
-        set { place.position = newValue.map { EventPosition(epoch: 0, commit: Int64($0)) } }
+        get { checkpoint.position.map { Int($0.commit) } }
+        set { checkpoint.position = newValue.map { EventPosition(epoch: 0, commit: Int64($0)) } }
     }
 
     private var epoch: Int? {
-        get { place.position.map { Int($0.epoch) } }
+        get { checkpoint.position.map { Int($0.epoch) } }
         set {
-            place.position = place.position.map {
+            checkpoint.position = checkpoint.position.map {
                 EventPosition(epoch: UInt32(clamping: newValue ?? 0), commit: $0.commit)
             }
         }
@@ -194,7 +195,7 @@ extension NotifierRecord: Document {
 }
 
 /// What was last left out for a tenant.
-private struct Omission: Document {
+private struct NotifierFailure: Document {
     var what = ""
     var time = Instant.epoch
 
@@ -207,7 +208,7 @@ private struct Omission: Document {
 }
 
 /// A problem that keeps alerts or messages from being delivered.
-package struct NotifierTrouble: Equatable, Sendable {
+package struct NotifierIncident: Equatable, Sendable {
     /// The affected tenant; `nil` if all are affected.
     package let tenant: String?
     package let what: Reason
@@ -227,20 +228,20 @@ extension Operations {
     /// They are inferred from the age of its record, since a notifier that cannot commit cannot
     /// report that either. `nodesSince` is the time since which some node has been alive, if one
     /// is.
-    package func notifierTroubles(
+    package func notifierIncidents(
         of tenant: String?,
         nodesSince: Instant? = nil
-    ) async throws(Problem) -> [NotifierTrouble] {
+    ) async throws(Problem) -> [NotifierIncident] {
         let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
         let record = NotifierRecord(
-            try await ask { store async throws(StoreError) in
+            try await withStore { store async throws(StoreError) in
                 try await store.ledger(MessageKeys.notifier)
             }
         )
         // Nodes of 0.2.0 have a notifier only where there is a channel.
         let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()
-        guard let needed, channels.first != nil || record.worked != nil else { return [] }
-        return record.troubles(since: needed, at: clock.now)
+        guard let needed, channels.first != nil || record.lastActive != nil else { return [] }
+        return record.incidents(since: needed, at: clock.now)
             .filter { tenant == nil || $0.tenant == nil || $0.tenant == tenant }
     }
 }

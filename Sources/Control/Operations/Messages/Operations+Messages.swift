@@ -26,7 +26,7 @@ extension Operations {
         isTest: Bool = false,
         as caller: Caller
     ) async throws(Problem) -> [String] {
-        try caller.demand(.sendMessage)
+        try caller.require(.sendMessage)
         let task = request.task
         let values = request.values
         let rules = try await messageRules(caller)
@@ -65,12 +65,12 @@ extension Operations {
         key: String?,
         as caller: Caller
     ) async throws(Problem) -> String {
-        try caller.demand(.sendMessage)
+        try caller.require(.sendMessage)
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messages.messages([id], withDocuments: true).first,
             former.tenant == caller.tenant
         else { throw .noSuch("message", id.cut(to: 40).plain) }
-        guard former.state.isFinal else { throw Refusals.messages.messageOnItsWay(id) }
+        guard former.state.isFinal else { throw Refusals.messages.messageStillSending(id) }
         let isAbridged = former.alert != nil && former.document == former.abridged.document
         guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
             throw Refusals.messages.messageTextNotKept(id)
@@ -91,7 +91,7 @@ extension Operations {
             at: clock.now
         )
         let entry = audit("message.resend", id, by: caller, diff: ["message: \(copy.id)"])
-        try await messages.post([copy], keep: channel.keep, noting: entry)
+        try await messages.post([copy], keep: channel.keep, auditing: entry)
         await fleet.announceMessage()
         return copy.id
     }
@@ -137,7 +137,7 @@ extension Operations {
         reason: String,
         as caller: Caller
     ) async throws(Problem) -> Silence {
-        try caller.demand(.silenceIncidents)
+        try caller.require(.silenceIncidents)
         try await tenancy.requireTenant(of: caller)
         guard
             let topic = try await (seen + messages.incidents(in: caller.tenant)).first(where: {
@@ -166,7 +166,7 @@ extension Operations {
         reason: String,
         as caller: Caller
     ) async throws(Problem) -> Silence {
-        try caller.demand(.silenceIncidents)
+        try caller.require(.silenceIncidents)
         try await tenancy.requireTenant(of: caller)
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
             throw .field("subject", Refusals.messages.silenceSubjectWrong())
@@ -198,9 +198,9 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> Silence {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
-            throw .field("for", Refusals.messages.silenceTermWrong())
+            throw .field("for", Refusals.messages.silenceDurationInvalid())
         }
-        try await requireRoom(forSilences: 1, in: caller.tenant)
+        try await requireCapacity(forSilences: 1, in: caller.tenant)
         var silence = about
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
@@ -213,13 +213,13 @@ extension Operations {
         return silence
     }
 
-    func requireRoom(forSilences count: Int, in tenant: String) async throws(Problem) {
+    func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
         let present = try await messages.silences(at: clock.now).count { $0.tenant == tenant }
-        try TenantLimit.silences.requireRoom(beside: present + count - 1, in: tenant)
+        try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
     }
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
-        try caller.demand(.silenceIncidents)
+        try caller.require(.silenceIncidents)
         guard
             let silence = try await messages.silences(at: clock.now).first(where: {
                 $0.id == id && $0.tenant == caller.tenant

@@ -11,15 +11,15 @@ internal import Messages
 
 extension Operations {
     /// Counts `problem` for a job or app, whose name the caller has checked.
-    package func note(
+    package func recordRefusal(
         _ problem: Problem,
         from source: RefusedRequests.Source,
         for subject: String,
         in tenant: String
     ) {
         // A worker retries after a store failure, and a missed ping is reported by its job.
-        let isPassing = problem.kind.status >= 500 || problem == .concurrentChange
-        if isPassing, source == .ping || source == .declaration { return }
+        let isTransient = problem.kind.status >= 500 || problem == .concurrentChange
+        if isTransient, source == .ping || source == .declaration { return }
         // A webhook's content must not be shown to every reader and channel.
         let reason = problem.faults.first.map {
             Reasons.overdue.valueRefused(
@@ -27,7 +27,7 @@ extension Operations {
                 source == .webhook ? nil : $0.reason
             )
         }
-        refusals.add(
+        rejectionTally.add(
             RefusedRequests(
                 source,
                 for: subject,
@@ -42,7 +42,7 @@ extension Operations {
     package func saveRefusals(under monitor: ActivityMonitor) async {
         await monitor.loop("refusals", every: .seconds(3)) { try await saveRefusals() }
         let failure = await Self.failure(within: .seconds(2)) {
-            while !refusals.due().isEmpty, !Task.isCancelled { try await saveRefusals() }
+            while !rejectionTally.pendingBatches().isEmpty, !Task.isCancelled { try await saveRefusals() }
         }
         if let failure { monitor.log.warning("refusals.unsaved", ["error": failure]) }
     }
@@ -65,12 +65,12 @@ extension Operations {
     }
 
     func saveRefusals() async throws(Problem) {
-        let due = refusals.due()
+        let due = rejectionTally.pendingBatches()
         // Use batches small enough that every store accepts their conditions in one commit.
         try await stride(from: 0, to: due.count, by: 12).attemptEach { start throws(Problem) in
             let portion = Array(due[start...].prefix(12))
             try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
-            refusals.forget(portion)
+            rejectionTally.markSaved(portion)
         }
     }
 
@@ -79,7 +79,7 @@ extension Operations {
         let ledger = Ledger(store)
         let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
-        let bytes = try await ask { store async throws(StoreError) in
+        let bytes = try await withStore { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
         let stored = bytes.compactMapValues { JSON.parseIfValid($0) }

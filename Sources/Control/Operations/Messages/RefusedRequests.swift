@@ -87,7 +87,7 @@ final class RefusalTally: Sendable {
     /// A count of refusals that is resent unchanged until the store confirms it.
     struct Batch: Sendable {
         /// The number of recent batch ids that a stored count keeps, across all members.
-        private static let remembered = 32
+        private static let keptIDCount = 32
 
         let requests: RefusedRequests
         let id = Value.integer(.random(in: 0..<1 << 40))
@@ -96,7 +96,7 @@ final class RefusalTally: Sendable {
             let ids = stored?.items("batches") ?? []
             guard !ids.contains(id) else { return stored }
             return requests.adding(stored.flatMap { RefusedRequests($0) }).value
-                .with(["batches": .array(Array((ids + [id]).suffix(Self.remembered)))])
+                .with(["batches": .array(Array((ids + [id]).suffix(Self.keptIDCount)))])
         }
     }
 
@@ -120,8 +120,8 @@ final class RefusalTally: Sendable {
         }
     }
 
-    /// Returns one batch per subject, and keeps returning it until it is passed to `forget`.
-    func due() -> [Batch] {
+    /// Returns one batch per subject, and keeps returning it until it is passed to `markSaved`.
+    func pendingBatches() -> [Batch] {
         entries.withLock { entries in
             entries = entries.filter { !$1.isEmpty }.mapValues { group in
                 group.mapValues { entry in
@@ -133,7 +133,7 @@ final class RefusalTally: Sendable {
         }
     }
 
-    func forget(_ saved: [Batch]) {
+    func markSaved(_ saved: [Batch]) {
         entries.withLock { entries in
             for refused in saved.map(\.requests) {
                 let unsent = entries[refused.group]?[refused.subject]?.unsent

@@ -7,14 +7,15 @@ package import Vocabulary
 /// The past time range to backfill, and which of its scheduled times to run.
 package struct BackfillOptions: Equatable, Sendable {
     /// The maximum number of scheduled times without an explicit limit.
-    package static let unasked = 1_000
+    package static let defaultLimit = 1_000
     /// The maximum number of scheduled times in one request.
-    package static let most = BackfillRequest.maxLimit
+    package static let maximumLimit = BackfillRequest.maxLimit
 
     package let from: Instant
     /// The inclusive end of the range.
     package let to: Instant
-    /// How many of the oldest scheduled times to run; `nil` means all, if they fit in ``unasked``.
+    /// How many of the oldest scheduled times to run; `nil` means all, if they fit in
+    /// ``defaultLimit``.
     package let limit: Int?
     /// Whether to repeat scheduled times that have already run, or may have.
     package let isAgain: Bool
@@ -36,7 +37,7 @@ package struct BackfillOptions: Equatable, Sendable {
     package init(_ request: BackfillRequest) throws(Problem) {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
-            throw Self.fault(name, Refusals.starts.backfillEndNoInstant(name))
+            throw Self.fieldError(name, Refusals.starts.backfillTimeInvalid(name))
         }
         self.init(from: from, to: to, limit: request.limit, isAgain: request.isRerun)
         isParallel = request.isParallel
@@ -46,18 +47,18 @@ package struct BackfillOptions: Equatable, Sendable {
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {
-            throw Self.fault("to", Refusals.starts.toBeforeFrom(to, from))
+            throw Self.fieldError("to", Refusals.starts.toBeforeFrom(to, from))
         }
         guard to <= now else {
-            throw Self.fault("to", Refusals.starts.toStillToCome(to, now))
+            throw Self.fieldError("to", Refusals.starts.toInFuture(to, now))
         }
-        guard limit.map((1...Self.most).contains) ?? true else {
-            throw Self.fault("limit", Refusals.starts.backfillLimitWrong(Self.most))
+        guard limit.map((1...Self.maximumLimit).contains) ?? true else {
+            throw Self.fieldError("limit", Refusals.starts.backfillLimitWrong(Self.maximumLimit))
         }
     }
 
     /// A validation error for the field `name`.
-    private static func fault(_ name: String, _ fault: Reason) -> Problem {
-        .fault(fault, at: "#/\(name)")
+    private static func fieldError(_ name: String, _ fieldError: Reason) -> Problem {
+        .fault(fieldError, at: "#/\(name)")
     }
 }

@@ -7,7 +7,7 @@ package import Vocabulary
 /// A backfill, with the state of each scheduled time across the whole chain.
 package struct BackfillProgress: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
-        package let instant: Instant
+        package let scheduledTime: Instant
         package let state: BackfillStatusView.ItemState
         /// The run that is in progress or has failed, otherwise the last run.
         package var run: RunRecord?
@@ -16,7 +16,7 @@ package struct BackfillProgress: Equatable, Sendable {
     }
 
     /// The stored triggers, runs and skips of the chain's jobs.
-    package struct Traces {
+    package struct ChainRecords {
         package var waiting: [Trigger] = []
         package var runs: [RunRecord] = []
         package var skips: [UID: [SkipRange]] = [:]
@@ -29,49 +29,49 @@ package struct BackfillProgress: Equatable, Sendable {
     /// Oldest first.
     package let items: [Item]
 
-    /// Derives the progress from `traces`, given that the first job retains `keptRuns` runs.
-    package init(_ record: BackfillRecord, _ traces: Traces, keeping keptRuns: Int) {
+    /// Derives the progress from `records`, given that the first job retains `keptRuns` runs.
+    package init(_ record: BackfillRecord, _ records: ChainRecords, keeping keptRuns: Int) {
         self.record = record
         let runs = Dictionary(
-            grouping: traces.runs.filter { $0.claimedAt >= record.created },
+            grouping: records.runs.filter { $0.claimedAt >= record.created },
             by: \.key.instant
         )
-        let waiting = Dictionary(grouping: traces.waiting, by: \.key.instant)
+        let waiting = Dictionary(grouping: records.waiting, by: \.key.instant)
         var cut: [Instant: [UID]] = [:]
-        for (job, skips) in traces.skips where job != record.job {
+        for (job, skips) in records.skips where job != record.job {
             for skip in skips where skip.reason == .paused {
                 cut[skip.through, default: []].append(job)
             }
         }
         let unmet = Set(
-            (traces.skips[record.job] ?? []).filter { $0.reason == .after }.map(\.through)
+            (records.skips[record.job] ?? []).filter { $0.reason == .after }.map(\.through)
         )
         // Later runs may have caused the runs of the first scheduled times to be pruned.
         let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
         let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
         items = record.starts.map { start in
-            let instant = start.instant
-            let own = runs[instant] ?? []
+            let scheduledTime = start.instant
+            let own = runs[scheduledTime] ?? []
             if let open = own.first(where: \.state.isOpen) {
-                return Item(instant: instant, state: .running, run: open)
+                return Item(scheduledTime: scheduledTime, state: .running, run: open)
             }
-            if let triggers = waiting[instant] {
+            if let triggers = waiting[scheduledTime] {
                 let hasBegun = !own.isEmpty || triggers.contains(where: \.cause.isPart)
-                return Item(instant: instant, state: hasBegun ? .running : .waiting)
+                return Item(scheduledTime: scheduledTime, state: hasBegun ? .running : .waiting)
             }
             guard let last = own.max(by: { $0.id < $1.id }) else {
-                let isUnknown = !unmet.contains(instant) && mayBeTrimmed && instant < lastRun
-                return Item(instant: instant, state: isUnknown ? .unknown : .notRun)
+                let isUnknown = !unmet.contains(scheduledTime) && mayBeTrimmed && scheduledTime < lastRun
+                return Item(scheduledTime: scheduledTime, state: isUnknown ? .unknown : .notRun)
             }
             if let failure = Self.failure(among: own) {
-                return Item(instant: instant, state: .failed, run: failure)
+                return Item(scheduledTime: scheduledTime, state: .failed, run: failure)
             }
-            let paused = (cut[instant] ?? []).filter { job in !own.contains { $0.key.job == job } }
+            let paused = (cut[scheduledTime] ?? []).filter { job in !own.contains { $0.key.job == job } }
             guard !paused.isEmpty else {
-                return Item(instant: instant, state: .succeeded, run: last)
+                return Item(scheduledTime: scheduledTime, state: .succeeded, run: last)
             }
-            let name = paused.compactMap { traces.names[$0] }.min()
-            return Item(instant: instant, state: .cut, pausedJob: name)
+            let name = paused.compactMap { records.names[$0] }.min()
+            return Item(scheduledTime: scheduledTime, state: .cut, pausedJob: name)
         }
     }
 

@@ -7,14 +7,14 @@ package import Vocabulary
 package struct JobTimeline: Sendable {
     /// A stretch of time in which neither the job nor its calendars changed.
     package struct Span: Sendable {
-        package let stretch: JobStretch
+        package let period: JobStretch
         /// The exclusive start of the span.
         package let after: Instant
         package let through: Instant
         /// The effective schedule, or `nil` if the job was manual-only or a calendar was missing.
         package let schedule: Schedule?
         /// The schedule without calendars applied.
-        package let bare: Schedule?
+        package let withoutCalendars: Schedule?
         /// The calendars during the span, by name, or `nil` if one was missing.
         package let calendars: [(name: String, calendar: DayCalendar)]?
     }
@@ -30,7 +30,7 @@ package struct JobTimeline: Sendable {
     /// Oldest first; the last one has no end.
     package let spans: [Span]
     /// The schedule assumed for times before the job was created: its current one.
-    private var unbornSchedule: Schedule? { spans.last?.schedule }
+    private var scheduleBeforeCreation: Schedule? { spans.last?.schedule }
 
     /// Builds the timeline of `job` from the existing `calendars`, keyed by name.
     package init(
@@ -42,41 +42,41 @@ package struct JobTimeline: Sendable {
         var spans: [Span] = []
         var start = record.createdAt
         let jitterChanges = job.jitterChanges
-        for stretch in job.stretches where stretch.through > start {
-            let use = stretch.rules.calendar
+        for period in job.stretches where period.through > start {
+            let use = period.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
             let known = named.compactMap { $0 }
             let pieces =
                 use.flatMap { use in
                     known.count < named.count
-                        ? nil : use.spans(after: start, through: stretch.through, of: known)
-                } ?? [CalendarSpan(versions: use == nil ? [] : nil, through: stretch.through)]
+                        ? nil : use.spans(after: start, through: period.through, of: known)
+                } ?? [CalendarSpan(versions: use == nil ? [] : nil, through: period.through)]
             for piece in pieces {
                 let states = piece.versions.map { zip(known, $0).map { $0[$1] } }
                 func compile(_ rule: CalendarRule?) -> Schedule? {
-                    stretch.schedule.flatMap { text in
+                    period.schedule.flatMap { text in
                         ifValid {
                             try Schedule(
                                 parsing: text,
-                                zone: stretch.timeZone,
+                                zone: period.timeZone,
                                 in: zones,
                                 seed: record.uid.text,
-                                rules: stretch.rules,
+                                rules: period.rules,
                                 calendar: rule
                             )
                             .following(jitterChanges, seed: record.uid.text, in: zones)
                         }
                     }
                 }
-                let bare = compile(nil)
+                let withoutCalendars = compile(nil)
                 spans.append(
                     Span(
-                        stretch: stretch,
+                        period: period,
                         after: start,
                         through: piece.through,
                         schedule: use.map { use in states.flatMap { compile(use.rule($0)) } }
-                            ?? bare,
-                        bare: bare,
+                            ?? withoutCalendars,
+                        withoutCalendars: withoutCalendars,
                         calendars: states.map { Array(zip(use?.names ?? [], $0)) }
                     )
                 )
@@ -92,8 +92,8 @@ package struct JobTimeline: Sendable {
     }
 
     /// The latest scheduled time at or before `instant`, ignoring calendars.
-    package func bareInstant(atOrBefore instant: Instant) -> Instant? {
-        newest(atOrBefore: instant, \.bare)
+    package func timeIgnoringCalendars(atOrBefore instant: Instant) -> Instant? {
+        newest(atOrBefore: instant, \.withoutCalendars)
     }
 
     private func newest(
@@ -122,7 +122,7 @@ package struct JobTimeline: Sendable {
     /// Up to `limit` scheduled times in `[start, end]`, oldest first, including paused ones.
     ///
     /// Times before the job was created come from its current schedule.
-    package func instants(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
+    package func scheduledTimes(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
         var found: [Instant] = []
         var position = start.advanced(by: .milliseconds(-1))
         func collect(_ schedule: Schedule?, through bound: Instant) {
@@ -133,8 +133,8 @@ package struct JobTimeline: Sendable {
                 position = due
             }
         }
-        if let born = spans.first?.after, position < born {
-            collect(unbornSchedule, through: born)
+        if let createdAt = spans.first?.after, position < createdAt {
+            collect(scheduleBeforeCreation, through: createdAt)
         }
         for span in spans where span.through > start && span.after < end {
             position = max(position, span.after)
@@ -143,17 +143,17 @@ package struct JobTimeline: Sendable {
         return found
     }
 
-    /// A time in `reach` that matches the current schedule but predates the job.
-    package func unborn(in reach: ClosedRange<Instant>) -> Instant? {
-        guard let born = spans.first?.after, reach.lowerBound <= born else { return nil }
-        let before = reach.lowerBound.advanced(by: .milliseconds(-1))
-        guard let due = unbornSchedule?.next(after: before) else { return nil }
-        return due <= min(reach.upperBound, born) ? due : nil
+    /// A time in `range` that matches the current schedule but predates the job.
+    package func timeBeforeCreation(in range: ClosedRange<Instant>) -> Instant? {
+        guard let createdAt = spans.first?.after, range.lowerBound <= createdAt else { return nil }
+        let before = range.lowerBound.advanced(by: .milliseconds(-1))
+        guard let due = scheduleBeforeCreation?.next(after: before) else { return nil }
+        return due <= min(range.upperBound, createdAt) ? due : nil
     }
 
     /// The first scheduled time after `instant` that is not paused.
     package func next(after instant: Instant) -> Instant? {
-        for span in spans where span.through > instant && !span.stretch.isPaused {
+        for span in spans where span.through > instant && !span.period.isPaused {
             let start = max(instant, span.after)
             if let due = span.schedule?.next(after: start), due <= span.through { return due }
         }
@@ -169,7 +169,7 @@ package struct JobTimeline: Sendable {
         for span in spans.dropLast().reversed() {
             guard let schedule = span.schedule,
                 let start = schedule.newest(through: end, scheduledBy: min(limit, span.through)),
-                start > span.through, bareInstant(atOrBefore: start) != start,
+                start > span.through, timeIgnoringCalendars(atOrBefore: start) != start,
                 instant(atOrBefore: start) != start
             else { continue }
             let time = start.advanced(by: .zero - schedule.delay(at: start))
@@ -194,7 +194,7 @@ package struct JobTimeline: Sendable {
     /// The jitter added to scheduled times around `instant`.
     func delay(at instant: Instant) -> Duration {
         let span = spans.first { $0.after < instant && instant <= $0.through }
-        return (span.map(\.bare) ?? unbornSchedule)?.delay(at: instant) ?? .zero
+        return (span.map(\.withoutCalendars) ?? scheduleBeforeCreation)?.delay(at: instant) ?? .zero
     }
 
     /// The span that contains `instant`, or the first span if `instant` predates the job.

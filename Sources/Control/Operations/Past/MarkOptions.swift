@@ -21,11 +21,11 @@ package struct MarkOptions: Equatable, Sendable {
     func check() throws(Problem) {
         guard state.wentWell else { throw .field("state", Refusals.starts.markStateWrong()) }
         guard why.utf8.count <= Self.reasonBytes else {
-            throw .field("reason", Refusals.starts.answerTooLong())
+            throw .field("reason", Refusals.starts.reasonTooLong())
         }
-        let travelling = results.travelling
+        let forwarded = results.travelling
         for (name, value) in results.sorted(by: { $0.key < $1.key }) {
-            guard ResultName.isValid(name), travelling[name] != nil,
+            guard ResultName.isValid(name), forwarded[name] != nil,
                 JobParameter().advice(on: value) == nil
             else {
                 throw .field("results", Refusals.starts.markResultWrong(name.cut(to: 80).plain))

@@ -6,7 +6,7 @@ package import Vocabulary
 
 /// The jobs that a retry of one scheduled time starts, and those that follow on success.
 package struct RetryPlan: Equatable, Sendable {
-    package let instant: Instant
+    package let scheduledTime: Instant
     /// The jobs that start immediately.
     package private(set) var jobs: [String] = []
     /// The downstream jobs, in chain order.
@@ -15,40 +15,40 @@ package struct RetryPlan: Equatable, Sendable {
     package private(set) var paused: [String] = []
     /// For a retry of a single job, the attempt number; `shards` is the shard count if not all run.
     package let attempt: Int?
-    package let parts: Int?
+    package let shards: Int?
 
     init(
         _ outcome: FlowOutcome,
-        at instant: Instant,
+        at scheduledTime: Instant,
         in graph: JobGraph,
         _ steps: [String: FlowStep],
         now: Instant
     ) {
-        self.instant = instant
+        self.scheduledTime = scheduledTime
         attempt = outcome.attempt
-        parts = outcome.shards
+        shards = outcome.shards
         // The final state of each affected job, assuming that every run succeeds.
-        var ends: [String: RunState] = [:]
+        var outcomes: [String: RunState] = [:]
         for name in graph.order {
             guard let job = graph.members[name]?.job else { continue }
             let needs = job.spec.isFollower ? job.spec.flow.after : [:]
-            let isBehind = needs.keys.contains { ends[$0] != nil && steps[$0]?.isStandalone != true }
-            guard isBehind || outcome.jobs.contains(name) else { continue }
+            let isDownstream = needs.keys.contains { outcomes[$0] != nil && steps[$0]?.isStandalone != true }
+            guard isDownstream || outcome.jobs.contains(name) else { continue }
             let isMet = needs.allSatisfy { before, wanted in
                 // Assume success for a step that is in progress or no longer retained.
                 let known = steps[before].flatMap { $0.isFinished ? $0.state : nil }
-                return wanted.isMet(by: ends[before] ?? known ?? .succeeded)
+                return wanted.isMet(by: outcomes[before] ?? known ?? .succeeded)
             }
             let passesPause =
-                !isBehind && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
-            ends[name] = .skipped
-            guard isMet || !isBehind else { continue }
+                !isDownstream && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
+            outcomes[name] = .skipped
+            guard isMet || !isDownstream else { continue }
             guard passesPause || !graph.isPaused(name, at: now) else {
                 paused.append(name)
                 continue
             }
-            ends[name] = .succeeded
-            if isBehind { following.append(name) } else { jobs.append(name) }
+            outcomes[name] = .succeeded
+            if isDownstream { following.append(name) } else { jobs.append(name) }
         }
     }
 }

@@ -5,7 +5,7 @@ internal import Manifests
 package import Vocabulary
 
 /// A user as described by the identity provider at one sign-in.
-package struct ProvidedUser: Equatable, Sendable {
+package struct ProviderUser: Equatable, Sendable {
     /// Issuer and subject, the only claims that are stable and unique to a person.
     ///
     /// - SeeAlso: OpenID Connect Core 1.0, 5.7.
@@ -51,7 +51,7 @@ extension Accounts {
     /// - Complexity: O(users), because masters of older releases would not maintain an index.
     package func signIn(
         _ source: AuditSource,
-        provided: ProvidedUser,
+        provided: ProviderUser,
         browser: String
     ) async throws(Problem) -> LoginSecret? {
         var provided = provided
@@ -88,7 +88,7 @@ extension Accounts {
 
     private func signIn(
         _ source: AuditSource,
-        withAllRolesOf provided: ProvidedUser,
+        withAllRolesOf provided: ProviderUser,
         browser: String
     ) async throws(Problem) -> LoginSecret? {
         // Release 0.2.0 created an account for each name that a subject signed in with.
@@ -100,12 +100,12 @@ extension Accounts {
         }
         guard provided.hasRole else { return nil }
         do throws(Problem) {
-            return try await open(name, for: provided, source, browser)
+            return try await openSession(name, for: provided, source, browser)
         } catch {
             guard error.kind == .nameTaken else { throw error }
             // The suffix is random, so that this name cannot be squatted as well.
             let numbered = "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))"
-            return try await open(numbered, for: provided, source, browser)
+            return try await openSession(numbered, for: provided, source, browser)
         }
     }
 
@@ -122,7 +122,7 @@ extension Accounts {
     /// match by name.
     private func update(
         _ account: User,
-        to provided: ProvidedUser,
+        to provided: ProviderUser,
         by source: AuditSource
     ) async throws(Problem) {
         var provided = provided
@@ -139,16 +139,16 @@ extension Accounts {
         }
     }
 
-    private func open(
+    private func openSession(
         _ name: String,
-        for provided: ProvidedUser,
+        for provided: ProviderUser,
         _ source: AuditSource,
         _ browser: String
     ) async throws(Problem) -> LoginSecret {
         var source = source
         source.name = name
         let blank = try User(name: name)
-        return try await open(.user(name), source, browser) { state throws(Problem) in
+        return try await openSession(.user(name), source, browser) { state throws(Problem) in
             if let user = state.user, user.subject != provided.subject {
                 throw Refusals.people.userNameTaken(name)
             }

@@ -12,8 +12,8 @@ extension Accounts {
     /// - Complexity: O(users) if one of the tenants has the quota, else one read of the store.
     func admitUser(to tenants: Set<String>) async throws(Problem) -> [LedgerWrite] {
         guard !tenants.isEmpty else { return [] }
-        let turn = LedgerKind.userTurn.prefix
-        let found = try await ledger.values([turn] + tenants.flatMap(StoredTenant.keys))
+        let guardKey = LedgerKind.userTurn.prefix
+        let found = try await ledger.values([guardKey] + tenants.flatMap(StoredTenant.keys))
         var limits: [(tenant: String, users: Int)] = []
         for name in tenants.sorted() {
             guard let limit = try StoredTenant(name, among: found).spec.quotas[.users] else {
@@ -25,8 +25,8 @@ extension Accounts {
         let all = try await users()
         for (tenant, limit) in limits {
             let used = all.count { $0.roles[tenant] != nil }
-            try Quota.users.requireRoom(for: 1, used: used, limit: limit, in: tenant)
+            try Quota.users.requireCapacity(for: 1, used: used, limit: limit, in: tenant)
         }
-        return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
+        return LedgerWrite.replace(guardKey, found[guardKey], by: .string(RequestID.random.text))
     }
 }

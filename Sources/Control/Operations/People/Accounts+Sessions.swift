@@ -25,7 +25,7 @@ extension Accounts {
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
     /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
     /// sign-in.
-    private static let providedLifetime = Duration.seconds(12 * 3_600)
+    private static let providerSessionLifetime = Duration.seconds(12 * 3_600)
 
     private static let wrongPassword = Refusals.people.passwordWrong()
     private static let spentLink = Refusals.people.linkSpent()
@@ -37,7 +37,7 @@ extension Accounts {
         browser: String
     ) async throws(Problem) -> LoginSecret {
         let hash = try await check(password, of: source)
-        return try await open(.user(source.name), source, browser, by: .password) {
+        return try await openSession(.user(source.name), source, browser, by: .password) {
             state throws(Problem) in
             guard state.login.password == hash else { throw Self.wrongPassword }
         }
@@ -77,7 +77,7 @@ extension Accounts {
     ) async throws(Problem) -> LoginSecret {
         var hash: String?
         if let password { hash = try await PasswordHasher.shared.hash(password) }
-        return try await open(code.account, source, browser, by: .link) { state throws(Problem) in
+        return try await openSession(code.account, source, browser, by: .link) { state throws(Problem) in
             guard let link = state.login.link, link.id == code.id else { throw Self.spentLink }
             state.login.link = nil
             guard hash != nil else { return }
@@ -93,10 +93,10 @@ extension Accounts {
         token digest: String,
         browser: String
     ) async throws(Problem) -> LoginSecret {
-        try await open(.token(digest), source, browser) { _ in }
+        try await openSession(.token(digest), source, browser) { _ in }
     }
 
-    func open(
+    func openSession(
         _ account: Account,
         _ source: AuditSource,
         _ browser: String,
@@ -107,9 +107,9 @@ extension Accounts {
             let issuer = proof.issuer(in: state.login)
             try admit(&state)
             let secret = LoginSecret(for: account)
-            let lifetime = state.user?.subject == nil ? Self.sessionLifetime : Self.providedLifetime
+            let lifetime = state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
             state.login.sessions.append(
-                Login.Pass(
+                Login.Credential(
                     id: secret.id,
                     created: now(),
                     expires: now().advanced(by: lifetime),

@@ -16,13 +16,13 @@ package struct Accounts: Sendable {
         package internal(set) var user: User? {
             didSet {
                 guard let user, let oldValue else { return }
-                ended += login.restrict(to: user, formerly: oldValue)
+                revoked += login.restrict(to: user, formerly: oldValue)
             }
         }
         package internal(set) var login: Login
         /// The credentials revoked by changes to `user`, as named by
         /// ``Login/restrict(to:formerly:)``.
-        var ended: [String] = []
+        var revoked: [String] = []
     }
 
     /// How long a sign-in link sent to a person stays valid.
@@ -76,7 +76,7 @@ package struct Accounts: Sendable {
             let stored = try await ledger.values([account.userKey, account.loginKey])
             var state = state(of: account, in: stored)
             let old = state.user
-            let answer = try change(&state)
+            let result = try change(&state)
             let user = state.user ?? old
             let blank = User(["name": .of(user?.name)])
             // The entry shows the former roles too.
@@ -89,11 +89,11 @@ package struct Accounts: Sendable {
                 by: source,
                 at: now(),
                 diff: SpecDiff.lines(from: (old ?? blank).value, to: (state.user ?? blank).value)
-                    + state.ended.map { "\($0): ended" }
+                    + state.revoked.map { "\($0): ended" }
             )
             let joined = Set((state.user?.roles ?? [:]).keys.filter { old?.roles[$0] == nil })
-            let places = try await admitUser(to: joined)
-            let more = more + places + (try await tenancy.admit(to: joined))
+            let quotaWrites = try await admitUser(to: joined)
+            let more = more + quotaWrites + (try await tenancy.admit(to: joined))
             let isRemoved = old != nil && state.user == nil
             try await ledger.post(
                 LedgerWrite.replace(account.userKey, stored[account.userKey], by: state.user?.value)
@@ -103,7 +103,7 @@ package struct Accounts: Sendable {
                         by: isRemoved ? nil : state.login.value
                     ) + [.audit(entry)] + more
             )
-            return answer
+            return result
         }
     }
 
@@ -127,9 +127,9 @@ package struct Accounts: Sendable {
         by issuer: Issuer,
         lasting lifetime: Duration = linkLifetime
     ) throws(Problem) -> LoginSecret {
-        if let user = state.user, user.subject != nil { throw .ofProvider(user.name) }
+        if let user = state.user, user.subject != nil { throw .managedByProvider(user.name) }
         let code = LoginSecret(for: account)
-        state.login.link = Login.Pass(
+        state.login.link = Login.Credential(
             id: code.id,
             created: now(),
             expires: now().advanced(by: lifetime),
@@ -139,14 +139,14 @@ package struct Accounts: Sendable {
     }
 
     /// Creates the user `admin` and returns their link, once per store; later calls return `nil`.
-    package func welcome(by source: AuditSource) async throws(Problem) -> LoginSecret? {
-        let mark = LedgerKind.welcome.prefix
-        guard try await ledger.value(mark) == nil else { return nil }
+    package func createFirstUser(by source: AuditSource) async throws(Problem) -> LoginSecret? {
+        let markerKey = LedgerKind.welcome.prefix
+        guard try await ledger.value(markerKey) == nil else { return nil }
         return try await change(
             .user("admin"),
             "user.create",
             by: source,
-            with: [.put(mark, Array("true".utf8))]
+            with: [.put(markerKey, Array("true".utf8))]
         ) { state throws(Problem) in
             guard state.user == nil else {
                 throw Refusals.people.firstUserMade()
@@ -167,7 +167,7 @@ extension Problem {
         .noSuch("user", name.plain)
     }
 
-    static func ofProvider(_ name: String) -> Self {
+    static func managedByProvider(_ name: String) -> Self {
         Refusals.people.userOfProvider(name)
     }
 }

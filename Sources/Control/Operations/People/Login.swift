@@ -50,7 +50,7 @@ package struct LoginSecret: Sendable {
 /// An account's password, and its unexpired link and sessions.
 package struct Login: Sendable {
     /// A session, or a link that opens one.
-    package struct Pass: Equatable, Sendable {
+    package struct Credential: Equatable, Sendable {
         package private(set) var id: String
         private(set) var created: Instant
         private(set) var expires: Instant
@@ -75,9 +75,9 @@ package struct Login: Sendable {
     /// The password's hash.
     var password: String?
     var passwordIssuer = Issuer.unknown
-    var link: Pass?
+    var link: Credential?
     /// Oldest first.
-    package internal(set) var sessions: [Pass] = []
+    package internal(set) var sessions: [Credential] = []
 
     private init() {}
 
@@ -94,21 +94,21 @@ package struct Login: Sendable {
     ///
     /// - Returns: Which of `password`, `link` and `sessions` were revoked.
     mutating func restrict(to user: User, formerly former: User) -> [String] {
-        func isOver(_ issuer: Issuer) -> Bool { !issuer.mayActAs(user, formerly: former) }
-        var ended: [String] = []
-        if password != nil, isOver(passwordIssuer) {
+        func isRevoked(_ issuer: Issuer) -> Bool { !issuer.mayActAs(user, formerly: former) }
+        var revoked: [String] = []
+        if password != nil, isRevoked(passwordIssuer) {
             password = nil
-            ended.append("password")
+            revoked.append("password")
         }
-        if let issuer = link?.issuer, isOver(issuer) {
+        if let issuer = link?.issuer, isRevoked(issuer) {
             link = nil
-            ended.append("link")
+            revoked.append("link")
         }
-        if sessions.contains(where: { isOver($0.issuer) }) {
-            sessions.removeAll { isOver($0.issuer) }
-            ended.append("sessions")
+        if sessions.contains(where: { isRevoked($0.issuer) }) {
+            sessions.removeAll { isRevoked($0.issuer) }
+            revoked.append("sessions")
         }
-        return ended
+        return revoked
     }
 
     var value: Value {
@@ -132,7 +132,7 @@ extension Login: Document {
     )
 }
 
-extension Login.Pass: Document {
+extension Login.Credential: Document {
     package static let blank = Self(id: "", created: .epoch, expires: .epoch, issuer: .unknown)
 
     package static let table = FieldTable<Self>(

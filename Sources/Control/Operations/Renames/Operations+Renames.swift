@@ -23,8 +23,8 @@ extension Operations {
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> (record: ObjectRecord, warnings: [Reason]) {
-        try caller.demand(.editJob)
-        return try await rebased(expectation) { () async throws(Problem) in
+        try caller.require(.editJob)
+        return try await retryingConflicts(expectation) { () async throws(Problem) in
             try ObjectName.check(newName)
             let key = caller.job(newName)
             let other = try await editor.current(key)
@@ -61,7 +61,7 @@ extension Operations {
         guard caller.app == nil else { throw Refusals.renames.byAppToken() }
         let outdated = fleet.lacking(.renames)
         guard outdated.isEmpty else { throw Refusals.edits.releaseLacksEdit(outdated) }
-        let users = try await nameUsers(in: caller.tenant, after: edits)
+        let users = try await nameReferences(in: caller.tenant, after: edits)
         var followers: Set<String> = []
         for index in steps.indices {
             guard let old = steps[index].edit?.formerKey else { continue }
@@ -92,34 +92,34 @@ extension Operations {
         }
     }
 
-    private func nameUsers(
+    private func nameReferences(
         in tenant: String,
         after edits: [ObjectEdit]
-    ) async throws(Problem) -> JobNameUsers {
+    ) async throws(Problem) -> JobNameReferences {
         try await editor.catchUp()
         var policies: [String: [UInt8]] = [:]
         try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
         for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
         let log = MessageLog(store)
-        return try await JobNameUsers(
+        return try await JobNameReferences(
             policies: policies.compactMapValues {
                 PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
             },
             silences: log.silences(at: clock.now).filter { $0.tenant == tenant },
             incidents: log.incidents(in: tenant),
-            windows: windows(in: tenant)
+            windows: list(in: tenant)
         )
     }
 
     /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
     /// it.
     func requireNoRename(since start: Revision) async throws(Problem) {
-        let head = try await ask { store async throws(StoreError) in
+        let head = try await withStore { store async throws(StoreError) in
             try await store.identify().head.revision
         }
         var last: Revision? = start
         while let revision = last, revision < head {
-            let batches = try await ask { store async throws(StoreError) in
+            let batches = try await withStore { store async throws(StoreError) in
                 try await store.changes(after: revision, limit: 20)
             }
             if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {

@@ -87,11 +87,11 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         /// The uid of one of the tenant's jobs.
         case job
         /// The uid of one of the tenant's jobs, a slash and a suffix.
-        case jobAndPart
+        case jobAndSuffix
         /// The id of one of the tenant's messages, possibly marked as withdrawn.
         case message
         /// The id of one of the tenant's messages, a slash and a suffix.
-        case messageAndPart
+        case messageAndSuffix
         /// Any key; the value's `tenant` field names the owner.
         case namedInValue
     }
@@ -102,8 +102,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         switch self {
         case .incident, .silence, .pingUUID: .namedInValue
         case .inbox, .outbox: .message
-        case .message: .messageAndPart
-        case .version, .flowStep, .timerRetry: .jobAndPart
+        case .message: .messageAndSuffix
+        case .version, .flowStep, .timerRetry: .jobAndSuffix
         case .ping: .job
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolEdit, .poolTimers: .tenantAnd(":")

@@ -21,7 +21,7 @@ extension Operations {
         }
         guard jobs?.isEmpty == true, await ifSuccessful({ try await tenancy.exists(name) }) == false
         else { return nil }
-        let known = (await ifAvailable { try await tenants() } ?? []).filter {
+        let known = (await ifAvailable { try await list() } ?? []).filter {
             ObjectKey.isValid(name: $0)
         }
         return MissingTenant(nearest: name.nearest(among: known))

@@ -13,13 +13,13 @@ package final class NewTenants: Sendable {
     private static let current = TaskLocal<NewTenants?>(wrappedValue: nil)
 
     private let rule: Rule
-    private let heard = Mutex<Set<String>>([])
+    private let created = Mutex<Set<String>>([])
 
     package init(_ rule: Rule) { self.rule = rule }
 
     /// The sorted names of the tenants, which now exist unless the operation failed or was a dry
     /// run.
-    package var names: [String] { heard.withLock { $0.sorted() } }
+    package var names: [String] { created.withLock { $0.sorted() } }
 
     /// Runs `work` and records the tenants that it creates.
     package func observe<Answer: Sendable>(
@@ -39,10 +39,10 @@ package final class NewTenants: Sendable {
     static func announce(_ name: String) throws(Problem) {
         guard let observer = current.get() else { return }
         guard observer.rule == .allowed else {
-            throw Refusals.tenants.wouldMakeTenant(name.plain).with(extra: [
+            throw Refusals.tenants.wouldCreateTenant(name.plain).with(extra: [
                 "new_tenant": .string(name)
             ])
         }
-        observer.heard.withLock { _ = $0.insert(name) }
+        observer.created.withLock { _ = $0.insert(name) }
     }
 }

@@ -17,8 +17,8 @@ extension Operations {
     /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
     package func removeTenant(as caller: Caller) async throws(Problem) {
         guard caller.tenant != Tenancy.standard else {
-            try caller.demand(.governTenants)
-            _ = try await setup(ofIdleTenant: caller.tenant)
+            try caller.require(.governTenants)
+            _ = try await ownedObjects(ofIdleTenant: caller.tenant)
             return try await changeTenant(as: caller) { _ throws(Problem) in try TenantSpec([:]) }
         }
         try await beginRemovingTenant(as: caller)
@@ -29,7 +29,7 @@ extension Operations {
 
     /// Deletes the tenant's objects and settings in one commit, and marks the rest for cleanup.
     func beginRemovingTenant(as caller: Caller) async throws(Problem) {
-        try caller.demand(.governTenants)
+        try caller.require(.governTenants)
         let name = caller.tenant
         try await Ledger.retrying { () async throws(Problem) in
             let guards = try await tenancy.writes(removing: name)
@@ -37,13 +37,13 @@ extension Operations {
             if try await !tenancy.exists(name), try await !tenancy.hasTombstones(name) {
                 throw Problem.noTenant(name)
             }
-            let objects = try await setup(ofIdleTenant: name)
+            let objects = try await ownedObjects(ofIdleTenant: name)
             let entry = AuditEntry(
                 "tenant.delete",
                 name,
                 in: name,
                 by: caller.source,
-                at: await clock.moment(),
+                at: await clock.timestamp(),
                 diff: SpecDiff.lines(from: try await editor.tenant(name).value, to: [:])
                     + objects.map { "\($0.key.kind.rawValue) \($0.key.name)" }
             )
@@ -54,30 +54,30 @@ extension Operations {
     /// The objects that are deleted together with the tenant.
     ///
     /// - Throws: An error listing everything that must first be removed explicitly.
-    private func setup(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
-        var setup: [ObjectRecord] = []
-        var obstacles: [(words: String, command: String)] = []
+    private func ownedObjects(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
+        var ownedObjects: [ObjectRecord] = []
+        var blockers: [(words: String, command: String)] = []
         for kind in ObjectKind.allCases {
             switch kind.owner {
             case .cluster: break
-            case .tenantSupporting: setup += try await tenancy.objects(of: kind, ownedBy: name)
+            case .tenantSupporting: ownedObjects += try await tenancy.objects(of: kind, ownedBy: name)
             case .tenantPrimary, .namedInBody:
                 if try await !tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
-                    obstacles.append((kind.plural, "\(kind.rawValue) list"))
+                    blockers.append((kind.plural, "\(kind.rawValue) list"))
                 }
             }
         }
-        if try await tenancy.hasUsers(name) { obstacles.append(("users", "user list")) }
+        if try await tenancy.hasUsers(name) { blockers.append(("users", "user list")) }
         if try await editor.use(of: .running, in: name) > 0 {
-            obstacles.append(("runs under way", "run list --state running"))
+            blockers.append(("runs under way", "run list --state running"))
         }
-        guard let last = obstacles.last else { return setup }
-        let others = obstacles.dropLast().map(\.words)
+        guard let last = blockers.last else { return ownedObjects }
+        let others = blockers.dropLast().map(\.words)
         throw Refusals.tenants.tenantNotEmpty(
             name,
             others,
             last.words,
-            obstacles.map { "rota \($0.command) --tenant \(name)" }
+            blockers.map { "rota \($0.command) --tenant \(name)" }
         )
     }
 

@@ -35,11 +35,11 @@ package struct Tenancy: Sendable {
     /// - Complexity: One read of the store, except for a tenant's first addition.
     package func admit(to names: Set<String>) async throws(Problem) -> [LedgerWrite] {
         guard !names.isEmpty else { return [] }
-        let turn = LedgerKind.removalTurn.prefix
+        let guardKey = LedgerKind.removalTurn.prefix
         let found = try await ledger.values(
-            [turn] + names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
+            [guardKey] + names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
         )
-        var writes = [LedgerWrite.expect(turn, found[turn].map { JSON.bytes($0) })]
+        var writes = [LedgerWrite.expect(guardKey, found[guardKey].map { JSON.bytes($0) })]
         for name in names.sorted() {
             let addition = LedgerKind.addition.key(name)
             if found[addition] == nil { try await announce([name]) }
@@ -54,12 +54,12 @@ package struct Tenancy: Sendable {
     /// - Throws: If an old member would expose the history of a removed tenant with the same name.
     func announce(_ names: Set<String>) async throws(Problem) {
         for name in names.sorted() where try await !exists(name) {
-            try await requireHiddenPast(of: name)
+            try await requireHistoryHidden(of: name)
             try NewTenants.announce(name)
         }
     }
 
-    private func requireHiddenPast(of name: String) async throws(Problem) {
+    private func requireHistoryHidden(of name: String) async throws(Problem) {
         let outdated = fleet?.lacking(.recreatedTenants) ?? []
         guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
         throw Refusals.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
@@ -90,10 +90,10 @@ package struct Tenancy: Sendable {
 
     /// Whether the job list has tombstones of the tenant `name` that postdate its last removal.
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
-        let line = try await removal(of: name)?.revision ?? .zero
+        let removalRevision = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
-            let found = try await ask { () async throws(StoreError) in
-                try await store.objects(of: kind, in: name, limit: 1) { $0.revision > line }
+            let found = try await withStore { () async throws(StoreError) in
+                try await store.objects(of: kind, in: name, limit: 1) { $0.revision > removalRevision }
             }
             if !found.isEmpty { return true }
         }
@@ -113,9 +113,9 @@ package struct Tenancy: Sendable {
         limit: Int = .max
     ) async throws(Problem) -> [ObjectRecord] {
         guard kind.owner != .cluster else { return [] }
-        let place = kind.owner == .namedInBody ? "system" : name
-        return try await ask { () async throws(StoreError) in
-            try await store.objects(of: kind, in: place, limit: limit) {
+        let namespace = kind.owner == .namedInBody ? "system" : name
+        return try await withStore { () async throws(StoreError) in
+            try await store.objects(of: kind, in: namespace, limit: limit) {
                 !$0.isDeleted && ObjectKind.tenant(of: $0.key, body: $0.body) == name
             }
         }
@@ -160,10 +160,10 @@ package struct Tenancy: Sendable {
     }
 
     /// Calls the store, converting its errors to `Problem`.
-    func ask<Answer>(
-        _ question: () async throws(StoreError) -> Answer
+    func withStore<Answer>(
+        _ body: () async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await question() } catch { throw Problem(error) }
+        do throws(StoreError) { return try await body() } catch { throw Problem(error) }
     }
 }
 

@@ -25,7 +25,7 @@ struct TenantSweep {
     private var removalKey: String { LedgerKind.removal.key(tenant) }
 
     func run() async throws(Problem) {
-        let jobs = try await tenancy.ask { () async throws(StoreError) in
+        let jobs = try await tenancy.withStore { () async throws(StoreError) in
             // Aggregate now, or the totals of the tenant's last runs would be written after the
             // sweep.
             try await store.addUpRuns()
@@ -37,7 +37,7 @@ struct TenantSweep {
             if let notifier, NotifierRecord.forgetting(tenant, in: notifier) != notifier {
                 try await post([], of: .notifier)
             }
-            let end = try await tenancy.ask { () async throws(StoreError) in
+            let end = try await tenancy.withStore { () async throws(StoreError) in
                 try await TenantRemoval(endingIn: store)
             }
             try await post([.put(removalKey, JSON.bytes(end.value))], of: .removal)
@@ -57,13 +57,13 @@ struct TenantSweep {
                 try await clear(kind, keys: ["\(day)/\(tenant)"])
             }
         case .job: try await clear(kind, keys: jobs)
-        case .jobAndPart:
+        case .jobAndSuffix:
             for job in jobs { try await clear(kind, under: job + "/") }
         case .message:
             try await forEachPageOfMessages { ids async throws(Problem) in
                 try await clear(kind, keys: ids + ids.map { $0 + MessageKeys.withdrawal })
             }
-        case .messageAndPart:
+        case .messageAndSuffix:
             try await forEachPageOfMessages { ids async throws(Problem) in
                 var keys: [String] = []
                 for id in ids { keys += try await self.keys(under: kind.key(id + "/")) }
@@ -80,7 +80,7 @@ struct TenantSweep {
     // MARK: Finding
 
     private func keys(under prefix: String) async throws(Problem) -> [String] {
-        try await tenancy.ask { () async throws(StoreError) in
+        try await tenancy.withStore { () async throws(StoreError) in
             try await store.ledger(under: prefix).map(\.key)
         }
     }
@@ -94,7 +94,7 @@ struct TenantSweep {
         in range: LedgerRange,
         limit: Int = TenantSweep.pageSize
     ) async throws(Problem) -> [LedgerEntry] {
-        try await tenancy.ask { () async throws(StoreError) in
+        try await tenancy.withStore { () async throws(StoreError) in
             try await store.ledger(in: range, limit: limit)
         }
     }
@@ -123,10 +123,10 @@ struct TenantSweep {
 
     // MARK: Removing
 
-    private func clear(_ kind: LedgerKind, keys rests: [String]) async throws(Problem) {
-        for start in stride(from: 0, to: rests.count, by: Self.pageSize) {
-            let keys = rests[start...].prefix(Self.pageSize).map(kind.key)
-            let found = try await tenancy.ask { () async throws(StoreError) in
+    private func clear(_ kind: LedgerKind, keys suffixes: [String]) async throws(Problem) {
+        for start in stride(from: 0, to: suffixes.count, by: Self.pageSize) {
+            let keys = suffixes[start...].prefix(Self.pageSize).map(kind.key)
+            let found = try await tenancy.withStore { () async throws(StoreError) in
                 try await store.ledger(keys: keys)
             }
             try await remove(found.keys.sorted(), of: kind)

@@ -57,10 +57,10 @@ package struct HookDelivery: Sendable {
             )
         case .token: expected = [hook.header == nil ? "Bearer " + secret : secret]
         }
-        let isRight = offered.contains { one in
+        let isAuthentic = offered.contains { one in
             expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
         }
-        guard isRight, !secret.isEmpty else { throw Refusals.timers.hookSignatureWrong(name) }
+        guard isAuthentic, !secret.isEmpty else { throw Refusals.timers.hookSignatureWrong(name) }
         guard let time else { return }
         let slack = Self.tolerance.milliseconds / 1_000 - 1
         guard let seconds = Int64(time),
@@ -99,9 +99,9 @@ package struct HookDelivery: Sendable {
             guard let text = String(validating: body, as: UTF8.self) else {
                 throw Refusals.timers.hookBodyNotText()
             }
-            let room = TimerData.byteLimit - setting.data.byteCount
-            guard body.count <= room else {
-                throw Refusals.timers.hookBodyTooLarge(body.count, room)
+            let capacity = TimerData.byteLimit - setting.data.byteCount
+            guard body.count <= capacity else {
+                throw Refusals.timers.hookBodyTooLarge(body.count, capacity)
             }
             setting.data.payload = text
         }

@@ -15,12 +15,12 @@ extension Operations {
     ) async throws(Problem) -> TimerResponse? {
         var source: RefusedRequests.Source?
         do throws(Problem) {
-            let answer = try await changeTimers(of: job) { spec async throws(Problem) in
+            let response = try await changeTimers(of: job) { spec async throws(Problem) in
                 guard let hook = spec.hook else { throw Refusals.timers.noSuchHook() }
                 source = .unverifiedWebhook
-                var opener = SecretOpener(editor.replica, vault: fleet.vault)
+                var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
                 guard
-                    let secret = try await opener.open([hook.secret], of: job.tenant).values[
+                    let secret = try await decryptor.decrypt([hook.secret], of: job.tenant).values[
                         hook.secret
                     ]
                 else { throw Refusals.timers.hookSecretMissing() }
@@ -28,17 +28,17 @@ extension Operations {
                 source = .webhook
                 return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
             }.first
-            if answer?.result == .overQuota {
-                note(
+            if response?.result == .overQuota {
+                recordRefusal(
                     Refusals.timers.tooManyTimers(job.tenant),
                     from: .webhook,
                     for: job.name,
                     in: job.tenant
                 )
             }
-            return answer
+            return response
         } catch {
-            if let source { note(error, from: source, for: job.name, in: job.tenant) }
+            if let source { recordRefusal(error, from: source, for: job.name, in: job.tenant) }
             throw [.notFound, .conflict].contains(error.kind) ? Refusals.timers.noSuchHook() : error
         }
     }

@@ -10,7 +10,7 @@ package import Vocabulary
 
 extension Operations {
     /// The number of timers read from the store per page; each may hold 64 KiB.
-    private static let timerPage = 200
+    private static let timerPageSize = 200
 
     /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
@@ -31,7 +31,7 @@ extension Operations {
         stamp: UInt64? = nil,
         link: TraceContext? = nil
     ) async throws(Problem) -> [TimerResponse] {
-        if caller.role != .worker { try caller.demand(.changeTimers) }
+        if caller.role != .worker { try caller.require(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Refusals.timers.timerBatchSize(TimerBatchRequest.limit))
         }
@@ -83,7 +83,7 @@ extension Operations {
     ///
     /// - Throws: If the job does not exist, or is outside the scope of the caller's app token.
     package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
-        try await reach(caller.job(name), as: caller) { key async throws(Problem) in
+        try await accessibleJob(caller.job(name), as: caller) { key async throws(Problem) in
             try await editor.record(key)
         }.uid
     }
@@ -97,28 +97,28 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
-        let timer = try await ask { store async throws(StoreError) in try await store.timer(id) }
+        let timer = try await withStore { store async throws(StoreError) in try await store.timer(id) }
         guard let timer else { throw Refusals.timers.noSuchTimer(name, key) }
         return timer
     }
 
-    /// Passes a job's timers in `state` to `take` in time order, until it returns `false`.
+    /// Passes a job's timers in `state` to `accept` in time order, until it returns `false`.
     ///
-    /// - Returns: Whether `take` accepted all timers.
+    /// - Returns: Whether `accept` accepted all timers.
     package func readTimers(
         of job: UID,
         _ state: TimerState,
         after start: TimerPlace?,
-        take: (TimerRecord) -> Bool
+        accept: (TimerRecord) -> Bool
     ) async throws(Problem) -> Bool {
         var after = start
         while true {
-            let query = TimerQuery.page(job, state, after: after, limit: Self.timerPage)
-            let page = try await ask { store async throws(StoreError) in
+            let query = TimerQuery.page(job, state, after: after, limit: Self.timerPageSize)
+            let page = try await withStore { store async throws(StoreError) in
                 try await store.timers(query)
             }
-            guard page.allSatisfy(take) else { return false }
-            guard page.count == Self.timerPage else { return true }
+            guard page.allSatisfy(accept) else { return false }
+            guard page.count == Self.timerPageSize else { return true }
             after = page.last?.place
         }
     }
@@ -133,19 +133,19 @@ extension Operations {
         posting writes: [LedgerWrite] = [],
         _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
     ) async throws(Problem) -> [TimerResponse] {
-        var answers: [TimerResponse] = []
+        var responses: [TimerResponse] = []
         for attempt in 0..<4 {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord
             let wanted: [TimerChange]
             do throws(Problem) {
-                record = try await reach(key, as: caller) { key async throws(Problem) in
-                    try await attempt == 0 ? knownRecord(key) : editor.record(key)
+                record = try await accessibleJob(key, as: caller) { key async throws(Problem) in
+                    try await attempt == 0 ? replicaRecord(key) : editor.record(key)
                 }
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
-                wanted = Array(try await changes(spec).dropFirst(answers.count))
-                guard try await restoreTrouble() == nil else {
+                wanted = Array(try await changes(spec).dropFirst(responses.count))
+                guard try await restoreProblem() == nil else {
                     throw Refusals.timers.timersBeingRestored()
                 }
             } catch {
@@ -154,14 +154,14 @@ extension Operations {
                 }
                 continue
             }
-            guard !wanted.isEmpty else { return answers }
+            guard !wanted.isEmpty else { return responses }
             let made = try await timerBatcher.send(
                 wanted,
                 of: record,
-                posting: answers.isEmpty ? writes : []
+                posting: responses.isEmpty ? writes : []
             )
-            answers += made
-            if made.count == wanted.count { return answers }
+            responses += made
+            if made.count == wanted.count { return responses }
         }
         throw Refusals.timers.timerJobChanging(key.name)
     }
@@ -170,7 +170,7 @@ extension Operations {
     ///
     /// An app's token covers the app's jobs, and its worker token the jobs that the app executes.
     /// For other names, the error does not reveal whether the job exists.
-    private func reach(
+    private func accessibleJob(
         _ key: ObjectKey,
         as caller: Caller?,
         by read: (ObjectKey) async throws(Problem) -> ObjectRecord
@@ -183,13 +183,13 @@ extension Operations {
             let record = try await read(key)
             if try timerBatcher.job(of: record).spec.task.app == app { return record }
         } catch  where error.kind == .notFound {}
-        throw Refusals.timers.timersNotOfApp(app, key.name.plain)
+        throw Refusals.timers.timersOutsideApp(app, key.name.plain)
     }
 
     /// Reads a job from the replica.
     ///
     /// Only a webhook ever sees the error; other callers fall back to the store.
-    private func knownRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
+    private func replicaRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
         do throws(ReplicaError) {
             if let record = try await editor.replica.record(key), !record.isDeleted {
                 return record

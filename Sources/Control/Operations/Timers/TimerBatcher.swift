@@ -13,7 +13,7 @@ final class TimerBatcher: Sendable {
 
     private struct Request {
         let changes: [TimerChange]
-        let answer: CheckedContinuation<Result, Never>
+        let continuation: CheckedContinuation<Result, Never>
     }
 
     private struct Line: Hashable {
@@ -27,14 +27,14 @@ final class TimerBatcher: Sendable {
     /// How long a tenant's quota and usage are cached.
     private static let quotaCacheLifetime = Duration.seconds(1)
     private static let jobLimit = 256
-    private static let lookInterval = Duration.milliseconds(100)
+    private static let refreshInterval = Duration.milliseconds(100)
 
     private let editor: Editor
     /// The queued requests; a key is present as long as its commits are being sent.
-    private let lines = Mutex<[Line: [Request]]>([:])
-    private let rooms = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
+    private let queues = Mutex<[Line: [Request]]>([:])
+    private let capacities = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
-    private let lastLook = Mutex<MonotonicInstant?>(nil)
+    private let lastRefresh = Mutex<MonotonicInstant?>(nil)
 
     init(_ editor: Editor) { self.editor = editor }
 
@@ -51,8 +51,8 @@ final class TimerBatcher: Sendable {
 
     /// Whether the rate limit lets an unauthenticated request refresh the job list from the store.
     func allowsRefresh(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
-        lastLook.withLock { last in
-            if let last, last.duration(to: now) < Self.lookInterval { return false }
+        lastRefresh.withLock { last in
+            if let last, last.duration(to: now) < Self.refreshInterval { return false }
             last = now
             return true
         }
@@ -66,41 +66,41 @@ final class TimerBatcher: Sendable {
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let line = Line(job: job.uid, revision: job.revision, tenant: job.key.tenant)
-        guard writes.isEmpty else { return try await commit(changes, line, posting: writes) }
-        let result: Result = await withCheckedContinuation { answer in
-            let isFirst = lines.withLock { lines -> Bool in
-                defer { lines[line, default: []].append(Request(changes: changes, answer: answer)) }
-                return lines[line] == nil
+        let key = Line(job: job.uid, revision: job.revision, tenant: job.key.tenant)
+        guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
+        let result: Result = await withCheckedContinuation { continuation in
+            let isFirst = queues.withLock { queues -> Bool in
+                defer { queues[key, default: []].append(Request(changes: changes, continuation: continuation)) }
+                return queues[key] == nil
             }
             // Use a separate task, so that one caller's cancellation cannot abort the shared
             // commit.
-            if isFirst { Task { await sendAll(line) } }
+            if isFirst { Task { await sendAll(key) } }
         }
         return try result.get()
     }
 
-    private func sendAll(_ line: Line) async {
-        while let batch = nextBatch(of: line) {
+    private func sendAll(_ key: Line) async {
+        while let batch = nextBatch(of: key) {
             do throws(Problem) {
-                var answers = try await commit(batch.flatMap(\.changes), line, posting: [])[...]
+                var responses = try await commit(batch.flatMap(\.changes), key, posting: [])[...]
                 for request in batch {
-                    let own = Array(answers.prefix(request.changes.count))
-                    answers = answers.dropFirst(request.changes.count)
-                    request.answer.resume(returning: .success(own))
+                    let own = Array(responses.prefix(request.changes.count))
+                    responses = responses.dropFirst(request.changes.count)
+                    request.continuation.resume(returning: .success(own))
                 }
             } catch {
-                for request in batch { request.answer.resume(returning: .failure(error)) }
+                for request in batch { request.continuation.resume(returning: .failure(error)) }
             }
         }
     }
 
-    private func nextBatch(of line: Line) -> [Request]? {
-        lines.withLock { lines in
+    private func nextBatch(of key: Line) -> [Request]? {
+        queues.withLock { queues in
             var count = 0
             var bytes = 0
             let batch = Array(
-                (lines[line] ?? []).prefix { request in
+                (queues[key] ?? []).prefix { request in
                     defer {
                         count += request.changes.count
                         for case .set(let setting) in request.changes.map(\.request) {
@@ -112,39 +112,39 @@ final class TimerBatcher: Sendable {
                             && bytes < Self.batchBytes
                 }
             )
-            lines[line]?.removeFirst(batch.count)
-            if batch.isEmpty { lines[line] = nil }
+            queues[key]?.removeFirst(batch.count)
+            if batch.isEmpty { queues[key] = nil }
             return batch.isEmpty ? nil : batch
         }
     }
 
     private func commit(
         _ changes: [TimerChange],
-        _ line: Line,
+        _ key: Line,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let room = try await room(of: line.tenant)
-        let order = TimerOrder(.change(changes, revision: line.revision, capacity: room), of: line.job)
+        let capacity = try await capacity(of: key.tenant)
+        let order = TimerOrder(.change(changes, revision: key.revision, capacity: capacity), of: key.job)
         let outcome: TimerOutcome
         do throws(StoreError) {
             outcome = try await editor.store.timers(order, posting: writes)
         } catch { throw Problem(error) }
-        rooms.withLock { $0[line.tenant]?.count -= outcome.added }
-        if let hint = TimerHint(outcome.dueSoon, of: line.job) { await editor.fleet.tell(hint) }
+        capacities.withLock { $0[key.tenant]?.count -= outcome.added }
+        if let hint = TimerHint(outcome.dueSoon, of: key.job) { await editor.fleet.announce(hint) }
         return outcome.responses
     }
 
     /// The remaining timer quota of `tenant`; other members' additions show up a second later.
-    private func room(of tenant: String) async throws(Problem) -> Int {
+    private func capacity(of tenant: String) async throws(Problem) -> Int {
         let now = SystemClock.monotonic
-        if let known = rooms.withLock({ $0[tenant] }), now < known.until { return known.count }
+        if let known = capacities.withLock({ $0[tenant] }), now < known.until { return known.count }
         var count = Int.max
         if let limit = try await editor.store.timerQuota(of: tenant) {
             count = limit - (try await editor.use(of: .timers, in: tenant))
         }
-        rooms.withLock { rooms in
-            rooms = rooms.filter { now < $1.until }
-            rooms[tenant] = (count, SystemClock.monotonic.advanced(by: Self.quotaCacheLifetime))
+        capacities.withLock { capacities in
+            capacities = capacities.filter { now < $1.until }
+            capacities[tenant] = (count, SystemClock.monotonic.advanced(by: Self.quotaCacheLifetime))
         }
         return count
     }

@@ -8,7 +8,7 @@ internal import Manifests
 package import Vocabulary
 
 extension TimerRequest {
-    private static let farthest = Duration.seconds(100 * 366 * 86_400)
+    private static let maximumDelay = Duration.seconds(100 * 366 * 86_400)
 
     /// Whether release 0.3.0 cannot parse its payload, and would hand it to a worker as a string.
     var needsExactPayloads: Bool {
@@ -36,9 +36,9 @@ extension TimerRequest {
         // backup.
         let time: TimerSetting.Time
         switch (at, delay) {
-        case (let instant?, nil) where now.duration(to: instant) <= Self.farthest:
+        case (let instant?, nil) where now.duration(to: instant) <= Self.maximumDelay:
             time = .at(max(instant, .epoch))
-        case (nil, let delay?) where delay <= Self.farthest: time = .after(delay)
+        case (nil, let delay?) where delay <= Self.maximumDelay: time = .after(delay)
         case (nil, nil), (_?, _?): throw .field("in", Refusals.timers.timerTimeNeeded())
         case (_?, nil), (nil, _?):
             throw .field(at == nil ? "in" : "at", Refusals.timers.timerTooFar())
@@ -51,11 +51,11 @@ extension TimerRequest {
         case _? where !setting.replaces:
             throw .field("not_after", Refusals.timers.latestNeedsReplace())
         case .at(let instant)?: setting.latest = .at(max(instant, .epoch))
-        case .after(let delay)?: setting.latest = .after(min(delay, Self.farthest))
+        case .after(let delay)?: setting.latest = .after(min(delay, Self.maximumDelay))
         }
         if let payload, payload != .null {
             guard spec.takesPayload else {
-                throw .field("payload", Refusals.timers.payloadNotTaken(name))
+                throw .field("payload", Refusals.timers.payloadNotAccepted(name))
             }
             setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
         }
@@ -95,7 +95,7 @@ extension TimerItem {
             return TimerChange(.set(setting), key)
         case .cancel, .retry:
             if let field = request.value.object?.keys.min() {
-                throw .field(field, Refusals.timers.timerFieldOfSet())
+                throw .field(field, Refusals.timers.fieldOnlyForSet())
             }
             var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
             // Cancel and retry both have an empty body, so one key would give them the same stamp.

@@ -16,7 +16,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
     /// The maximum number of times that a window with catch-up may stop a chain midway.
     ///
     /// A chain retains its last 100 scheduled times, and keeps running while the stopped ones wait.
-    static let cutLimit = 50
+    static let interruptionLimit = 50
     static let nameLimit = 50
     /// The maximum length in days; a backfill needs skip records, which the store keeps for 30
     /// days.
@@ -29,8 +29,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
     var starts = 0
     var silences: [String] = []
     /// The jobs still to be caught up; `nil` before the first try.
-    var behind: [String]?
-    var obstacle: Reason?
+    var pendingJobs: [String]?
+    var catchUpFailure: Reason?
 
     static func prefix(of tenant: String) -> String { LedgerKind.window.key(tenant + " ") }
 
@@ -52,7 +52,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return Pause([part], since: span.lowerBound)
     }
 
-    func names(_ job: String) -> Bool { plan.jobs.contains(where: job.matchesPattern) }
+    func covers(_ job: String) -> Bool { plan.jobs.contains(where: job.matchesPattern) }
 
     func state(at now: Instant) -> WindowView.State {
         if now < span.upperBound { return now < span.lowerBound ? .planned : .open }
@@ -65,7 +65,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return timeline.spans.reduce(0) { sum, part in
             let start = max(span.lowerBound, part.after.advanced(by: tick))
             let end = part.through < plan.until ? part.through.advanced(by: tick) : plan.until
-            guard !part.stretch.isPaused, start < end else { return sum }
+            guard !part.period.isPaused, start < end else { return sum }
             return sum + (part.schedule?.count(in: start..<end) ?? 0)
         }
     }
@@ -84,8 +84,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
         view.author = author
         view.starts = starts
         view.silences = silences
-        view.jobsToCatchUp = behind
-        view.catchUpFailure = obstacle
+        view.jobsToCatchUp = pendingJobs
+        view.catchUpFailure = catchUpFailure
         return view
     }
 }
@@ -101,7 +101,7 @@ extension MaintenanceWindow: Document {
         Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
         Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
         Field("silences", \.silences, .anyStrings, help: "Their ids."),
-        Field("behind", \.behind, .anyStrings, help: "The jobs still to be caught up."),
-        Field("obstacle", \.obstacle, Reason.wireFormat, help: "The last refusal."),
+        Field("behind", \.pendingJobs, .anyStrings, help: "The jobs still to be caught up."),
+        Field("obstacle", \.catchUpFailure, Reason.wireFormat, help: "The last refusal."),
     ])
 }

@@ -41,34 +41,34 @@ extension Operations {
     )] {
         try await Ledger(store).values(under: LedgerKind.window.prefix).compactMap { _, stored in
             let window = MaintenanceWindow(lenient: stored)
-            let obstacle = window.obstacle
-            guard obstacle.map(Self.isMereWait) != true,
-                let behind = window.behind,
-                let name = behind.first(where: { $0 == obstacle?.values["job"]?.string })
+            let failure = window.catchUpFailure
+            guard failure.map(Self.isTransient) != true,
+                let behind = window.pendingJobs,
+                let name = behind.first(where: { $0 == failure?.values["job"]?.string })
                     ?? behind.first
             else { return nil }
-            return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), obstacle)
+            return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), failure)
         }
     }
 
-    private static func isMereWait(_ obstacle: Reason) -> Bool {
+    private static func isTransient(_ failure: Reason) -> Bool {
         [
             Refusals.windows.awaitsPause.code, Refusals.starts.chainBusy.code,
-            Refusals.starts.instantUnderWay.code,
-        ].contains(obstacle.code)
+            Refusals.starts.stepInProgress.code,
+        ].contains(failure.code)
     }
 
-    /// The id of the window that will catch up the paused run of `job` at `instant`.
+    /// The id of the window that will catch up the paused run of `job` at `scheduledTime`.
     package func window(
-        catchingUp instant: Instant,
+        catchingUp scheduledTime: Instant,
         of job: ObjectRecord
     ) async throws(Problem) -> String? {
-        for window in try await windows(in: job.key.tenant)
-        where window.plan.catchesUp && window.span.contains(instant)
-            && window.behind?.contains(job.key.name) != false
+        for window in try await list(in: job.key.tenant)
+        where window.plan.catchesUp && window.span.contains(scheduledTime)
+            && window.pendingJobs?.contains(job.key.name) != false
         {
             let spans = try await history(of: job, in: window).spans(owedBy: window)
-            if spans.contains(where: { $0.contains(instant) }) { return window.id }
+            if spans.contains(where: { $0.contains(scheduledTime) }) { return window.id }
         }
         return nil
     }
@@ -86,8 +86,8 @@ extension Operations {
     }
 
     /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
-    private func requireKept(_ window: MaintenanceWindow) async throws(Problem) {
-        let kept = try await ask { store async throws(StoreError) in
+    private func requireExists(_ window: MaintenanceWindow) async throws(Problem) {
+        let kept = try await withStore { store async throws(StoreError) in
             try await store.ledger(window.key)
         }
         if kept == nil { throw .concurrentChange }
@@ -95,13 +95,13 @@ extension Operations {
 
     /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
-        let names = if let behind = window.behind { behind } else { try await jobNames(of: window) }
+        let names = if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
         var caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
         caller.source = AuditSource(name: window.author, via: "window \(window.id)")
         let all = Set(names)
         var behind = all
         var rest = window
-        rest.obstacle = nil
+        rest.catchUpFailure = nil
         // Resume stopped chains first: in a serial chain a backfill would overtake them.
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
@@ -110,7 +110,7 @@ extension Operations {
                         let job = try Editor.decode(record)
                         guard job.spec.isFollower == wantsFollowers else { continue }
                         if wantsFollowers {
-                            try await continueCutInstants(of: record, job, in: window, caller)
+                            try await resumeInterruptedChains(of: record, job, in: window, caller)
                         } else if try await !backfill(
                             record,
                             job,
@@ -124,15 +124,15 @@ extension Operations {
                     behind.remove(name)
                 } catch {
                     // A transient obstacle must not hide one that needs manual action.
-                    if rest.obstacle.map(Self.isMereWait) != false { rest.obstacle = error.reason }
+                    if rest.catchUpFailure.map(Self.isTransient) != false { rest.catchUpFailure = error.reason }
                 }
             }
         }
-        rest.behind = behind.sorted()
+        rest.pendingJobs = behind.sorted()
         return behind.isEmpty ? nil : rest
     }
 
-    private func continueCutInstants(
+    private func resumeInterruptedChains(
         of record: ObjectRecord,
         _ job: Job,
         in window: MaintenanceWindow,
@@ -142,22 +142,22 @@ extension Operations {
         let history = try await history(of: record, in: window)
         for span in history.spans(owedBy: window) {
             let skipped = history.skippedSpans
-            for instant in try await instants(of: record.uid, cutIn: span, butNotIn: skipped) {
+            for scheduledTime in try await scheduledTimes(of: record.uid, interruptedIn: span, butNotIn: skipped) {
                 try await requireUnpaused(record, job)
-                try await requireKept(window)
+                try await requireExists(window)
                 do throws(Problem) {
-                    _ = try await retryChain(from: record.key.name, at: instant, as: caller)
+                    _ = try await retryChain(from: record.key.name, at: scheduledTime, as: caller)
                 } catch {
                     // This needs manual action, but a later scheduled time may still have its data.
                     guard error.reason.code == SteeredView.overtakenCode else { throw error }
-                    overtaken = overtaken ?? instant
+                    overtaken = overtaken ?? scheduledTime
                 }
             }
         }
         if let overtaken { throw Refusals.windows.overtaken(record.key.name, overtaken) }
         let gap = history.gap(in: window)
-        if !gap.isEmpty, let first = try await instants(of: record.uid, cutIn: gap).first {
-            throw Refusals.windows.cutUnexplained(record.key.name, first)
+        if !gap.isEmpty, let first = try await scheduledTimes(of: record.uid, interruptedIn: gap).first {
+            throw Refusals.windows.interruptionUnexplained(record.key.name, first)
         }
         let timeline = try await timeline(of: record, job)
         if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
@@ -177,10 +177,10 @@ extension Operations {
 
     /// Whether all upstream jobs have finished the window's scheduled times, on which the job
     /// depends.
-    private func isFree(
+    private func isUpstreamDone(
         _ record: ObjectRecord,
         _ job: Job,
-        ofJobsBehind behind: Set<String>,
+        pendingJobs behind: Set<String>,
         in window: MaintenanceWindow
     ) async throws(Problem) -> Bool {
         guard !job.spec.flow.after.isEmpty else { return true }
@@ -194,7 +194,7 @@ extension Operations {
     }
 
     private func hasWork(_ job: UID, dueBefore end: Instant) async throws(Problem) -> Bool {
-        try await ask { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = job
             filter.states = [.open]
@@ -225,31 +225,31 @@ extension Operations {
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
         guard !job.isPing, !owed.isEmpty || unexplained != nil else { return true }
         try await requireUnpaused(record, job)
-        guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
-        var question: Problem?
+        guard try await isUpstreamDone(record, job, pendingJobs: behind, in: window) else { return false }
+        var deferredProblem: Problem?
         for options in owed + [unexplained].compactMap(\.self) {
-            let trial = try await backfill(name, options, as: caller, .trial)
-            let verdicts = trial.items.map(\.verdict)
+            let dryRun = try await backfill(name, options, as: caller, .dryRun)
+            let verdicts = dryRun.items.map(\.verdict)
             guard !verdicts.contains(.isUpcoming) else { return false }
-            guard trial.next == nil else {
-                throw Refusals.windows.outgrown(name, options.from, options.to)
+            guard dryRun.next == nil else {
+                throw Refusals.windows.tooManyStartsAfterEdit(name, options.from, options.to)
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
                 try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
-                throw Refusals.windows.inDoubt(name, options.from, options.to)
+                throw Refusals.windows.historyUnknown(name, options.from, options.to)
             }
             if options == unexplained, verdicts.contains(.starts) {
-                question = Refusals.windows.skipsUnexplained(name, options.from, options.to)
+                deferredProblem = Refusals.windows.skipsUnexplained(name, options.from, options.to)
             }
         }
         for (number, options) in owed.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
-            try await requireKept(window)
+            try await requireExists(window)
             _ = try await backfill(name, options, as: caller, .change(id))
         }
-        if let question { throw question }
+        if let deferredProblem { throw deferredProblem }
         return true
     }
 }

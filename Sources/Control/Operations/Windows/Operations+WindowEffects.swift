@@ -8,8 +8,8 @@ extension Operations {
     /// Throws now if catching up `starts` runs of `job` would be rejected later.
     func requireCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
     {
-        guard starts <= BackfillOptions.unasked else {
-            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillOptions.unasked)
+        guard starts <= BackfillOptions.defaultLimit else {
+            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }
         if starts > 0 { try await requireApprover(before: [job], caller) }
     }
@@ -24,25 +24,25 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> [Reason] {
         let name = record.key.name
-        let reachesIn = job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.names)
-        guard reachesIn || !job.links.followers.keys.allSatisfy(window.names) else { return [] }
+        let entersWindow = job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)
+        guard entersWindow || !job.links.followers.keys.allSatisfy(window.covers) else { return [] }
         let graph = try await editor.graph(around: name, tenant: window.tenant)
         let warnings = graph.followers(of: name)
-            .filter { !window.names($0) && graph.members[$0]?.job.spec.isFollower == false }
+            .filter { !window.covers($0) && graph.members[$0]?.job.spec.isFollower == false }
             .map { Refusals.windows.preconditionPaused($0) }
-        guard reachesIn, let first = graph.chainRoots[name], !window.names(first) else {
+        guard entersWindow, let first = graph.chainRoots[name], !window.covers(first) else {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)
-        let cuts = window.countStarts(in: try await timeline(of: head.record, head.job))
+        let interruptions = window.countStarts(in: try await timeline(of: head.record, head.job))
         if window.plan.catchesUp {
             try await requireApprover(before: [record], caller)
             // In a serial chain, each scheduled time overwrites the data of the previous one.
-            let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.cutLimit
-            guard cuts <= limit else {
-                throw Refusals.windows.tooManyCuts(name, cuts, limit, first)
+            let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.interruptionLimit
+            guard interruptions <= limit else {
+                throw Refusals.windows.tooManyInterruptions(name, interruptions, limit, first)
             }
         }
-        return warnings + (cuts > 0 ? [Refusals.windows.chainStops(first, name, cuts)] : [])
+        return warnings + (interruptions > 0 ? [Refusals.windows.chainStops(first, name, interruptions)] : [])
     }
 }

@@ -11,7 +11,7 @@ package import Vocabulary
 
 extension Operations {
     /// The windows of `tenant` that are not over, earliest first.
-    package func windows(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
+    package func list(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
         try await Ledger(store).values(under: MaintenanceWindow.prefix(of: tenant))
             .map { MaintenanceWindow(lenient: $0.value) }
             .filter { $0.state(at: clock.now) != .over }
@@ -24,27 +24,27 @@ extension Operations {
     /// - Throws: If the request is invalid, a name matches no job, or the jobs do not fit in one
     ///   commit.
     /// - Complexity: O(jobs of the tenant).
-    package func addWindow(
+    package func add(
         _ request: WindowRequest,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> WindowView {
-        try caller.demand(.pauseJob)
-        if request.catchesUp { try caller.demand(.backfillJob) }
-        if request.silencesAlerts { try caller.demand(.silenceIncidents) }
+        try caller.require(.pauseJob)
+        if request.catchesUp { try caller.require(.backfillJob) }
+        if request.silencesAlerts { try caller.require(.silenceIncidents) }
         var window = MaintenanceWindow()
         if case .change(let id) = intent { window.id = Self.shortID(of: id.text) }
         window.tenant = caller.tenant
         window.author = caller.name
         window.plan = request
         window.plan.reason = request.reason.plain
-        let present = try await windows(in: caller.tenant)
+        let present = try await list(in: caller.tenant)
         if let same = present.first(where: { $0.id == window.id }) {
             return same.view(at: clock.now)
         }
-        try TenantLimit.windows.requireRoom(beside: present.count, in: caller.tenant)
+        try TenantLimit.windows.requireCapacity(beside: present.count, in: caller.tenant)
         do throws(Problem) {
-            return try await rebased(.anything) { () async throws(Problem) in
+            return try await retryingConflicts(.anything) { () async throws(Problem) in
                 try await Ledger.retrying { () async throws(Problem) in
                     try await commit(window, as: caller, intent)
                 }
@@ -63,8 +63,8 @@ extension Operations {
         givingUp: Bool = false,
         as caller: Caller
     ) async throws(Problem) -> WindowView {
-        try caller.demand(.resumeJob)
-        guard var window = try await windows(in: caller.tenant).first(where: { $0.id == id }) else {
+        try caller.require(.resumeJob)
+        guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
             throw .noSuch("window", id.cut(to: 40).plain)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
@@ -87,7 +87,7 @@ extension Operations {
         try await editor.catchUp()
         var names: [String] = []
         try await editor.replica.forEach(.job, in: window.tenant) { record in
-            if window.names(record.key.name) { names.append(record.key.name) }
+            if window.covers(record.key.name) { names.append(record.key.name) }
         }
         return names
     }
@@ -103,7 +103,7 @@ extension Operations {
     ) async throws(Problem) -> WindowView {
         var window = wanted
         let records = try await jobs(toPauseBy: window)
-        let moment = await clock.moment()
+        let moment = await clock.timestamp()
         window.plan.from = try beginning(of: window.plan, at: moment)
         var warnings: [Reason] = []
         var edits: [ObjectEdit] = []
@@ -118,7 +118,7 @@ extension Operations {
             edits.append(Editor.put(paused, as: record.key, expecting: .version(record.version)))
         }
         let silences = try await silences(for: window)
-        if intent != .trial {
+        if intent != .dryRun {
             window.silences = silences.map(\.id)
             let diff = SpecDiff.lines(from: [:], to: window.plan.value)
             let entry = audit("window.create", window.id, by: caller, diff: diff)
@@ -127,8 +127,8 @@ extension Operations {
             if !silences.isEmpty { await fleet.announceMessage() }
         }
         var view = window.view(at: clock.now)
-        var told: Set<String> = []
-        view.warnings = warnings.filter { told.insert($0.text).inserted }
+        var seen: Set<String> = []
+        view.warnings = warnings.filter { seen.insert($0.text).inserted }
         view.paused = records.map(\.key.name)
         return view
     }
@@ -155,13 +155,13 @@ extension Operations {
         var budget = CommitBudget()
         var fits = true
         try await editor.replica.forEach(.job, in: window.tenant) { record in
-            guard fits, window.names(record.key.name) else { return }
+            guard fits, window.covers(record.key.name) else { return }
             fits = budget.spend(record.body.count, replacing: record)
             records.append(record)
         }
         guard fits else { throw Refusals.windows.tooLarge() }
         for name in window.plan.jobs where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
-            throw Refusals.windows.nameIdle(name.cut(to: 200).plain)
+            throw Refusals.windows.nameUnmatched(name.cut(to: 200).plain)
         }
         return records
     }
@@ -169,7 +169,7 @@ extension Operations {
     private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
         guard window.plan.silencesAlerts else { return [] }
         let subjects = Set(window.plan.jobs).sorted()
-        try await requireRoom(forSilences: subjects.count, in: window.tenant)
+        try await requireCapacity(forSilences: subjects.count, in: window.tenant)
         return subjects.map { subject in
             var silence = Silence(subject: subject)
             silence.id = Self.shortID(of: window.id + subject)
@@ -190,8 +190,8 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) {
         do throws(Problem) {
-            try await rebased(.anything) { () async throws(Problem) in
-                let moment = await clock.moment()
+            try await retryingConflicts(.anything) { () async throws(Problem) in
+                let moment = await clock.timestamp()
                 var budget = CommitBudget()
                 var edits: [ObjectEdit] = []
                 for name in names {

@@ -18,14 +18,14 @@ struct PauseHistory {
     /// The time from which the version history is complete.
     ///
     /// Only the latest versions are retained, and none from a very large edit.
-    private var wholeSince = Instant.startOfTime
+    private var completeSince = Instant.startOfTime
 
     /// Adds the next version, as ``EditTrail/version(of:)`` writes it.
     mutating func add(_ version: Value) {
         let tick = Duration.milliseconds(1)
         let head = ObjectHead(lenient: version)
         let start = head.updated
-        if head.version > lastNumber + 1 { wholeSince = start }
+        if head.version > lastNumber + 1 { completeSince = start }
         lastNumber = head.version
         for index in holds.indices { holds[index].until = min(holds[index].until, start) }
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
@@ -50,7 +50,7 @@ struct PauseHistory {
 
     /// The part of `window` for which the history is missing; usually empty.
     func gap(in window: MaintenanceWindow) -> Range<Instant> {
-        (Instant.startOfTime..<wholeSince).clamped(to: window.span)
+        (Instant.startOfTime..<completeSince).clamped(to: window.span)
     }
 
     /// The ranges of `window` not also covered by a pause without catch-up, in order.
@@ -73,17 +73,17 @@ extension JobTimeline {
     /// The backfill for the scheduled times that pauses skipped in `span`, or `nil` if there are
     /// none.
     func backfill(ofPausedIn span: Range<Instant>) -> BackfillOptions? {
-        let due = instants(
+        let due = scheduledTimes(
             from: span.lowerBound,
             through: span.upperBound,
-            limit: BackfillOptions.most + 1
+            limit: BackfillOptions.maximumLimit + 1
         )
-        let taken = due.filter { span.contains($0) && self.span(at: $0)?.stretch.isPaused == true }
+        let taken = due.filter { span.contains($0) && self.span(at: $0)?.period.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
         // If truncated, cover the whole span, so that the backfill reports that it omits some
         // times.
-        let isCut = due.count > BackfillOptions.most && due.last == last
-        let end = isCut ? span.upperBound.advanced(by: .milliseconds(-1)) : last
-        return BackfillOptions(from: first, to: end, limit: BackfillOptions.most)
+        let isTruncated = due.count > BackfillOptions.maximumLimit && due.last == last
+        let end = isTruncated ? span.upperBound.advanced(by: .milliseconds(-1)) : last
+        return BackfillOptions(from: first, to: end, limit: BackfillOptions.maximumLimit)
     }
 }

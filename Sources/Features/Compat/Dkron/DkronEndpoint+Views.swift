@@ -35,7 +35,7 @@ extension DkronEndpoint {
     ) async throws(Problem) -> [Value] {
         let originals = try await member.operations.originals(of: entries.map(\.record.key))
         let schedules = JobSchedules(
-            calendars: member.operations.calendars,
+            calendars: member.operations.calendarCache,
             zones: member.operations.editor.zones
         )
         var views: [Value] = []

@@ -82,7 +82,7 @@ struct DkronEndpoint: Endpoint {
         case ("GET", []): break
         case ("DELETE", []):
             let last = try await views([entry])[0]
-            try await operations.removeAdopted(entry.record, as: caller)
+            try await operations.removeForeignJob(entry.record, as: caller)
             return .json(last)
         case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
         case ("POST", ["toggle"]):
@@ -150,7 +150,7 @@ struct DkronEndpoint: Endpoint {
         {
             job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.spec))
         }
-        let entry = try await member.operations.adopt(
+        let entry = try await member.operations.putForeignJob(
             job.name,
             password?.completing(job.spec) ?? job.spec,
             replacing: DkronJob.specFields,
@@ -169,7 +169,7 @@ struct DkronEndpoint: Endpoint {
         _ call: CompatCall,
         _ caller: Caller
     ) async throws(Problem) -> HTTPResponse {
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         let fields = call.request.formFields
         call.tracker.markUsed(["file"])
         call.tracker.markIgnored(

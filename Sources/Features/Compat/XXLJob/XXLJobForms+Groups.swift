@@ -80,7 +80,7 @@ extension XXLJobForms {
         var group = ExecutorGroup()
         group.name = form.text("appname")
         group.title = form.text("title")
-        try caller.demand(.editJob)
+        try caller.require(.editJob)
         guard AppName.isValid(app), group.name.utf8.count <= 255 else {
             throw .field("appname", Refusals.compat.appNameNeeded(AppName.form))
         }

@@ -38,7 +38,7 @@ extension XXLJobForms {
                 || status >= 0 && row.count("triggerStatus") != status
         }
         let schedules = JobSchedules(
-            calendars: member.operations.calendars,
+            calendars: member.operations.calendarCache,
             zones: member.operations.editor.zones
         )
         for index in Self.pageRange(of: found.indices, form) {

@@ -67,7 +67,7 @@ struct XXLJobForms: Sendable {
         let operations = member.operations
         let name = entry.record.key.name
         switch call.path[1] {
-        case "remove", "delete": try await operations.removeAdopted(entry.record, as: caller)
+        case "remove", "delete": try await operations.removeForeignJob(entry.record, as: caller)
         case "start":
             // An error is the only way for the response to say that the job is still paused.
             if let other = try await operations.setDisabled(false, job: name, as: caller) {
@@ -176,7 +176,7 @@ struct XXLJobForms: Sendable {
         if let refusal = job.apiRefusal { throw Problem(.badRequest, .relaying(refusal)) }
         let leftOut = job.ignoredFields + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
         // A new job is stopped until it is started.
-        _ = try await member.operations.adopt(
+        _ = try await member.operations.putForeignJob(
             entry?.record.key.name ?? job.name,
             job.spec,
             replacing: entry == nil ? nil : XXLJob.specFields,

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let edits = EditRefusals()
+    package static let edits = EditProblems()
 }
 
 /// The refusals of edits, shared by all interfaces.
-package final class EditRefusals: Catalogue {
+package final class EditProblems: Catalogue {
     package let objectGone = Refusal<String, String>(
         "object-gone",
         .changed,
@@ -57,7 +57,7 @@ package final class EditRefusals: Catalogue {
         hint: "rota pool set {pool} 3"
     )
     package let noSuchPool = PlainSentence("no-such-pool", "there is no such pool")
-    package let jobHasListeners = Refusal<String, String, [String], String>(
+    package let jobHasAppFollowers = Refusal<String, String, [String], String>(
         "job-has-listeners",
         .conflict,
         """
@@ -102,7 +102,7 @@ package final class EditRefusals: Catalogue {
         "The {user_kind} {user} uses the {kind} {name}.",
         hint: "rota {user_kind} [[{is_policy}rm||edit]] {user}"
     )
-    package let tiesTooLarge = Refusal<String>(
+    package let graphTooLarge = Refusal<String>(
         "ties-too-large",
         .tooLarge,
         """
@@ -131,7 +131,7 @@ package final class EditRefusals: Catalogue {
         "nothing-applied",
         "Nothing was applied: [[{has_more}more than ]]{count} {count/fault/faults}."
     )
-    package let notAsSeen = Sentence<String, Int?, String?>(
+    package let versionChanged = Sentence<String, Int?, String?>(
         "not-as-seen",
         "{name} is not as you saw it: [[it is at version {version}, by {author}||it was deleted]]"
     )
@@ -141,7 +141,7 @@ package final class EditRefusals: Catalogue {
         "{calendar} is used by {jobs}[[ and {more} more]].",
         hint: "rota job set {first} calendar=  , or give them another calendar"
     )
-    package let itemsNoList = Refusal<Int>(
+    package let itemsNotAList = Refusal<Int>(
         "items-no-list",
         .fieldInvalid,
         "items must be a list of at most {limit} manifests."
@@ -164,7 +164,7 @@ package final class EditRefusals: Catalogue {
         .fieldInvalid,
         "until is {until}, which is past, so that nothing would be paused."
     )
-    package let writeInstantToCome = PlainSentence(
+    package let futureTimeRequired = PlainSentence(
         "write-instant-to-come",
         "write an instant to come"
     )

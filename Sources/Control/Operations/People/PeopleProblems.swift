@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let people = PeopleRefusals()
+    package static let people = PeopleProblems()
 }
 
 /// The refusals of accounts and tokens.
-package final class PeopleRefusals: Catalogue {
+package final class PeopleProblems: Catalogue {
     package let tokenOutlastsYours = Refusal<Instant>(
         "token-outlasts-yours",
         .notAllowed,

@@ -8,11 +8,11 @@ internal import Vocabulary
 ///
 /// A declaration does not identify its process, so a new spec applies at once, as a restart
 /// requires. If the earlier one is then declared again, it stays until its process falls silent.
-struct SpecContest: Equatable {
+struct SpecConflict: Equatable {
     /// The silence after which a spec's process counts as gone; workers declare every minute.
-    private static let silence = Duration.seconds(100)
+    private static let silenceTimeout = Duration.seconds(100)
     /// The one-minute interval between declarations, plus some time for the request.
-    private static let turn = Duration.seconds(75)
+    private static let declarationInterval = Duration.seconds(75)
     /// The most competing specs that count as new; more can occur if each host has its own.
     private static let rivalLimit = 8
 
@@ -31,15 +31,15 @@ struct SpecContest: Equatable {
     }
 
     func isOver(at now: Instant) -> Bool {
-        max(resumed, min(earlierSeen, rivalSeen)).duration(to: now) >= Self.silence
+        max(resumed, min(earlierSeen, rivalSeen)).duration(to: now) >= Self.silenceTimeout
     }
 
     /// Restarts the silence timeout after a `gap` with no declarations at all, as in an outage.
     ///
-    /// The gap must exceed `turn`. This happens only once until both sides are back, or a process
-    /// that declares rarely would never win.
+    /// The gap must exceed `declarationInterval`. This happens only once until both sides are back,
+    /// or a process that declares rarely would never win.
     mutating func resume(after gap: Duration, at now: Instant) {
-        guard gap > Self.turn, min(earlierSeen, rivalSeen) >= resumed else { return }
+        guard gap > Self.declarationInterval, min(earlierSeen, rivalSeen) >= resumed else { return }
         resumed = now
         since = min(now, since.advanced(by: gap))
     }
@@ -62,7 +62,7 @@ struct SpecContest: Equatable {
     }
 }
 
-extension SpecContest: Document {
+extension SpecConflict: Document {
     static let blank = Self()
 
     /// The fields as stored in the ledger.

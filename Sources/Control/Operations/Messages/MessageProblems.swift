@@ -3,12 +3,12 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let messages = MessageRefusals()
+    package static let messages = MessageProblems()
 }
 
 /// The refusals of messages, channels, incidents and silences.
-package final class MessageRefusals: Catalogue {
-    package let sealNotKept = PlainSentence(
+package final class MessageProblems: Catalogue {
+    package let encryptedValueNotKept = PlainSentence(
         "seal-not-kept",
         """
         a sealed value stays only in its own cluster, with its own url, headers and body, and \
@@ -20,7 +20,7 @@ package final class MessageRefusals: Catalogue {
         .fieldInvalid,
         "Nothing was sent: {why}."
     )
-    package let messageOnItsWay = Refusal<String>(
+    package let messageStillSending = Refusal<String>(
         "message-on-its-way",
         .conflict,
         "Message {id} is still on its way.",
@@ -47,11 +47,11 @@ package final class MessageRefusals: Catalogue {
         "silence-subject-wrong",
         "write a job or node, or how their names begin and then *"
     )
-    package let silenceTermWrong = PlainSentence(
+    package let silenceDurationInvalid = PlainSentence(
         "silence-term-wrong",
         "write a duration from 1s to 90d"
     )
-    package let sealBesideStoredURL = PlainSentence(
+    package let inlineSecretWithStoredURL = PlainSentence(
         "seal-beside-stored-url",
         """
         whoever sets the secret in url could have this sent to themselves; store it as a secret \

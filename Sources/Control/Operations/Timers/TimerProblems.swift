@@ -3,18 +3,18 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let timers = TimerRefusals()
+    package static let timers = TimerProblems()
 }
 
 /// The refusals of timers and webhooks.
-package final class TimerRefusals: Catalogue {
+package final class TimerProblems: Catalogue {
     package let jobWithoutTimers = Refusal<String>(
         "job-without-timers",
         .conflict,
         "{job} takes no timers.",
         hint: "rota job set {job} timers.keep=1d"
     )
-    package let timersNotOfApp = Refusal<String, String>(
+    package let timersOutsideApp = Refusal<String, String>(
         "timers-not-of-app",
         .notAllowed,
         "This token is for the app {app}, which has no job {job}.",
@@ -117,14 +117,14 @@ package final class TimerRefusals: Catalogue {
         "latest-needs-replace",
         "this limits replacements; write if_exists: replace, or leave it out"
     )
-    package let payloadNotTaken = Sentence<String>(
+    package let payloadNotAccepted = Sentence<String>(
         "payload-not-taken",
         """
         the task of {job} would not get it; leave it out, or give the job a task without \
         input or body of its own, by POST if it is HTTP
         """
     )
-    package let timerFieldOfSet = PlainSentence(
+    package let fieldOnlyForSet = PlainSentence(
         "timer-field-of-set",
         "this is for setting a timer; leave it out"
     )

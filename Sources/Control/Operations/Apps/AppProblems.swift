@@ -3,23 +3,23 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let apps = AppRefusals()
+    package static let apps = AppProblems()
 }
 
 /// The refusals of apps, their workers and pings.
-package final class AppRefusals: Catalogue {
+package final class AppProblems: Catalogue {
     package let tooManyExecutors = Refusal<String>(
         "too-many-executors",
         .quota,
         "{app} has 1000 executors already."
     )
-    package let notOfApp = Refusal<String, String, String, String>(
+    package let notOwnedByApp = Refusal<String, String, String, String>(
         "not-of-app",
         .notAllowed,
         "The {kind} {name} is not of the app {app}.",
         hint: "Give yours a name that begins with {prefix}/"
     )
-    package let beyondApp = Refusal<String, Bool, String, Reason>(
+    package let outsideAppScope = Refusal<String, Bool, String, Reason>(
         "beyond-app",
         .notAllowed,
         "{job}: [[{is_code}the code||a token]] of the app {app} {what}.",
@@ -75,7 +75,7 @@ package final class AppRefusals: Catalogue {
         "app-contested",
         "the app {app} has sent conflicting declarations, the last at {at}: {why}"
     )
-    package let jobNotOfApp = Refusal<String, String>(
+    package let jobNotOwnedByApp = Refusal<String, String>(
         "job-not-of-app",
         .notAllowed,
         "The job {job} is not of the app {app}.",
@@ -123,13 +123,13 @@ package final class AppRefusals: Catalogue {
         "These jobs have more than {size} together.",
         hint: "GET /v1/jobs lists them in pages"
     )
-    package let tokenNotForWork = Refusal<String, String>(
+    package let tokenNotForWorker = Refusal<String, String>(
         "token-not-for-work",
         .notAllowed,
         "The token of {caller} is not for the work of {app}.",
         hint: "rota token create NAME --role worker --app {app}"
     )
-    package let chainBeyondApp = PlainRefusal(
+    package let chainOutsideApp = PlainRefusal(
         "chain-beyond-app",
         .notAllowed,
         "This chain has jobs beyond the app of this token."

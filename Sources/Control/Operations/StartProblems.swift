@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let starts = StartRefusals()
+    package static let starts = StartProblems()
 }
 
 /// The refusals of starts, backfills, approvals and chains.
-package final class StartRefusals: Catalogue {
+package final class StartProblems: Catalogue {
     package let onlyApproversStart = Refusal<String, String, String>(
         "only-approvers-start",
         .notAllowed,
@@ -29,7 +29,7 @@ package final class StartRefusals: Catalogue {
         """,
         hint: "--limit {max}, or --to {next}"
     )
-    package let backfillEndNoInstant = Sentence<String>(
+    package let backfillTimeInvalid = Sentence<String>(
         "backfill-end-no-instant",
         "{field} is an instant, as in 2026-12-01T06:00:00Z"
     )
@@ -37,7 +37,7 @@ package final class StartRefusals: Catalogue {
         "to-before-from",
         "to is {to}, which is before from, {from}"
     )
-    package let toStillToCome = Sentence<Instant, Instant>(
+    package let toInFuture = Sentence<Instant, Instant>(
         "to-still-to-come",
         "to is {to}, which is still to come; it is {now} now"
     )
@@ -51,25 +51,25 @@ package final class StartRefusals: Catalogue {
         "Run {run} is no approval.",
         hint: "rota run show {run}"
     )
-    package let onlyApproversAnswer = Refusal<[String]>(
+    package let onlyApproversDecide = Refusal<[String]>(
         "only-approvers-answer",
         .notAllowed,
         "Only {approvers} may answer this."
     )
-    package let answerTooLong = PlainSentence("answer-too-long", "write at most 1000 bytes")
+    package let reasonTooLong = PlainSentence("answer-too-long", "write at most 1000 bytes")
     package let runEnded = Refusal<RunID, Reason>(
         "run-ended",
         .conflict,
         "Run {run} has ended already: {why}.",
         hint: "rota run tree {run}"
     )
-    package let instantUnderWay = Refusal<String, String>(
+    package let stepInProgress = Refusal<String, String>(
         "instant-under-way",
         .conflict,
         "{job} runs for this instant, or waits to.",
         hint: "Wait for it, or end it: rota run tree {run}"
     )
-    package let instantWentWell = Refusal<String, String>(
+    package let stepSucceeded = Refusal<String, String>(
         "instant-went-well",
         .conflict,
         "{job} has gone well for this instant.",
@@ -87,7 +87,7 @@ package final class StartRefusals: Catalogue {
         "The chain of {job} has one instant at a time, and is busy with {instant}.",
         hint: "Wait for it: rota job graph {job} --at {instant}"
     )
-    package let instantOvertaken = Refusal<Instant, String>(
+    package let timeOvertaken = Refusal<Instant, String>(
         "instant-overtaken",
         .conflict,
         "{instant} has been in the serial chain of {job} since, and may have left its data.",
@@ -98,7 +98,7 @@ package final class StartRefusals: Catalogue {
         .badRequest,
         "again is for one job, and graph for all that has failed; give one of them."
     )
-    package let instantNeeded = PlainRefusal(
+    package let timeRequired = PlainRefusal(
         "instant-needed",
         .badRequest,
         "Say with the parameter at which instant is to go on."
@@ -174,7 +174,7 @@ package final class StartRefusals: Catalogue {
         "{job} waits for pings from outside, and a start by hand is none.",
         hint: "Have it pinged, or: rota incident ack {job}"
     )
-    package let runUnderWay = Refusal<RunID>(
+    package let runInProgress = Refusal<RunID>(
         "run-under-way",
         .conflict,
         "Run {run} is still under way.",

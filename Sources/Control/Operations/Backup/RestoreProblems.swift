@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let restores = RestoreRefusals()
+    package static let restores = RestoreProblems()
 }
 
 /// The refusals of a restore, and of what is asked while one is unfinished.
-package final class RestoreRefusals: Catalogue {
+package final class RestoreProblems: Catalogue {
     package let pageTooLargeForStore = Refusal<String, Int>(
         "page-too-large-for-store",
         .tooLarge,
@@ -23,7 +23,7 @@ package final class RestoreRefusals: Catalogue {
         """,
         hint: "start a cluster on a new store; rota context show says which one this is"
     )
-    package let noRestoreUnderWay = PlainRefusal(
+    package let noRestoreInProgress = PlainRefusal(
         "no-restore-under-way",
         .conflict,
         "No restore of this backup is under way.",

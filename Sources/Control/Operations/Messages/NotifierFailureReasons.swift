@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Reasons {
-    package static let omissions = OmissionReasons()
+    package static let notifierFailures = NotifierFailureReasons()
 }
 
 /// The store keeps these as sentences, so their wording stays; see ``StoredSentences``.
-package final class OmissionReasons: Catalogue {
+package final class NotifierFailureReasons: Catalogue {
     package let incidentRefused = Sentence<String>(
         "incident-refused",
         "the store refuses an incident of {size}; another courier may tell it again"

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let tenants = TenantRefusals()
+    package static let tenants = TenantProblems()
 }
 
 /// The refusals of tenants and their limits.
-package final class TenantRefusals: Catalogue {
+package final class TenantProblems: Catalogue {
     package let releaseLacksQuota = Refusal<[NodeName], String>(
         "release-lacks-quota",
         .conflict,
@@ -20,7 +20,7 @@ package final class TenantRefusals: Catalogue {
         "Tenant {tenant} has {limit} {what} already.",
         hint: "{advice}"
     )
-    package let wouldMakeTenant = Refusal<String>(
+    package let wouldCreateTenant = Refusal<String>(
         "would-make-tenant",
         .conflict,
         "There is no tenant {tenant}, and this would make it.",

@@ -7,15 +7,15 @@ internal import Vocabulary
 ///
 /// Without it, a time that was skipped or predates its job would appear never to have run once its
 /// run is pruned. Unlike the list of backfills, it is included in backups.
-struct BackfilledStretch {
-    private static let term = Duration.seconds(5 * 366 * 86_400)
+struct BackfilledRange {
+    private static let lifetime = Duration.seconds(5 * 366 * 86_400)
     /// How far the store's clock may lag behind a master's.
     private static let slack = Duration.seconds(5)
     /// The maximum number of runs that any store returns in one call.
     private static let countLimit = 10_000
 
-    let instants: ClosedRange<Instant>
-    let orderedAt: Instant
+    let scheduledTimes: ClosedRange<Instant>
+    let requestedAt: Instant
     /// The job's retention at the time of the request; a later increase restores nothing.
     let keep: Retention
     /// The jitter of the first scheduled time, as of the request.
@@ -27,18 +27,18 @@ struct BackfilledStretch {
 
     func writes(for job: ObjectRecord) -> [LedgerWrite] {
         var writer = CompactWriter()
-        for instant in [instants.lowerBound, instants.upperBound, orderedAt] { writer.put(instant) }
+        for time in [scheduledTimes.lowerBound, scheduledTimes.upperBound, requestedAt] { writer.put(time) }
         writer.put(Int64(keep.runs))
         writer.put(keep.age)
         writer.put(delay)
         let key =
             Self.prefix(of: job)
-            + "\(orderedAt.unixMilliseconds)/\(instants.lowerBound.unixMilliseconds)/"
-        return [.put(key, writer.bytes), .expire(key, at: orderedAt.advanced(by: Self.term))]
+            + "\(requestedAt.unixMilliseconds)/\(scheduledTimes.lowerBound.unixMilliseconds)/"
+        return [.put(key, writer.bytes), .expire(key, at: requestedAt.advanced(by: Self.lifetime))]
     }
 
     /// A lower bound on the claim time of the backfill's runs, by the store's clock.
-    private var start: Instant { orderedAt.advanced(by: .zero - Self.slack) }
+    private var start: Instant { requestedAt.advanced(by: .zero - Self.slack) }
 
     /// The run count at which a backfilled run may be pruned, given the `least` retention since.
     func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }
@@ -52,18 +52,18 @@ struct BackfilledStretch {
 
     /// The shifted range if the job no longer records the original jitter, or `nil` if unshifted.
     func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
-        let shift = timeline.delay(at: instants.lowerBound) - delay
+        let shift = timeline.delay(at: scheduledTimes.lowerBound) - delay
         guard shift != .zero else { return nil }
-        return instants.lowerBound.advanced(by: shift)...instants.upperBound.advanced(by: shift)
+        return scheduledTimes.lowerBound.advanced(by: shift)...scheduledTimes.upperBound.advanced(by: shift)
     }
 }
 
-extension BackfilledStretch {
+extension BackfilledRange {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         let first = try reader.instant()
-        instants = first...max(first, try reader.instant())
-        orderedAt = try reader.instant()
+        scheduledTimes = first...max(first, try reader.instant())
+        requestedAt = try reader.instant()
         var keep = Retention()
         keep.runs = Int(try reader.number())
         keep.age = try reader.duration()

@@ -3,16 +3,16 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let windows = WindowRefusals()
+    package static let windows = WindowProblems()
 }
 
 /// The refusals of maintenance windows.
-package final class WindowRefusals: Catalogue {
+package final class WindowProblems: Catalogue {
     package let namesWrong = Sentence<Int>(
         "window-names-wrong",
         "write 1 to {limit} names of jobs; a last * stands for any rest"
     )
-    package let nameIdle = Refusal<String>(
+    package let nameUnmatched = Refusal<String>(
         "window-name-idle",
         .notFound,
         "No job is called {name}.",
@@ -28,7 +28,7 @@ package final class WindowRefusals: Catalogue {
         "The store cannot change so many jobs at once, so nothing was planned.",
         hint: "Plan several windows, each for some of the jobs"
     )
-    package let tooManyCuts = Refusal<String, Int, Int, String>(
+    package let tooManyInterruptions = Refusal<String, Int, Int, String>(
         "window-too-many-cuts",
         .conflict,
         "The chain would stop at {job} {count} times, and at most {limit} could go on afterwards.",
@@ -55,7 +55,7 @@ package final class WindowRefusals: Catalogue {
         This says how to begin it anew: rota job resume {job}
         """
     )
-    package let inDoubt = Refusal<String, Instant, Instant>(
+    package let historyUnknown = Refusal<String, Instant, Instant>(
         "window-in-doubt",
         .conflict,
         """
@@ -71,7 +71,7 @@ package final class WindowRefusals: Catalogue {
         rota job backfill {job} --from {from} --to {to}
         """
     )
-    package let cutUnexplained = Refusal<String, Instant>(
+    package let interruptionUnexplained = Refusal<String, Instant>(
         "window-cut-unexplained",
         .conflict,
         """
@@ -87,7 +87,7 @@ package final class WindowRefusals: Catalogue {
         caught up. Give it its schedule back, or give the window up.
         """
     )
-    package let outgrown = Refusal<String, Instant, Instant>(
+    package let tooManyStartsAfterEdit = Refusal<String, Instant, Instant>(
         "window-outgrown",
         .conflict,
         """

@@ -5,7 +5,7 @@ internal import Messages
 internal import Vocabulary
 
 /// A tenant's objects that select jobs by name.
-struct JobNameUsers {
+struct JobNameReferences {
     /// The job name patterns of each policy that has any.
     let policies: [String: [String]]
     let silences: [Silence]
@@ -19,7 +19,7 @@ struct JobNameUsers {
     func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws(Problem) -> [Reason]
     {
         let reasons = Refusals.renames
-        if let window = windows.first(where: { $0.names(old) }) {
+        if let window = windows.first(where: { $0.covers(old) }) {
             throw reasons.inWindow(old, window.id)
         }
         var warnings: [Reason] = []
