@@ -8,7 +8,7 @@ internal import Platform
 internal import Runner
 internal import Vocabulary
 
-extension NodeParts {
+extension NodeContext {
     var doctor: MemberDoctor {
         MemberDoctor(settings.member, services, client: client)
     }
@@ -17,13 +17,13 @@ extension NodeParts {
     /// respond.
     func statusLine() async -> String {
         let status = await dispatcher.status
-        let doubts = await checks().filter { !$0.isGood }.map(\.name)
+        let failing = await checks().filter { !$0.isPassing }.map(\.name)
         return "\(status.jobs) jobs, \(status.openRuns) running, \(await gossip.statusLine)"
-            + (doubts.isEmpty ? "" : "; not ready: \(doubts.joined(separator: ", "))")
+            + (failing.isEmpty ? "" : "; not ready: \(failing.joined(separator: ", "))")
     }
 
     /// Runs the checks that are specific to nodes.
-    func findings() async -> [CheckResult] {
+    func checkResults() async -> [CheckResult] {
         let session: CheckResult =
             await dispatcher.isTrusted
             ? .ok(.session, "it takes part in the race")
@@ -32,14 +32,14 @@ extension NodeParts {
                 Reasons.checks.noSession(),
                 fix: "journalctl -u rota-node"
             )
-        return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
-            + logFindings() + logStoreFindings() + keyFindings()
-            + (await PodController(self).findings())
+        return [session, await checkRunner(), checkCgroups()] + checkHostRule() + checkTraces()
+            + checkLogLimit() + checkLogStore() + checkKeyFile()
+            + (await PodController(self).checkResults())
     }
 
     /// Checks that a transient node's key file is current, since it has nothing else after a
     /// restart.
-    private func keyFindings() -> [CheckResult] {
+    private func checkKeyFile() -> [CheckResult] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
@@ -49,7 +49,7 @@ extension NodeParts {
         ]
     }
 
-    private func logStoreFindings() -> [CheckResult] {
+    private func checkLogStore() -> [CheckResult] {
         let path = RunnerPaths.logFailureFile(in: settings.member.dataFolder)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
@@ -57,7 +57,7 @@ extension NodeParts {
     }
 
     /// Warns for one day after `log-limit` has removed logs.
-    private func logFindings() -> [CheckResult] {
+    private func checkLogLimit() -> [CheckResult] {
         let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
         guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
@@ -68,22 +68,22 @@ extension NodeParts {
         ]
     }
 
-    private func traceFindings() -> [CheckResult] {
+    private func checkTraces() -> [CheckResult] {
         guard let spans else { return [] }
-        guard let trouble = spans.trouble else {
+        guard let failure = spans.failure else {
             return [.ok(.traces, "spans sent: \(spans.counts.sent)")]
         }
         return [
             .warn(
                 .traces,
-                Reasons.checks.spansNotSent(trouble),
+                Reasons.checks.spansNotSent(failure),
                 fix: Reasons.checks.checkCollector()
             )
         ]
     }
 
     /// Checks the current host rule, and returns only problems.
-    private func ruleFindings() -> [CheckResult] {
+    private func checkHostRule() -> [CheckResult] {
         let path = settings.host.ruleFile
         let rule: HostRule
         do throws(HostRuleError) {
@@ -102,14 +102,14 @@ extension NodeParts {
         { user in
             CheckResult.fail(.settings, Reasons.checks.noUser(path, user), fix: "useradd \(user)")
         }
-        return missing + containerFindings(under: rule)
+        return missing + checkContainers(under: rule)
             + rule.gaps.map {
                 .warn(.settings, $0.reason(in: path), fix: Reasons.checks.editFile(path))
             }
     }
 
     /// Checks the host's prerequisites for containers, if its rule allows them.
-    private func containerFindings(under rule: HostRule) -> [CheckResult] {
+    private func checkContainers(under rule: HostRule) -> [CheckResult] {
         guard rule.allowsContainers else { return [] }
         let packages = Podman.missingPackages.joined(separator: " ")
         guard packages.isEmpty else {
@@ -137,12 +137,12 @@ extension NodeParts {
         }
     }
 
-    private func runnerFinding() async -> CheckResult {
-        guard await runner.isReady, !health.doubts.isRunnerSilent else {
+    private func checkRunner() async -> CheckResult {
+        guard await runner.isReady, !health.conditions.isRunnerUnresponsive else {
             return .fail(.runner, Reasons.checks.runnerSilent(), fix: "journalctl -u rota-runner")
         }
-        if let lag = await runner.lag {
-            return lag.finding(at: settings.member.name, refusesRuns: await runner.refusesRuns)
+        if let lag = await runner.mismatch {
+            return lag.checkResult(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }
         guard FileStore.exists(RunnerPaths.outdatedFile(in: settings.member.dataFolder)) else {
             return .ok(.runner, "its runner answers")
@@ -154,7 +154,7 @@ extension NodeParts {
         )
     }
 
-    private func cgroupFinding() -> CheckResult {
+    private func checkCgroups() -> CheckResult {
         func text(at path: String) -> String? {
             ifSuccessful { try SavedText.oneLine(FileStore.read(path)) }
         }

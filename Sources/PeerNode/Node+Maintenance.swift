@@ -12,7 +12,7 @@ internal import Platform
 internal import Runner
 internal import Vocabulary
 
-extension NodeParts {
+extension NodeContext {
     /// The number of nodes, first by name, that check windows, so store load does not grow with the
     /// fleet.
     private static let windowManagers = 3
@@ -58,7 +58,7 @@ extension NodeParts {
     }
 
     /// Logs the warnings from the store's health check.
-    func examineStore() async {
+    func checkStoreHealth() async {
         await monitor.loop("store-health", every: .seconds(60), isSlow: true, startsAtOnce: true) {
             for warning in try await store.examine() {
                 log.warning("store.health", ["warning": warning.text])
@@ -82,9 +82,9 @@ extension NodeParts {
     /// Prunes the store if this is the one node chosen to do so.
     func pruneStore() async {
         await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
-            let able = members.aliveNodes.filter { !$0.flags[.sessionLost] }
+            let withSession = members.aliveNodes.filter { !$0.flags[.sessionLost] }
             // No node has a session in a store that is full.
-            let candidates = able.isEmpty ? members.aliveNodes : able
+            let candidates = withSession.isEmpty ? members.aliveNodes : withSession
             guard TailerChoice.includes(name, among: candidates.map(\.name), count: 1)
             else { return }
             let store = store.forUpkeep

@@ -11,7 +11,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-extension NodeParts: NotifierHost {
+extension NodeContext: NotifierHost {
     var name: NodeName { settings.member.name }
     var timings: Timings { settings.member.timings }
     var vault: Vault { keys.keys.ring.vault }
@@ -23,7 +23,7 @@ extension NodeParts: NotifierHost {
 
     func deliver(_ delivery: Delivery) async -> Attempt {
         if !tenants.served.contains(delivery.message.tenant),
-            let attempt = await DeliveryRelay(node: self).pass(delivery)
+            let attempt = await DeliveryRelay(node: self).forward(delivery)
         {
             return attempt
         }
@@ -36,7 +36,7 @@ extension NodeParts: NotifierHost {
     }
 
     func output(of run: RunRecord, limit: Int) async -> String {
-        await origin.output(of: run, limit: limit)
+        await logProxy.output(of: run, limit: limit)
     }
 
     func mailOutput(of report: RunReport, _ job: JobSpec) {
@@ -55,28 +55,28 @@ extension NodeParts: NotifierHost {
     func send(_ messages: MessageOrder, of order: RunOrder) {
         guard case .message(let task) = order.spec.task else { return }
         let sending = Task {
-            let (isSent, words) = await RunMessages(self).send(
+            let (isSent, summary) = await RunMessages(self).send(
                 task,
                 of: order.name,
                 order.grant.key,
                 values: messages.values,
                 table: messages.table
             )
-            await runner.settle(messages.run, CallbackOutcome(succeeded: isSent, message: words))
+            await runner.settle(messages.run, CallbackOutcome(succeeded: isSent, message: summary))
         }
         mailings.byRun.withLock { $0[messages.run] = sending }
     }
 }
 
 /// Tracks the runs whose messages are still being sent.
-final class Mailings: Sendable {
+final class PendingSends: Sendable {
     /// The number of runs whose output is being mailed.
     let outputs = Atomic(0)
     let byRun = Mutex<[RunID: Task<Void, Never>]>([:])
 
     /// Cancels the unsent messages of a run that has ended, as by a kill; a lost run's are still
     /// sent.
-    func ended(_ report: RunReport) {
+    func recordEnd(_ report: RunReport) {
         let sending = byRun.withLock { $0.removeValue(forKey: report.run) }
         if report.state != .lost { sending?.cancel() }
     }

@@ -5,9 +5,9 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-extension NodeParts {
+extension NodeContext {
     /// Maintains the session, resuming that of this node's previous process if it is still alive.
-    func keepSession() async {
+    func maintainSession() async {
         let former = await formerSession()
         await withTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -29,14 +29,14 @@ extension NodeParts {
             // Queue this behind the runner's reports, so that a run's real completion goes first.
             finish: { eventQueue.post(.dispatcher(.finish($0))) },
             log: log,
-            isUnanswered: { await dispatcher.isUnanswered($0) }
+            isUnanswered: { await dispatcher.isUnconfirmed($0) }
         )
     }
 
     /// Returns the runs in `open` that are neither running here nor being reported; `nil` if not
     /// yet known.
     private func unknownRuns(among open: [RunRecord]) async -> [RunRecord]? {
-        guard let idle = await dispatcher.unknown(among: open, within: .seconds(30)) else {
+        guard let idle = await dispatcher.unknownRuns(among: open, within: .seconds(30)) else {
             return nil
         }
         var unknown: [RunRecord] = []
@@ -47,11 +47,11 @@ extension NodeParts {
     /// Returns the session of this node's previous process, waiting until the store's identity is
     /// known.
     private func formerSession() async -> SessionID? {
-        let note = SessionFile(dataFolder: settings.member.dataFolder)
-        guard note.exists else { return nil }
+        let file = SessionFile(dataFolder: settings.member.dataFolder)
+        guard file.exists else { return nil }
         while !Task.isCancelled {
             if let identity = await ifSuccessful({ try await store.identify() }) {
-                do { return try note.session(at: identity.id) } catch {
+                do { return try file.session(at: identity.id) } catch {
                     // Waiting would not repair it. The former session's runs end as lost.
                     log.error("session.unreadable", ["error": "\(error)"])
                     return nil
@@ -66,13 +66,13 @@ extension NodeParts {
     /// Saves a session for the next process, and has the runner hold it so it is not presumed dead.
     ///
     /// Failures are retried at the next renewal.
-    func noteSession(_ session: SessionID) async {
-        let note = SessionFile(dataFolder: settings.member.dataFolder)
-        guard noted.last != session || !note.exists else { return }
+    func saveSession(_ session: SessionID) async {
+        let file = SessionFile(dataFolder: settings.member.dataFolder)
+        guard savedSession.last != session || !file.exists else { return }
         do {
             let identity = try await store.identify()
-            try note.write(session, at: identity.id)
-            noted.record(session)
+            try file.write(session, at: identity.id)
+            savedSession.record(session)
         } catch {
             log.warning("session.unnoted", ["error": "\(error)"])
         }

@@ -10,31 +10,31 @@ internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
-extension NodeParts {
+extension NodeContext {
     private static let interval = Duration.milliseconds(500)
-    private static let roundsPerLookAtHost = 2
+    private static let roundsPerHostCheck = 2
 
     /// Periodically checks this node's clock and time zone data, and publishes its status.
-    func keepStanding() async {
+    func maintainStatus() async {
         var clock = ClockWatch()
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
-        var offer = HostOffer()
+        var capabilities = HostCapabilities()
         await monitor.loop("node-status", every: .zero) {
             // Read files off the event loop, so that a slow disk cannot block it.
             await renewZones(&zoneData)
-            await tellMissingZones(&missingZones)
+            await publishMissingZones(&missingZones)
             let members = gossip.members
-            look(at: members, &clock)
-            compare(members, &zoneData)
-            await lookAtDisk()
-            await lookAtTenants(&offer)
+            checkClock(at: members, &clock)
+            compareZoneData(members, &zoneData)
+            await checkDisk()
+            await checkTenants(&capabilities)
             await loop.run {
-                for _ in 0..<Self.roundsPerLookAtHost where !Task.isCancelled {
-                    await lookAtRunner()
-                    await lookAtSession()
-                    await tellStanding()
-                    await enter(gossip.members)
+                for _ in 0..<Self.roundsPerHostCheck where !Task.isCancelled {
+                    await checkRunnerHealth()
+                    await checkSession()
+                    await publishStatus()
+                    await updateCandidates(gossip.members)
                     await loop.sleep(for: Self.interval)
                 }
             }
@@ -42,16 +42,16 @@ extension NodeParts {
     }
 
     /// Whether some run completions have gone unrecorded by the store for too long.
-    var areEndsLate: Bool {
+    var areCompletionsLate: Bool {
         get async {
             await completions.areLate(by: timings.unrecordedEnds, at: SystemClock.monotonic)
         }
     }
 
     /// Publishes this node's load, and the flags that keep it from claiming runs.
-    func tellStanding() async {
+    func publishStatus() async {
         let status = await dispatcher.status
-        let doubts = health.doubts
+        let conditions = health.conditions
         await gossip.setLoad(
             MemberLoad(
                 running: UInt32(clamping: status.openRuns),
@@ -60,55 +60,55 @@ extension NodeParts {
         )
         var flags = MemberFlags()
         flags[.draining] = status.isDraining
-        flags[.stale] = doubts.isStale
-        flags[.clockSkewed] = doubts.isClockOff
-        flags[.diskFull] = doubts.isDiskFull
-        flags[.resultsDelayed] = await areEndsLate
-        flags[.runnerUnresponsive] = doubts.isRunnerSilent
-        flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
+        flags[.stale] = conditions.isStale
+        flags[.clockSkewed] = conditions.isClockSkewed
+        flags[.diskFull] = conditions.isDiskFull
+        flags[.resultsDelayed] = await areCompletionsLate
+        flags[.runnerUnresponsive] = conditions.isRunnerUnresponsive
+        flags[.sessionLost] = conditions.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
-        let isOut = flags[.runnerUnresponsive] || flags[.sessionLost]
-        let isPassingOn = doubts.passesWorkersOn(at: SystemClock.monotonic)
-        await broker.setOpen(dispatcher.takesRuns && !isOut && !isPassingOn, as: name)
+        let isExcluded = flags[.runnerUnresponsive] || flags[.sessionLost]
+        let isRedirecting = conditions.redirectsWorkers(at: SystemClock.monotonic)
+        await broker.setOpen(dispatcher.acceptsRuns && !isExcluded && !isRedirecting, as: name)
     }
 
     /// Passes the current candidate nodes to the dispatcher.
-    func enter(_ members: [Member]) async {
+    func updateCandidates(_ members: [Member]) async {
         let status = await dispatcher.status
         var candidates = members.candidates(
             name,
             isDraining: status.isDraining,
-            doubts: health.doubts
+            conditions: health.conditions
         )
         if let me = candidates.firstIndex(where: { $0.name == name }) {
             candidates[me].tags.merge(await broker.tags.all) { $1 }
-            tenants.offer.mark(&candidates[me].tags)
+            tenants.capabilities.writeTags(&candidates[me].tags)
         }
-        await dispatcher.members(candidates)
+        await dispatcher.updateMembers(candidates)
     }
 
     /// Records and publishes whether the local replica is stale.
-    func noteStale(_ isStale: Bool) async {
+    func recordStale(_ isStale: Bool) async {
         health.change { $0.isStale = isStale }
         let fields: KeyValuePairs = ["revision": "\(await replica.position().revision)"]
         if isStale { log.warning("list.stale", fields) } else { log.info("list.fresh", fields) }
-        await tellStanding()
-        await enter(gossip.members)
+        await publishStatus()
+        await updateCandidates(gossip.members)
     }
 
-    private func look(at members: [Member], _ clock: inout ClockWatch) {
+    private func checkClock(at members: [Member], _ clock: inout ClockWatch) {
         let others = members.filter { $0.state == .alive && $0.name != settings.member.name }
         let offsets = others.compactMap(\.certainClockOffset)
         let offset = ClockWatch.offset(among: offsets)
-        let news = clock.update(among: offsets)
-        let (isOut, isSplit) = (clock.isExcluded, clock.isSplit)
+        let change = clock.update(among: offsets)
+        let (isExcluded, isSplit) = (clock.isExcluded, clock.isSplit)
         health.change {
-            $0.isClockOff = isOut
-            $0.clockOffSince = isOut ? $0.clockOffSince ?? SystemClock.monotonic : nil
+            $0.isClockSkewed = isExcluded
+            $0.clockSkewedSince = isExcluded ? $0.clockSkewedSince ?? SystemClock.monotonic : nil
             $0.areClocksSplit = isSplit
             $0.clockOffset = offset
         }
-        switch news {
+        switch change {
         case nil: break
         case .off(let offset): log.warning("clock.off", Self.fields(of: offset))
         case .out(let offset): log.error("clock.out-of-race", Self.fields(of: offset))
@@ -124,10 +124,10 @@ extension NodeParts {
         ]
     }
 
-    private func lookAtRunner() async {
-        await dispatcher.runner(isOutdated: runner.refusesRuns)
-        let isSilent = await runner.look()
-        guard health.change({ $0.isRunnerSilent = isSilent }).isRunnerSilent != isSilent else {
+    private func checkRunnerHealth() async {
+        await dispatcher.updateRunner(isOutdated: runner.refusesRuns)
+        let isSilent = await runner.checkSilence()
+        guard health.change({ $0.isRunnerUnresponsive = isSilent }).isRunnerUnresponsive != isSilent else {
             return
         }
         guard isSilent else { return log.info("runner.back") }
@@ -137,14 +137,14 @@ extension NodeParts {
         )
     }
 
-    private func lookAtSession() async {
+    private func checkSession() async {
         let isTrusted = await dispatcher.isTrusted
         health.change {
             $0.untrustedSince = isTrusted ? nil : $0.untrustedSince ?? SystemClock.monotonic
         }
     }
 
-    private func lookAtDisk() async {
+    private func checkDisk() async {
         let folder = settings.member.dataFolder
         let isScarce = DiskSpace.isScarce(
             at: folder,
@@ -169,7 +169,7 @@ extension NodeParts {
         do throws(SystemError) {
             defer { FileStore.discard(path) }
             try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
-            await dispatcher.disk(isWritable: true)
+            await dispatcher.updateDisk(isWritable: true)
         } catch {
             log.debug("disk.unwritable", ["error": "\(error)"])
         }
@@ -178,8 +178,8 @@ extension NodeParts {
     /// Switches to a time zone database that was installed while this node was running.
     private func renewZones(_ watch: inout ZoneDataWatch) async {
         let former = zones.release
-        let news = watch.renewal(found: ZoneInfoFiles.version, at: SystemClock.monotonic)
-        guard let release = news else { return }
+        let change = watch.renewal(found: ZoneInfoFiles.version, at: SystemClock.monotonic)
+        guard let release = change else { return }
         zones.reset(to: release)
         await dispatcher.renewZones()
         await gossip.setZoneData(release, missing: zones.missing)
@@ -188,27 +188,27 @@ extension NodeParts {
 
     /// Publishes which of the jobs' time zones this host lacks, and loads them once they are
     /// installed.
-    private func tellMissingZones(_ watch: inout MissingZoneWatch) async {
+    private func publishMissingZones(_ watch: inout MissingZoneWatch) async {
         var missing = zones.missing
-        if !missing.isEmpty, watch.isTimeToLook(at: SystemClock.monotonic),
+        if !missing.isEmpty, watch.isCheckDue(at: SystemClock.monotonic),
             missing.contains(where: { zones.rules(named: $0) != nil })
         {
             await dispatcher.renewZones()
             missing = zones.missing
         }
-        for zone in watch.news(among: missing) {
-            let words = "this host \(ZonePackage.reason(lacking: zone))"
-            log.error("tzdata.zone-missing", ["zone": zone, "next": words])
+        for zone in watch.newlyMissing(among: missing) {
+            let message = "this host \(ZonePackage.reason(lacking: zone))"
+            log.error("tzdata.zone-missing", ["zone": zone, "next": message])
         }
         await gossip.setZoneData(zones.release, missing: missing)
     }
 
-    private func compare(_ members: [Member], _ zoneData: inout ZoneDataWatch) {
+    private func compareZoneData(_ members: [Member], _ zoneData: inout ZoneDataWatch) {
         let alive = members.aliveNodes
         let own = zones.release
-        let telling = alive.filter { !$0.zoneData.isEmpty }
+        let reporting = alive.filter { !$0.zoneData.isEmpty }
             .map { (name: $0.name, tags: [ZoneDataWatch.tag: $0.zoneData]) }
-        for node in zoneData.newlyDiffering(among: telling) {
+        for node in zoneData.newlyDiffering(among: reporting) {
             let fields: KeyValuePairs<String, String> = [
                 "node": node.name.text, "theirs": node.release, "ours": own,
                 "next": "install the same tzdata package on every host",

@@ -7,7 +7,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-extension NodeParts {
+extension NodeContext {
     /// The timeout for each step that waits for the store or a neighbour.
     private static let stepLimit = Duration.seconds(5)
 
@@ -18,13 +18,13 @@ extension NodeParts {
         log.info("node.stopping")
         ServiceManager.reportStopping(within: grace + .seconds(75))
         await dispatcher.beginStop()
-        await tellStanding()
+        await publishStatus()
         await wait(atMost: rest) { await !dispatcher.isClaiming }
         await runner.stop(grace: rest)
         await wait(atMost: Self.stepLimit) { await dispatcher.status.openRuns == 0 }
         notifierWakeUp.stop()
         async let copying: Void? = copier?.finish(within: Self.stepLimit)
-        await wait(atMost: rest) { await !dispatcher.hasDoubts }
+        await wait(atMost: rest) { await !dispatcher.hasUnconfirmedClaims }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
         if unmailedRuns > 0 {

@@ -8,14 +8,14 @@ internal import Vocabulary
 internal import Workers
 
 /// The capabilities that a node advertises, based on its host rule.
-struct HostOffer: Equatable, Sendable {
+struct HostCapabilities: Equatable, Sendable {
     var served = ServedTenants.all
     var runsContainers = false
     /// The names of Kubernetes clusters, in order.
     var clusters: [String] = []
 
     /// Writes these capabilities into a node's `tags`.
-    func mark(_ tags: inout [String: String]) {
+    func writeTags(_ tags: inout [String: String]) {
         tags[ServedTenants.tag] = served.tagValue
         tags[ContainerTask.nodeTag] = runsContainers ? "yes" : nil
         tags[PodTask.nodeTag] = clusters.isEmpty ? nil : clusters.joined(separator: ",")
@@ -27,19 +27,19 @@ final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = RuleMemory()
     /// The Kubernetes clusters that do not answer this node.
-    let unreached = Mutex<Set<String>>([])
-    private let known = Mutex(HostOffer())
+    let unreachableClusters = Mutex<Set<String>>([])
+    private let known = Mutex(HostCapabilities())
 
     init(_ host: RunnerHost) {
         self.host = host
-        look()
+        refresh()
     }
 
-    var offer: HostOffer { known.withLock(\.self) }
-    var served: ServedTenants { offer.served }
+    var capabilities: HostCapabilities { known.withLock(\.self) }
+    var served: ServedTenants { capabilities.served }
 
     /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
-    var mayBeKeptApart: Bool {
+    var mayRequireIsolation: Bool {
         guard let rule = ifSuccessful({ try host.readRule() }) else { return true }
         return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
     }
@@ -48,33 +48,33 @@ final class TenantWatch: Sendable {
     ///
     /// An unreadable rule changes nothing here; runs then fail with an explanation.
     @discardableResult
-    func look() -> Bool {
+    func refresh() -> Bool {
         guard let rule = ifSuccessful({ try host.readRule() }) else { return false }
         let steady = memory.steady(rule, at: SystemClock.monotonic)
-        let found = HostOffer(
+        let found = HostCapabilities(
             served: steady.served,
             runsContainers: steady.allowsContainers && Podman.missingPackages.isEmpty
                 && steady.containerUsers(own: host.taskUser ?? HostUser.own.name).contains(
                     where: SubordinateIDs.areReady
                 ),
             clusters: Set(steady.podSites.keys.map(\.cluster)).subtracting(
-                unreached.withLock(\.self)
+                unreachableClusters.withLock(\.self)
             ).sorted()
         )
         return known.withLock { exchange(&$0, with: found) } != found
     }
 }
 
-extension NodeParts {
-    /// Applies edits to the rule while the node runs; `told` holds the offer from the previous
+extension NodeContext {
+    /// Applies edits to the rule while the node runs; `published` holds the offer from the previous
     /// check.
-    func lookAtTenants(_ told: inout HostOffer) async {
-        tenants.look()
-        guard exchange(&told, with: tenants.offer) != tenants.offer else { return }
+    func checkTenants(_ published: inout HostCapabilities) async {
+        tenants.refresh()
+        guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else { return }
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
-        var wanted = settings.ownTags(offering: told)
-        told.mark(&wanted)
-        if wanted != settings.ownTags(offering: told) {
+        var wanted = settings.ownTags(offering: published)
+        published.writeTags(&wanted)
+        if wanted != settings.ownTags(offering: published) {
             let fields: KeyValuePairs = [
                 "effect": "the rule holds, but other members wait for this node in vain",
                 "next": "give it fewer or shorter tags or tenants",
@@ -82,21 +82,21 @@ extension NodeParts {
             log.warning("tenants.untold", fields)
         }
         await broker.serve(tenants.served, as: name)
-        await tellTags()
+        await publishTags()
     }
 
-    func tellTags() async {
-        await gossip.setTags(broker.tags.gossiped(with: settings.ownTags(offering: tenants.offer)))
+    func publishTags() async {
+        await gossip.setTags(broker.tags.gossiped(with: settings.ownTags(offering: tenants.capabilities)))
     }
 }
 
 extension NodeSettings {
     /// Returns the tags set by the host's owner, plus those that the node generates.
-    func ownTags(offering offer: HostOffer) -> [String: String] {
+    func ownTags(offering capabilities: HostCapabilities) -> [String: String] {
         // Nodes with different time zone databases may compute different scheduled times.
         let plain = tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
         var all = plain
-        offer.mark(&all)
+        capabilities.writeTags(&all)
         // Drop tags that do not fit, or a rule accepted at run time would keep the node from
         // restarting.
         let choices = [all.merging(member.pingTags) { $1 }, all]

@@ -19,7 +19,7 @@ internal import Workers
 
 /// One `rota-node`, from startup to shutdown.
 package struct Node: Sendable {
-    let parts: NodeParts
+    let context: NodeContext
     let server: MemberServer
 
     /// Opens files and sockets; nothing is claimed before ``run(until:)``.
@@ -27,24 +27,24 @@ package struct Node: Sendable {
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func make(_ settings: NodeSettings, log: DaemonLog) async throws -> Node {
         let server = try await MemberServer(settings.member, log: log)
-        let parts = try await NodeParts.make(settings, server: server, log: log)
+        let context = try await NodeContext.make(settings, server: server, log: log)
         let authorizer = Authorizer(
-            replica: parts.replica,
-            keys: parts.keys.keys,
-            store: parts.store
+            replica: context.replica,
+            keys: context.keys.keys,
+            store: context.store
         )
-        var router = NodeAPI(node: parts).router { request async throws(Problem) in
+        var router = NodeAPI(node: context).router { request async throws(Problem) in
             try await authorizer.principal(of: request)
         }
-        router.compatHandler = parts.compat.respond
-        router.tenancy = parts.operations.tenancy
+        router.compatHandler = context.compat.respond
+        router.tenancy = context.operations.tenancy
         server.gate.open(router)
-        return Node(parts: parts, server: server)
+        return Node(context: context, server: server)
     }
 
     /// The node's HTTP port.
     package var port: Int { server.port }
-    package var gossipPort: Int { parts.gossip.boundPort }
+    package var gossipPort: Int { context.gossip.boundPort }
 
     /// Takes part in the cluster until `stopping` yields, then shuts down gracefully.
     ///
@@ -54,15 +54,15 @@ package struct Node: Sendable {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask {
                 for await _ in stopping { break }
-                await parts.runner.stopWaiting()
+                await context.runner.stopWaiting()
                 return true
             }
-            if await parts.runner.open() {
-                await parts.keys.syncAtStart()
-                await parts.gossip.start()
+            if await context.runner.open() {
+                await context.keys.syncAtStart()
+                await context.gossip.start()
                 group.addTask {
-                    await parts.keys.run(under: parts.monitor)
-                    return parts.keys.isRemoved
+                    await context.keys.run(under: context.monitor)
+                    return context.keys.isRemoved
                 }
                 for job in work {
                     group.addTask {
@@ -70,77 +70,77 @@ package struct Node: Sendable {
                         return false
                     }
                 }
-                for await isToldToStop in group where isToldToStop { break }
-                await parts.stop(grace: grace)
+                for await shouldStop in group where shouldStop { break }
+                await context.stop(grace: grace)
             } else {
                 // Nothing was started, and a runner that is still starting exits by itself.
-                await parts.runner.close()
+                await context.runner.close()
             }
             group.cancelAll()
         }
-        await parts.broker.close()
+        await context.broker.close()
         server.stop()
-        parts.log.info("node.stopped")
+        context.log.info("node.stopped")
     }
 
     private var work: [@Sendable () async -> Void] {
-        let parts = parts
+        let context = context
         return [
-            { await parts.completions.run() },
-            { await parts.dispatcher.run() },
-            { await parts.keepSession() },
-            { await parts.routeEvents() },
-            { await parts.follower.run(under: parts.monitor) },
-            { await parts.watch.run(under: parts.monitor) },
+            { await context.completions.run() },
+            { await context.dispatcher.run() },
+            { await context.maintainSession() },
+            { await context.routeEvents() },
+            { await context.follower.run(under: context.monitor) },
+            { await context.watch.run(under: context.monitor) },
             {
-                await server.renewCertificates(by: parts.client, parts.gossip, under: parts.monitor)
+                await server.renewCertificates(by: context.client, context.gossip, under: context.monitor)
             },
-            { await ServiceManager.report { await parts.statusLine() } },
-            { await parts.keepStanding() },
-            { await parts.doctor.keepChecking { await parts.findings() } },
-            { await parts.operations.saveRefusals(under: parts.monitor) },
-            { await parts.publishProfile() },
-            { await parts.pruneLogs() },
-            { await parts.pruneStore() },
-            { await parts.copier?.run(under: parts.monitor) },
-            { await parts.examineStore() },
-            { await Notifier(parts).run(listeningTo: parts.notifierWakeUp) },
-            { await parts.compat.watchPings(under: parts.monitor) },
-            { await parts.catchUpWindows() },
-            { await parts.spans?.run(under: parts.monitor) },
-            { await PodController(parts).run() },
+            { await ServiceManager.report { await context.statusLine() } },
+            { await context.maintainStatus() },
+            { await context.doctor.keepChecking { await context.checkResults() } },
+            { await context.operations.saveRefusals(under: context.monitor) },
+            { await context.publishProfile() },
+            { await context.pruneLogs() },
+            { await context.pruneStore() },
+            { await context.copier?.run(under: context.monitor) },
+            { await context.checkStoreHealth() },
+            { await Notifier(context).run(listeningTo: context.notifierWakeUp) },
+            { await context.compat.watchPings(under: context.monitor) },
+            { await context.catchUpWindows() },
+            { await context.spans?.run(under: context.monitor) },
+            { await PodController(context).run() },
         ]
     }
 }
 
-extension NodeParts {
-    var follower: ListFollower {
-        ListFollower(
+extension NodeContext {
+    var follower: JobListFollower {
+        JobListFollower(
             replica: replica,
             feed: feed,
-            holder: dispatcher,
+            consumer: dispatcher,
             me: settings.member.name,
             log: log
         )
     }
 
     var watch: StoreWatch {
-        let parts = self
+        let context = self
         return StoreWatch(
             store: store,
             tailer: tailer,
             replica: replica,
             isTailer: {
                 TailerChoice.includes(
-                    parts.settings.member.name,
-                    among: parts.gossip.members.filter { $0.state == .alive }.map(\.name)
+                    context.settings.member.name,
+                    among: context.gossip.members.filter { $0.state == .alive }.map(\.name)
                 )
             }
-        ) { news in
-            switch news {
-            case .triggers: parts.triggerWatch.refresh()
-            case .kills: await parts.sessions.hurry()
-            case .stale(let isStale): await parts.noteStale(isStale)
+        ) { update in
+            switch update {
+            case .triggers: context.triggerWatch.refresh()
+            case .kills: await context.sessions.renewNow()
+            case .stale(let isStale): await context.recordStale(isStale)
             }
         }
     }
@@ -152,27 +152,27 @@ extension NodeParts {
     func routeEvents() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
-            group.addTask { await noteTask.run { await noteSession($0) } }
+            group.addTask { await saveSessionTask.run { await saveSession($0) } }
             group.addTask { await listTask.run { _ = await tailer.catchUp() } }
             // Most consumers run on the loop.
-            await loop.run { for await item in eventQueue { await carry(item) } }
+            await loop.run { for await item in eventQueue { await route(item) } }
             triggerWatch.end()
-            noteTask.end()
+            saveSessionTask.end()
             listTask.end()
         }
     }
 
-    private func carry(_ news: NodeEvent) async {
-        switch news {
-        case .gossip(let news): await carry(news)
+    private func route(_ update: NodeEvent) async {
+        switch update {
+        case .gossip(let update): await route(update)
         case .apps:
-            await tellTags()
-            await enter(gossip.members)
-        case .post: await wakeNotifier()
+            await publishTags()
+            await updateCandidates(gossip.members)
+        case .failuresPosted: await wakeNotifier()
         case .timersEnded(let job, let hint):
-            await dispatcher.timers(.recorded(job))
+            await dispatcher.handleTimers(.recorded(job))
             if let hint { await gossip.send(.timers(hint), to: nil) }
-        case .session(let news): await carry(news)
+        case .session(let update): await route(update)
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
             await dispatcher.adopt(orders)
@@ -180,16 +180,16 @@ extension NodeParts {
         case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.report(let report)):
             counters.record(report.state)
-            copier?.ended(report)
-            mailings.ended(report)
-            await broker.ended(report.run)
-            await dispatcher.ended(report)
-        case .dispatcher(let news): await carry(news)
+            copier?.recordEnd(report)
+            mailings.recordEnd(report)
+            await broker.runEnded(report.run)
+            await dispatcher.recordEnd(report)
+        case .dispatcher(let update): await route(update)
         }
     }
 
-    private func carry(_ news: Dispatcher.Update) async {
-        switch news {
+    private func route(_ update: Dispatcher.Update) async {
+        switch update {
         case .settle(let notes):
             await gossip.send(
                 .settled(notes.map { SettledShard(shard: $0.shard, through: $0.through) }),
@@ -200,7 +200,7 @@ extension NodeParts {
                 .passed(notes.map { SettledShard(shard: $0.shard, through: $0.through) }),
                 to: nil
             )
-        case .place(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
+        case .placement(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
         case .finish(let item): await completions.add(item)
         case .triggered:
             triggerWatch.refresh()
@@ -213,39 +213,39 @@ extension NodeParts {
         }
     }
 
-    private func carry(_ news: GossipUpdate) async {
-        switch news {
-        case .members(let members): await enter(members)
+    private func route(_ update: GossipUpdate) async {
+        switch update {
+        case .members(let members): await updateCandidates(members)
         case .signal(.kill(let order), from: _):
             await runner.kill(order)
         case .signal(.settled(let shards), from: _):
-            await dispatcher.settled(
+            await dispatcher.recordSettled(
                 shards.map { SettledNote(shard: $0.shard, through: $0.through) }
             )
         case .signal(.passed(let shards), from: let name):
-            await dispatcher.passed(
+            await dispatcher.recordPassed(
                 shards.map { SettledNote(shard: $0.shard, through: $0.through) },
                 by: name
             )
-        case .signal(.ran(let lastNodes), from: _): await dispatcher.ran(lastNodes)
+        case .signal(.ran(let lastNodes), from: _): await dispatcher.recordLastNodes(lastNodes)
         case .signal(.triggers, from: _): triggerWatch.refresh()
         case .signal(.notifier, from: _): notifierWakeUp.signal()
-        case .signal(.timers(let hint), from: _): await dispatcher.timers(.hint(hint))
+        case .signal(.timers(let hint), from: _): await dispatcher.handleTimers(.hint(hint))
         }
     }
 
     private func watchTriggers() async {
-        await triggerWatch.run(asking: store, on: loop, log: log) {
-            await dispatcher.triggers($0, waiting: $1)
+        await triggerWatch.run(polling: store, on: loop, log: log) {
+            await dispatcher.updateTriggers($0, waiting: $1)
         }
     }
 
-    private func carry(_ news: SessionManager.Update) async {
-        switch news {
+    private func route(_ update: SessionManager.Update) async {
+        switch update {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))
-            await dispatcher.trusted(session, until: until)
-            if let session { noteTask.request(session) }
+            await dispatcher.updateTrust(session, until: until)
+            if let session { saveSessionTask.request(session) }
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
         case .tookOver(let lost):

@@ -43,13 +43,13 @@ package enum NodeCommand {
     )
 
     /// Runs the program, and returns its exit code.
-    package static func main(_ words: [String]) async -> Int32 {
+    package static func main(_ arguments: [String]) async -> Int32 {
         // This command is internal, so it is not in the table.
-        if words == [SQLProcess.word] { return await SQLProcess.run() }
-        return await MemberProgram.node.main(words, table: table) { invocation in
+        if arguments == [SQLProcess.word] { return await SQLProcess.run() }
+        return await MemberProgram.node.main(arguments, table: table) { invocation in
             switch invocation.path.first {
             case "join": try await JoinCommand.run(invocation, as: .node)
-            case RunnerCommand.word: try await RunnerCommand.run(invocation)
+            case RunnerCommand.name: try await RunnerCommand.run(invocation)
             case "doctor":
                 await LocalDoctor.run(invocation, as: .node) {
                     try settings($0, MemberOptions($0)).member
@@ -147,12 +147,12 @@ package enum NodeCommand {
         return try Collector(endpoint: endpoint, headerLines: lines ?? "", from: path)
     }
 
-    private static func tags(_ words: [String]) throws(MemberError) -> [String: String] {
+    private static func tags(_ arguments: [String]) throws(MemberError) -> [String: String] {
         var tags: [String: String] = [:]
-        for word in words {
-            let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            guard parts.count == 2, !parts[0].isEmpty, word.utf8.count <= 256 else {
-                throw MemberError("--tag is \"\(word)\". Write KEY=VALUE, as in disk=ssd")
+        for argument in arguments {
+            let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            guard parts.count == 2, !parts[0].isEmpty, argument.utf8.count <= 256 else {
+                throw MemberError("--tag is \"\(argument)\". Write KEY=VALUE, as in disk=ssd")
             }
             tags[String(parts[0])] = String(parts[1])
         }

@@ -21,7 +21,7 @@ extension SimulatedNode {
         feed(batch.records)
     }
 
-    /// Hands records to the scheduler, as `ListFollower` does.
+    /// Hands records to the scheduler, as `JobListFollower` does.
     private func feed(_ records: [ObjectRecord]) {
         let (entries, removed) = know(records)
         // The scheduler hears of it a moment after the copy has it.
@@ -32,8 +32,8 @@ extension SimulatedNode {
         }
     }
 
-    /// Hands over the whole copy, as `ListLoader` does: what it says counts, also if that is older
-    /// than what is known, and jobs that are not in it are gone.
+    /// Hands over the whole copy, as `JobListLoader` does: what it says counts, also if that is
+    /// older than what is known, and jobs that are not in it are gone.
     func loadAll() {
         known = [:]
         let records = disk.records.values.sorted { $0.key < $1.key }
@@ -195,7 +195,7 @@ extension SimulatedNode {
             }
         }
         if pulse.triggers != lastPulse?.triggers { watchTriggers(.changed) }
-        if let lastPulse, pulse.kills != lastPulse.kills { handle(.hurry) }
+        if let lastPulse, pulse.kills != lastPulse.kills { handle(.renewNow) }
         lastPulse = pulse
     }
 
@@ -203,12 +203,12 @@ extension SimulatedNode {
     private func watchTriggers(_ event: TriggerMachine.Event) {
         for action in triggerWatch.handle(event, at: monotonic) {
             switch action {
-            case .ask:
+            case .fetch:
                 ask(.triggers) { [unowned self] reply in
                     guard case .triggers(let outlook) = reply else { return watchTriggers(.failed) }
-                    watchTriggers(.answered(outlook))
+                    watchTriggers(.fetched(outlook))
                 }
-            case .list(let triggers, let waiting):
+            case .publish(let triggers, let waiting):
                 world.triggerWaits.heard(of: triggers)
                 waitingStarts = waiting
                 handle(.triggers(triggers, waiting: waiting))

@@ -10,16 +10,16 @@ internal import Vocabulary
 
 extension SimulatedNode {
     func hear(_ event: SchedulerEvent) {
-        handle(.heard(event))
+        handle(.scheduler(event))
     }
 
     func handle(_ event: DispatchMachine.Event) {
         dispatch.slots = world.setup.slots
         for action in dispatch.handle(event, at: moment) {
             switch action {
-            case .define(let id, let uids):
+            case .loadDefinitions(let id, let uids):
                 world.after(0, on: self, "define") { [unowned self] in
-                    handle(.defined(id, definitions(of: uids)))
+                    handle(.definitionsLoaded(id, definitions(of: uids)))
                 }
             case .claim(let id, let items, let session): claim(id, items, session)
             case .start(let order): start(order, digest: order.grant.digest)
@@ -34,7 +34,7 @@ extension SimulatedNode {
             case .readLastNodes(let uids): readLastNodes(uids)
             case .settle(let notes): tell(.settled(notes))
             case .pass(let notes): tell(.passed(notes, by: name))
-            case .place(let lastNodes): tell(.ran(lastNodes))
+            case .placement(let lastNodes): tell(.ran(lastNodes))
             case .wake(let instant): wake(at: instant)
             case .refresh: catchUp()
             case .timers(let action): perform(action)

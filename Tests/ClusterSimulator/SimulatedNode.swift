@@ -15,7 +15,7 @@ internal import Vocabulary
 ///
 /// The cores are the product's own, `DispatchMachine` among them. What is written here once more is
 /// what `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and
-/// `ListFollower` do around them: they are actors on real clocks and sockets, and too thin to be
+/// `JobListFollower` do around them: they are actors on real clocks and sockets, and too thin to be
 /// cut in two.
 final class SimulatedNode {
     /// What outlives the process.

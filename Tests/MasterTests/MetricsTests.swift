@@ -100,11 +100,11 @@ struct `A scrape` {
         )
         let runs = try await TestRuns(yard)
         let grant = try #require(try await runs.start(try await yard.make("load")).first)
-        let well = samples(await NodeMetrics.text(of: node.parts))
+        let well = samples(await NodeMetrics.text(of: node.context))
         #expect(well["rota_store_up"] == "1" && well["rota_ends_late"] == "0")
         #expect(well["rota_session_lost"] == "1", "it has not opened one")
         proxy.isMute = true
-        let delivering = Task { await node.parts.completions.run() }
+        let delivering = Task { await node.context.completions.run() }
         let end = Completion(
             run: grant.run,
             fence: grant.fence,
@@ -113,10 +113,10 @@ struct `A scrape` {
             ending: .unexplained,
             retryDelay: .zero
         )
-        await node.parts.completions.add(.init(session: runs.session, completion: end))
-        #expect(samples(await NodeMetrics.text(of: node.parts))["rota_store_up"] == "0")
+        await node.context.completions.add(.init(session: runs.session, completion: end))
+        #expect(samples(await NodeMetrics.text(of: node.context))["rota_store_up"] == "0")
         try await requireEventually {
-            samples(await NodeMetrics.text(of: node.parts))["rota_ends_late"] == "1"
+            samples(await NodeMetrics.text(of: node.context))["rota_ends_late"] == "1"
         }
         proxy.isMute = false
         proxy.cut()

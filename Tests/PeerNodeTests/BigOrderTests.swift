@@ -36,14 +36,14 @@ final class BigOrderTests: Sendable {
         )
     }
 
-    private func link(ordering orders: [RunOrder]) async -> RunnerLink {
-        let link = RunnerLink(
+    private func link(ordering orders: [RunOrder]) async -> RunnerConnection {
+        let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
             launch: { _ in nil },
-            tell: { [self] news in
+            notify: { [self] news in
                 if case .report(let report) = news { reports.withLock { $0.append(report) } }
             }
         )

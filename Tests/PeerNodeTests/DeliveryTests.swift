@@ -30,15 +30,15 @@ final class `A delivery to the runner`: Sendable {
 
     deinit { loop.stop() }
 
-    private func link(patience: Duration = .seconds(5)) -> RunnerLink {
-        RunnerLink(
+    private func link(patience: Duration = .seconds(5)) -> RunnerConnection {
+        RunnerConnection(
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
-            patience: patience,
+            timeout: patience,
             launch: { _ in nil },
-            tell: { _ in }
+            notify: { _ in }
         )
     }
 
@@ -102,24 +102,24 @@ final class `A delivery to the runner`: Sendable {
 final class `The pulse of a runner`: Sendable {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")
-    private let link: RunnerLink
+    private let link: RunnerConnection
 
     init() throws {
         folder = try TestFolder()
-        link = RunnerLink(
+        link = RunnerConnection(
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
             launch: { _ in nil },
-            tell: { _ in }
+            notify: { _ in }
         )
     }
 
     deinit { loop.stop() }
 
     private func looksUntilSilent() async -> Int? {
-        for count in 1...100 where await link.look() { return count }
+        for count in 1...100 where await link.checkSilence() { return count }
         return nil
     }
 
@@ -129,7 +129,7 @@ final class `The pulse of a runner`: Sendable {
         #expect(await looksUntilSilent() == 26)
         try await requireEventually { runner.questions.count == 1 }
         runner.say(.callback(runner.questions[0], isKnown: false))
-        try await requireEventually { await !link.look() }
+        try await requireEventually { await !link.checkSilence() }
         await link.close()
     }
 

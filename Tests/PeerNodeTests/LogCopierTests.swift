@@ -53,7 +53,7 @@ import Vocabulary
         let copier = copier()
         _ = try await print(40, for: copier)
         // Nobody listens there.
-        await copier.turn(to: neighbour(at: 1))
+        await copier.copyRound(to: neighbour(at: 1))
         #expect(reader.reads <= 8)
     }
 
@@ -68,15 +68,15 @@ import Vocabulary
         }
         let copier = copier()
         let orders = try await print(40, for: copier)
-        await copier.turn(to: neighbour(at: server.port))
+        await copier.copyRound(to: neighbour(at: server.port))
         #expect(queries.withLock { $0 } == Array(repeating: "90", count: 40))
         let before = reader.reads
-        await copier.turn(to: neighbour(at: server.port))
+        await copier.copyRound(to: neighbour(at: server.port))
         #expect(reader.reads == before)
         let more = LogLine(stream: .out, at: .epoch, text: [0x62])
         _ = try await reader.logs.append([more], to: orders[7].grant.run)
         try await reader.logs.close(orders[9].grant.run)
-        await copier.turn(to: neighbour(at: server.port))
+        await copier.copyRound(to: neighbour(at: server.port))
         #expect(queries.withLock { $0.count } == 42)
         // What grew is read once more, to see that there is no more of it.
         #expect(reader.reads <= before + 3)
@@ -103,8 +103,8 @@ import Vocabulary
             try await reader.logs.close(order.grant.run)
         }
         // Nobody listens there, so all are left for the next turn.
-        await copier.turn(to: neighbour(at: 1))
-        for _ in 1...2 { await copier.turn(to: neighbour(at: server.port)) }
+        await copier.copyRound(to: neighbour(at: 1))
+        for _ in 1...2 { await copier.copyRound(to: neighbour(at: server.port)) }
         #expect(sizes.withLock { $0 } == expected)
         server.stop()
     }
@@ -131,7 +131,7 @@ import Vocabulary
         let shelf = try LogCopies(dataFolder: folder.path(""))
         var keep = Retention()
         keep.runs = 1
-        try await shelf.take(
+        try await shelf.store(
             ["R1", "R2"].map { WholeLog(LogBatch(), of: RunID($0), job: UID("a"), keep: keep) }
         )
         #expect(try await shelf.prune(at: SystemClock.wall) == 0)
@@ -151,7 +151,7 @@ import Vocabulary
             missing: 0..<0
         )
         for (index, job) in ["quiet", "loud", "loud", "loud"].enumerated() {
-            _ = try await shelf.take(
+            _ = try await shelf.store(
                 page,
                 from: 0,
                 of: RunID("R\(index)"),
@@ -198,9 +198,9 @@ import Vocabulary
         let run = order.grant.run
         try await reader.logs.open(run, job: order.grant.key.job, keep: order.spec.keep)
         copier.track(order)
-        await copier.turn(to: neighbour(at: server.port))
+        await copier.copyRound(to: neighbour(at: server.port))
         try await reader.logs.close(run)
-        await copier.turn(to: neighbour(at: server.port))
+        await copier.copyRound(to: neighbour(at: server.port))
         #expect(asked.withLock { $0 } == 0 && reader.reads == 0)
         server.stop()
     }
@@ -221,7 +221,7 @@ import Vocabulary
             var keep = Retention()
             keep.age = .seconds(seconds)
             let run = RunID("01RUN\(name)")
-            #expect(try await shelf.take(page, from: 0, of: run, job: UID(name), keep: keep) == 2)
+            #expect(try await shelf.store(page, from: 0, of: run, job: UID(name), keep: keep) == 2)
         }
         let now = SystemClock.wall
         #expect(try await shelf.prune(at: now.advanced(by: .seconds(30))) == 0)

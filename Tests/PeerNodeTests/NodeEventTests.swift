@@ -26,7 +26,7 @@ import Vocabulary
     }
 
     /// All parts of a node, which asks `store` instead of its own; `runner`: another one.
-    private func parts(runner: RunnerLink? = nil) async throws -> NodeParts {
+    private func parts(runner: RunnerConnection? = nil) async throws -> NodeContext {
         let name = NodeName("n1")
         try FileStore.makeFolder(folder)
         let member = MemberSettings(
@@ -36,7 +36,7 @@ import Vocabulary
             keyRing: KeyRing(keyless: "test")
         )
         let log = DaemonLog(name: "test", lowest: .error)
-        var parts = try await NodeParts.make(
+        var parts = try await NodeContext.make(
             NodeSettings(member),
             server: MemberServer(member, log: log),
             log: log
@@ -47,7 +47,7 @@ import Vocabulary
     }
 
     /// Carries news while `work` is done.
-    private func carrying(_ work: (NodeParts) async throws -> Void) async throws {
+    private func carrying(_ work: (NodeContext) async throws -> Void) async throws {
         let parts = try await parts()
         let carrying = Task { await parts.routeEvents() }
         defer {
@@ -61,7 +61,7 @@ import Vocabulary
         parts.loop.stop()
     }
 
-    private func trust(_ parts: NodeParts, for time: Duration) {
+    private func trust(_ parts: NodeContext, for time: Duration) {
         let until = SystemClock.monotonic.advanced(by: time)
         parts.eventQueue.post(.session(.trusted(session, until: until)))
     }
@@ -111,7 +111,7 @@ import Vocabulary
         defer { parts.loop.stop() }
         let order = RunOrder.order(.shell(ShellTask(command: "true")))
         await parts.dispatcher.adopt([order])
-        await parts.dispatcher.ended(RunReport(order.grant, .succeeded, nil, .unexplained))
+        await parts.dispatcher.recordEnd(RunReport(order.grant, .succeeded, nil, .unexplained))
         try await requireEventually { await parts.dispatcher.status.openRuns == 0 }
         #expect(await parts.completions.has(order.grant.run))
     }
@@ -120,7 +120,7 @@ import Vocabulary
         let loop = EventLoop(name: "test")
         let launches = Mutex(0)
         let parts = try await parts(
-            runner: RunnerLink(
+            runner: RunnerConnection(
                 loop: loop,
                 dataFolder: folder,
                 address: "127.0.0.1:9",
@@ -129,11 +129,11 @@ import Vocabulary
                     launches.withLock { $0 += 1 }
                     throw SystemError(code: 13, while: "start a runner")
                 },
-                tell: { _ in }
+                notify: { _ in }
             )
         )
         let server = try await MemberServer(parts.settings.member, log: parts.log)
-        let node = Node(parts: parts, server: server)
+        let node = Node(context: parts, server: server)
         let (stopping, stop) = AsyncStream.makeStream(of: Void.self)
         let hasEnded = Mutex(false)
         let running = Task {

@@ -14,10 +14,10 @@ import Vocabulary
         seconds.filter { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             adoptionPolicy.beginRound(isDraining: isDraining, at: now)
-            guard adoptionPolicy.takes(pod, at: now, Instant(unixSeconds: second)) else {
+            guard adoptionPolicy.shouldAdopt(pod, at: now, Instant(unixSeconds: second)) else {
                 return false
             }
-            adoptionPolicy.took(pod, as: run, at: now)
+            adoptionPolicy.recordAdoption(pod, as: run, at: now)
             return true
         }
     }
@@ -40,7 +40,7 @@ import Vocabulary
 
     @Test mutating func `hands Pods on after three silent probes in a row`() {
         let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
-            adoptionPolicy.probed(silent: [cluster])
+            adoptionPolicy.recordProbe(silent: [cluster])
             return adoptionPolicy.shouldHandOver(of: run, in: "prod")
         }
         #expect(options == [false, false, false, false, false, true, false])

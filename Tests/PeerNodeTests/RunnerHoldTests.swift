@@ -17,19 +17,19 @@ final class RunnerHoldTests {
     private let trust = SessionTrust.inAnHour
     private let path: String
     private let runner: RunnerFixture
-    private let link: RunnerLink
+    private let link: RunnerConnection
 
     init() async throws {
         folder = try TestFolder()
         path = folder.path("1.hold")
         runner = try await RunnerFixture(folder: folder.path("node"))
-        link = RunnerLink(
+        link = RunnerConnection(
             loop: loop,
             dataFolder: folder.path("node"),
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
             launch: { _ in nil },
-            tell: { _ in }
+            notify: { _ in }
         )
         await link.open()
         await link.hold(path)
@@ -87,7 +87,7 @@ final class RunnerHoldTests {
     }
 
     @Test func `a recorded end delays no takeover`() async throws {
-        try await link.recorded(runToItsEnd())
+        try await link.acknowledge(runToItsEnd())
         try await requireEventually { runner.world.journal.isEmpty }
         #expect(try await termWithoutNode().hasPassed(at: SystemClock.monotonic))
     }

@@ -15,13 +15,13 @@ import Vocabulary
         var host = RunnerHost()
         host.rulePath = try folder.write("serve shop bank", to: "rule")
         let watch = TenantWatch(host)
-        #expect(watch.served.tagValue == "bank,shop" && !watch.look())
+        #expect(watch.served.tagValue == "bank,shop" && !watch.refresh())
         try folder.write("serv shop", to: "rule")
-        #expect(!watch.look() && watch.served.tagValue == "bank,shop")
+        #expect(!watch.refresh() && watch.served.tagValue == "bank,shop")
         try folder.write("", to: "rule")
-        #expect(!watch.look() && watch.served.tagValue == "bank,shop")
+        #expect(!watch.refresh() && watch.served.tagValue == "bank,shop")
         try folder.write("user backup", to: "rule")
-        #expect(watch.look() && watch.served == .all)
+        #expect(watch.refresh() && watch.served == .all)
     }
 
     @Test func `choose who sends a message, each try beginning with the next`() {
@@ -48,12 +48,12 @@ import Vocabulary
             at: .epoch
         )
         #expect(
-            DeliveryRelay.carriers(of: message, among: members).map(\.name.text) == ["n2", "n4"]
+            DeliveryRelay.relayNodes(of: message, among: members).map(\.name.text) == ["n2", "n4"]
         )
         message.tries = 3
         #expect(
-            DeliveryRelay.carriers(of: message, among: members).map(\.name.text) == ["n4", "n2"]
+            DeliveryRelay.relayNodes(of: message, among: members).map(\.name.text) == ["n4", "n2"]
         )
-        #expect(DeliveryRelay.carriers(of: message, among: [members[1]]).isEmpty)
+        #expect(DeliveryRelay.relayNodes(of: message, among: [members[1]]).isEmpty)
     }
 }

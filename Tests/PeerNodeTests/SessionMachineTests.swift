@@ -130,7 +130,7 @@ import Vocabulary
             for case .wake(let instant) in actions { wakes.append(instant) }
         }
         for count in 1...50 {
-            take(machine.handle(.hurry, at: .boot + .milliseconds(100 + count)))
+            take(machine.handle(.renewNow, at: .boot + .milliseconds(100 + count)))
         }
         // Whatever was asked for comes, and asks for the next.
         for second in 1...60 {

@@ -53,7 +53,7 @@ private final class Surroundings: Sendable {
         for status in [nil, 503, 200] {
             world.answer.withLock { $0 = status.map { ($0, "") } }
             #expect(await exporter.flush() == (status == 200))
-            #expect((exporter.trouble == nil) == (status == 200))
+            #expect((exporter.failure == nil) == (status == 200))
         }
         #expect(exporter.counts == SpanExporter.Counts(sent: 501))
         #expect(world.reads.withLock { $0 } == 501)
@@ -74,7 +74,7 @@ private final class Surroundings: Sendable {
         world.answer.withLock { $0 = (status, body) }
         #expect(await exporter.flush())
         #expect(exporter.counts == SpanExporter.Counts(sent: sent, dropped: 2 - sent))
-        #expect(exporter.trouble?.hasSuffix("\(status) \(body)") == (sent < 2 ? true : nil))
+        #expect(exporter.failure?.hasSuffix("\(status) \(body)") == (sent < 2 ? true : nil))
     }
 
     @Test func `holds no more than its limit`() {

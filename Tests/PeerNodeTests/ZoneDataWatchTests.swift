@@ -28,11 +28,11 @@ import Vocabulary
 
     @Test func `a zone that is missing is told of once, and looked for now and then`() {
         var watch = MissingZoneWatch()
-        #expect(watch.news(among: ["US/Pacific", "GB"]) == ["GB", "US/Pacific"])
-        #expect(watch.news(among: ["US/Pacific"]).isEmpty)
-        #expect(watch.news(among: ["GB", "US/Pacific"]) == ["GB"])
+        #expect(watch.newlyMissing(among: ["US/Pacific", "GB"]) == ["GB", "US/Pacific"])
+        #expect(watch.newlyMissing(among: ["US/Pacific"]).isEmpty)
+        #expect(watch.newlyMissing(among: ["GB", "US/Pacific"]) == ["GB"])
         let looks = [0, 5, 10, 19, 20].map { second in
-            watch.isTimeToLook(at: MonotonicInstant(sinceBoot: .seconds(second)))
+            watch.isCheckDue(at: MonotonicInstant(sinceBoot: .seconds(second)))
         }
         #expect(looks == [true, false, true, false, true])
     }

@@ -25,7 +25,7 @@ struct AgentEditor {
             tailer: StoreTailer(store: store, list: replica),
             replica: replica,
             isTailer: isTailer,
-            tell: { _ in }
+            notify: { _ in }
         )
     }
 

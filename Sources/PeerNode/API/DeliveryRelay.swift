@@ -25,13 +25,13 @@ struct DeliveryRelay: Sendable {
 
     private static let path = "/v1/member/deliveries"
     /// The request timeout, which is longer than a node waits for its runner.
-    private static let patience = Duration.seconds(45)
+    private static let timeout = Duration.seconds(45)
 
-    let node: NodeParts
+    let node: NodeContext
 
     /// Returns the nodes that can send `message`, rotated so that each attempt begins with the
     /// next.
-    static func carriers(of message: Message, among members: [Member]) -> [Member] {
+    static func relayNodes(of message: Message, among members: [Member]) -> [Member] {
         let serving = members.filter {
             $0.role == .node && $0.state == .alive && !$0.httpAddress.isEmpty
                 && ServedTenants(tags: $0.tags).contains(message.tenant)
@@ -40,7 +40,7 @@ struct DeliveryRelay: Sendable {
         return Array(serving[first...] + serving[..<first])
     }
 
-    /// Asks the first three of `carriers` in turn, until one has made the attempt or may have.
+    /// Asks the first three of `relayNodes` in turn, until one has made the attempt or may have.
     ///
     /// A carrier's host fault is not attributed to this node, since another notifier would use the
     /// same carriers.
@@ -48,13 +48,13 @@ struct DeliveryRelay: Sendable {
     /// - Returns: `nil` if none of them accepts deliveries, so that nothing was sent.
     static func offer(
         _ delivery: Delivery,
-        to carriers: [Member],
-        by ask: (Member) async -> Reply
+        to relayNodes: [Member],
+        by send: (Member) async -> Reply
     ) async -> Attempt? {
         var failure: Attempt?
-        for carrier in carriers.prefix(3) {
-            if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
-            switch await ask(carrier) {
+        for relayNode in relayNodes.prefix(3) {
+            if let expiry = delivery.expiredAttempt(at: SystemClock.monotonic) { return expiry }
+            switch await send(relayNode) {
             case .tooOld: continue
             case .declined(let attempt): failure = attempt
             case .tried(var attempt):
@@ -69,43 +69,43 @@ struct DeliveryRelay: Sendable {
 
     /// Forwards `delivery` and returns the outcome; `nil` if no other node can take it, so nothing
     /// was sent.
-    func pass(_ delivery: Delivery) async -> Attempt? {
+    func forward(_ delivery: Delivery) async -> Attempt? {
         let others = node.members.filter { $0.name != node.name }
-        return await Self.offer(delivery, to: Self.carriers(of: delivery.message, among: others)) {
-            await ask($0, for: delivery)
+        return await Self.offer(delivery, to: Self.relayNodes(of: delivery.message, among: others)) {
+            await send($0, for: delivery)
         }
     }
 
-    private func ask(_ carrier: Member, for delivery: Delivery) async -> Reply {
+    private func send(_ relayNode: Member, for delivery: Delivery) async -> Reply {
         let value = delivery.value(leavingAt: SystemClock.monotonic)
         // The delivery holds the channel's secrets, and members may use plain HTTP.
-        let sealed = node.vault.seal(JSON.bytes(value), for: Self.path)
-        let task = "\(carrier.name) serves this tenant and was to send it"
+        let encrypted = node.vault.seal(JSON.bytes(value), for: Self.path)
+        let context = "\(relayNode.name) serves this tenant and was to send it"
         do throws(HTTPClientError) {
-            let answer = try await node.client.send(
+            let response = try await node.client.send(
                 "POST",
                 Self.path,
-                to: carrier.httpAddress,
-                body: .string(sealed),
-                within: Self.patience
+                to: relayNode.httpAddress,
+                body: .string(encrypted),
+                within: Self.timeout
             )
-            return switch answer.status {
-            case 200: .tried(Attempt(JSON.parseIfValid(answer.body) ?? .null))
-            case 413: .tried(Attempt(.refused, "\(task), but it is too large to be passed on"))
+            return switch response.status {
+            case 200: .tried(Attempt(JSON.parseIfValid(response.body) ?? .null))
+            case 413: .tried(Attempt(.refused, "\(context), but it is too large to be passed on"))
             case 404: .tooOld
-            case let status: .declined(Attempt(.later, "\(task), but answers HTTP \(status)"))
+            case let status: .declined(Attempt(.later, "\(context), but answers HTTP \(status)"))
             }
         } catch {
             return error.kind.isBeforeSending
-                ? .declined(Attempt(.later, "\(task), but cannot be reached"))
-                : .tried(Attempt(.unknown, "\(task), and has not answered"))
+                ? .declined(Attempt(.later, "\(context), but cannot be reached"))
+                : .tried(Attempt(.unknown, "\(context), and has not answered"))
         }
     }
 
     var route: Route {
         Route("POST", Self.path, .cluster, body: .bytes) { call async throws(Problem) in
-            guard let sealed = ifValid({ try JSON.parse(call.request.body).string }),
-                let bytes = node.vault.open(sealed, for: Self.path),
+            guard let encrypted = ifValid({ try JSON.parse(call.request.body).string }),
+                let bytes = node.vault.open(encrypted, for: Self.path),
                 let value = ifValid({ try JSON.parse(bytes, limit: bytes.count) }),
                 let delivery = Delivery(value, arrivingAt: SystemClock.monotonic)
             else { throw Refusals.nodes.deliveryInvalid() }

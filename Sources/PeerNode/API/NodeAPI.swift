@@ -14,7 +14,7 @@ internal import Vocabulary
 
 /// The routes of a node.
 struct NodeAPI: Sendable {
-    let node: NodeParts
+    let node: NodeContext
 
     func router(identify: @escaping Router.Identify) -> Router {
         Router(
@@ -30,7 +30,7 @@ struct NodeAPI: Sendable {
 
     private var routes: [Route] {
         let shared =
-            [.health, .readiness(checks), node.events.route] + LogRoutes(node.origin).routes
+            [.health, .readiness(checks), node.events.route] + LogRoutes(node.logProxy).routes
         let timers = TimerRoutes(
             node.operations,
             at: node.settings.member.name,
@@ -55,7 +55,7 @@ struct NodeAPI: Sendable {
     private var memberRoutes: [Route] {
         [
             MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
-            node.doctor.route { await node.findings() },
+            node.doctor.route { await node.checkResults() },
             Route("GET", "/v1/member/runs/{id}/log", .cluster) { call async throws(Problem) in
                 try await log(call, node.logs)
             },
@@ -67,19 +67,19 @@ struct NodeAPI: Sendable {
                 try await facts(call, node.logs)
             },
             Route("GET", "/v1/copies/{id}/facts", .cluster) { call async throws(Problem) in
-                try await facts(call, node.shared)
+                try await facts(call, node.sharedLogs)
             },
             Route("GET", "/v1/copies/{id}/log", .cluster) { call async throws(Problem) in
-                try await log(call, node.shared)
+                try await log(call, node.sharedLogs)
             },
             Route("GET", "/v1/copies/{id}/log:search", .cluster) { call async throws(Problem) in
-                try await search(call, node.shared)
+                try await search(call, node.sharedLogs)
             },
             Route("POST", "/v1/copies/{id}", .cluster, body: .bytes) { call async throws(Problem) in
-                try await takeCopy(call)
+                try await storeCopy(call)
             },
             Route("POST", "/v1/copies", .cluster, body: .bytes) { call async throws(Problem) in
-                try await takeWholeCopies(call)
+                try await storeWholeCopies(call)
             },
             node.restoredLogs.route,
             DeliveryRelay(node: node).route,
@@ -90,7 +90,7 @@ struct NodeAPI: Sendable {
     /// loaded.
     private func checks() async throws(Problem) -> [String] {
         let checks = await node.checks()
-        let failing = checks.filter { !$0.isGood }.map(\.name)
+        let failing = checks.filter { !$0.isPassing }.map(\.name)
         guard failing.isEmpty else {
             throw Refusals.nodes.notReady(failing)
         }
@@ -162,7 +162,7 @@ struct NodeAPI: Sendable {
 
     /// Searches a log for a string; the calling master has already validated the query.
     private func search(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
-        let question = LogSearchOptions(
+        let query = LogSearchOptions(
             text: call.request.parameter("q") ?? "",
             letters: call.request.parameter("letters") == "any" ? .anyCase : .exact,
             limit: try call.number("limit", default: 200, in: LogSearchOptions.limits)
@@ -170,7 +170,7 @@ struct NodeAPI: Sendable {
         let run = RunID(call.capture("id"))
         let logs = await node.restoredLogs.reader(of: run) ?? logs
         do throws(LogError) {
-            let hits = try await logs.search(run, for: question.needle, limit: question.limit)
+            let hits = try await logs.search(run, for: query.needle, limit: query.limit)
             return .json(hits.value)
         } catch {
             throw Problem(error)
@@ -178,8 +178,8 @@ struct NodeAPI: Sendable {
     }
 
     /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
-    private func takeCopy(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
+    private func storeCopy(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard let copyStore = node.copies else { throw Refusals.nodes.noCopiesHere() }
         let offset = Int64(try call.number("from", default: 0, in: 0...Int.max))
         var keep = Retention()
         keep.logBytes = try call.number("bytes", default: 0, in: 0...Int.max)
@@ -192,7 +192,7 @@ struct NodeAPI: Sendable {
         let run = RunID(call.capture("id"))
         let end: Int64?
         do throws(LogError) {
-            end = try await shelf.take(page, from: offset, of: run, job: UID(job), keep: keep)
+            end = try await copyStore.store(page, from: offset, of: run, job: UID(job), keep: keep)
         } catch {
             throw Refusals.nodes.logsUnavailable("\(error)")
         }
@@ -201,12 +201,12 @@ struct NodeAPI: Sendable {
     }
 
     /// Stores a batch of a neighbour's short logs; the request is safe to repeat.
-    private func takeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
+    private func storeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard let copyStore = node.copies else { throw Refusals.nodes.noCopiesHere() }
         let items = try call.document()["logs"]?.array
         let logs = (items ?? []).compactMap { WholeLog($0) }
         guard logs.count == items?.count else { throw Refusals.nodes.logPageMalformed() }
-        do throws(LogError) { try await shelf.take(logs) } catch {
+        do throws(LogError) { try await copyStore.store(logs) } catch {
             throw Refusals.nodes.logsUnavailable("\(error)")
         }
         return .json([:])

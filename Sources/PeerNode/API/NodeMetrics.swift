@@ -10,7 +10,7 @@ internal import Vocabulary
 
 /// The node's metrics in the text format 0.0.4.
 enum NodeMetrics {
-    static func text(of node: NodeParts) async -> String {
+    static func text(of node: NodeContext) async -> String {
         let isStoreUp = await node.storeProbe.isUp(node.store)
         let status = await node.dispatcher.status
         let position = await node.replica.position()
@@ -25,9 +25,9 @@ enum NodeMetrics {
         page.addFailures(of: node.monitor)
         page.add(.sessionLost, while: await !node.dispatcher.isTrusted)
         page.add(.notifierWakes, count: node.notifierWakeUp.wakes)
-        await addRace(node, to: &page)
+        await addClaimMetrics(node, to: &page)
         page.add(.waitingCompletions, count: await node.completions.count)
-        page.add(.endsLate, while: await node.areEndsLate)
+        page.add(.endsLate, while: await node.areCompletionsLate)
         for (state, count) in node.memberCounts() { page.add(.members, count: count, state) }
         for (outcome, count) in node.counters.outcomes() {
             page.add(.endedRuns, count: count, outcome)
@@ -39,18 +39,18 @@ enum NodeMetrics {
         return page.text
     }
 
-    private static func addRace(_ node: NodeParts, to page: inout MetricsPage) async {
+    private static func addClaimMetrics(_ node: NodeContext, to page: inout MetricsPage) async {
         let scheduling = await node.dispatcher.scheduling
         let counts = await node.dispatcher.claimCounts
-        let doubts = node.health.doubts
+        let conditions = node.health.conditions
         page.add(.claims, count: counts.sent)
         page.add(.claimItems, count: counts.items)
-        page.add(.lostClaims, count: counts.taken)
+        page.add(.lostClaims, count: counts.lost)
         page.add(.due, count: scheduling.due)
         page.add(.catchingUp, count: scheduling.catchingUp)
         page.add(.stagger, scheduling.stagger.inSeconds)
-        page.add(.clockOff, while: doubts.isClockOff)
-        page.add(.diskFull, while: doubts.isDiskFull)
-        page.add(.stale, while: doubts.isStale)
+        page.add(.clockOff, while: conditions.isClockSkewed)
+        page.add(.diskFull, while: conditions.isDiskFull)
+        page.add(.stale, while: conditions.isStale)
     }
 }

@@ -25,21 +25,21 @@ final class LogCopier: Sendable {
     /// wire.
     private static let pageBytes = 32_768
     /// The most pages of one log sent per round, so that it does not starve the others.
-    private static let pagesPerTurn = 128
-    private static let parallel = 8
+    private static let pagesPerRound = 128
+    private static let concurrency = 8
     /// The limits for one batch of short logs, by count and by bytes of text.
     private static let batchLogs = 500
     private static let batchBytes: Int64 = 256 << 10
     /// The limits on logs resent after a restart: enough for some seconds of a burst, but little of
     /// a neighbour's space for copies.
-    private static let resumed = ClosedLog.Limits(
+    private static let resumeLimits = ClosedLog.Limits(
         age: .seconds(LogCopies.ageInSeconds),
         count: 5_000,
         bytes: 32 << 20
     )
 
-    private let list = Mutex(PendingCopies())
-    private let bell = Mailbox<Void>()
+    private let pending = Mutex(PendingCopies())
+    private let wakeUps = Mailbox<Void>()
     private let timerRuns = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let logs: any LogReader
@@ -73,33 +73,33 @@ final class LogCopier: Sendable {
     }
 
     private func add(_ run: RunID, job: UID, keep: Retention) {
-        let wasAsleep = list.withLock { list in
-            list.add(run, job: job, keep: keep)
-            return !exchange(&list.isAwake, with: true)
+        let wasAsleep = pending.withLock { pending in
+            pending.add(run, job: job, keep: keep)
+            return !exchange(&pending.isAwake, with: true)
         }
-        if wasAsleep { bell.post(()) }
+        if wasAsleep { wakeUps.post(()) }
     }
 
     /// Records that a run has ended, so its log will soon be complete.
-    func ended(_ report: RunReport) {
+    func recordEnd(_ report: RunReport) {
         if let keep = timerRuns.withLock({ $0.removeValue(forKey: report.run) }) {
             guard !report.isSilent else { return }
             add(report.run, job: report.key.job, keep: keep)
         }
-        ended(report.run)
+        recordEnd(report.run)
     }
 
-    func ended(_ run: RunID) {
-        list.withLock { $0.ended(run) }
+    func recordEnd(_ run: RunID) {
+        pending.withLock { $0.recordEnd(run) }
     }
 
     /// Queues the logs that this node's previous process may not have finished copying.
     private func resume() async {
         guard let file = logs as? SQLiteLogReader else { return }
         do throws(LogError) {
-            for closed in try await file.lastClosed(Self.resumed, at: SystemClock.wall) {
+            for closed in try await file.lastClosed(Self.resumeLimits, at: SystemClock.wall) {
                 add(closed.run, job: closed.job, keep: closed.keep)
-                ended(closed.run)
+                recordEnd(closed.run)
             }
         } catch {
             log.warning("copies.not-resumed", ["error": "\(error)"])
@@ -109,13 +109,13 @@ final class LogCopier: Sendable {
     /// Copies until the task is cancelled.
     func run(under monitor: ActivityMonitor) async {
         await resume()
-        for await _ in bell {
+        for await _ in wakeUps {
             repeat {
                 guard await Task.pause(for: Self.interval) else { return }
                 await monitor.attempt("log-copies", isSlow: true) {
-                    if let neighbour = neighbour() { await turn(to: neighbour) }
+                    if let neighbour = neighbour() { await copyRound(to: neighbour) }
                 }
-            } while list.withLock({ $0.staysAwake() })
+            } while pending.withLock({ $0.staysAwake() })
         }
     }
 
@@ -124,7 +124,7 @@ final class LogCopier: Sendable {
     /// This may overlap with a round of ``run(under:)``; a neighbour stores each line only once.
     func finish(within limit: Duration) async {
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await self.takeLastTurns() }
+            group.addTask { await self.runFinalRounds() }
             group.addTask { await Task.pause(for: limit) }
             await group.next()
             group.cancelAll()
@@ -134,17 +134,17 @@ final class LogCopier: Sendable {
     }
 
     private func countUncopied() async -> Int {
-        let runs = list.withLock { Array($0.copies.keys) }
-        guard !runs.isEmpty, let stands = await ifSuccessful({ try await logs.lengths(of: runs) })
+        let runs = pending.withLock { Array($0.copies.keys) }
+        guard !runs.isEmpty, let lengths = await ifSuccessful({ try await logs.lengths(of: runs) })
         else {
             return runs.count
         }
-        return grown(by: stands).count
+        return logsWithNewOutput(by: lengths).count
     }
 
-    private func takeLastTurns() async {
+    private func runFinalRounds() async {
         while !Task.isCancelled, let neighbour = neighbour() {
-            await turn(to: neighbour)
+            await copyRound(to: neighbour)
             if await countUncopied() == 0 { return }
             await Task.pause(for: .milliseconds(200))
         }
@@ -152,20 +152,20 @@ final class LogCopier: Sendable {
 
     /// Copies all output added since the last round; an unresponsive neighbour is not retried until
     /// the next.
-    func turn(to neighbour: Neighbour) async {
-        let due = list.withLock { $0.turn(to: neighbour.name) }
+    func copyRound(to neighbour: Neighbour) async {
+        let due = pending.withLock { $0.beginRound(to: neighbour.name) }
         guard !due.isEmpty,
-            let stands = await ifSuccessful({ try await logs.lengths(of: Array(due.keys)) }),
-            await copyShortLogs(among: due, stands, to: neighbour)
+            let lengths = await ifSuccessful({ try await logs.lengths(of: Array(due.keys)) }),
+            await copyShortLogs(among: due, lengths, to: neighbour)
         else { return }
-        var rest = grown(by: stands)[...]
+        var rest = logsWithNewOutput(by: lengths)[...]
         await withTaskGroup(of: Bool.self) { group in
-            for _ in 0..<Self.parallel {
+            for _ in 0..<Self.concurrency {
                 guard let (run, copy) = rest.popFirst() else { break }
                 group.addTask { await self.copy(run, copy, to: neighbour) }
             }
-            while let isAnswered = await group.next() {
-                if !isAnswered { rest = [] }
+            while let didRespond = await group.next() {
+                if !didRespond { rest = [] }
                 guard let (run, copy) = rest.popFirst() else { continue }
                 group.addTask { await self.copy(run, copy, to: neighbour) }
             }
@@ -177,11 +177,11 @@ final class LogCopier: Sendable {
     /// If it refuses a batch, as releases before 0.3.0 do, those logs are sent individually.
     private func copyShortLogs(
         among due: [RunID: PendingCopies.Copy],
-        _ stands: [RunID: LogLength],
+        _ lengths: [RunID: LogLength],
         to neighbour: Neighbour
     ) async -> Bool {
-        var rest = stands.filter { run, stand in
-            stand.isComplete && stand.end > 0 && stand.end <= WholeLog.byteLimit
+        var rest = lengths.filter { run, length in
+            length.isComplete && length.end > 0 && length.end <= WholeLog.byteLimit
                 && due[run]?.offset == 0
         }.sorted { $0.key < $1.key }[...]
         while !rest.isEmpty {
@@ -200,26 +200,26 @@ final class LogCopier: Sendable {
             }
             guard !batch.isEmpty else { continue }
             let body: Value = ["logs": .array(batch.map(\.value))]
-            guard let answer = await post(body, at: "/v1/copies", to: neighbour) else {
+            guard let response = await post(body, at: "/v1/copies", to: neighbour) else {
                 return false
             }
-            guard answer.status == 200 else { break }
+            guard response.status == 200 else { break }
             record(nil, neighbour)
-            list.withLock { for log in batch { $0.done(log.run) } }
+            pending.withLock { for log in batch { $0.remove(log.run) } }
         }
         return true
     }
 
     /// The logs that have something the neighbour does not.
-    private func grown(by stands: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)] {
-        list.withLock(\.copies).compactMap { run, copy in
-            guard let stand = stands[run] else { return nil }
-            if stand.isComplete, stand.end == 0 {
+    private func logsWithNewOutput(by lengths: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)] {
+        pending.withLock(\.copies).compactMap { run, copy in
+            guard let length = lengths[run] else { return nil }
+            if length.isComplete, length.end == 0 {
                 // Nothing was printed, so nothing is lost: most short runs cost no request.
-                list.withLock { $0.done(run) }
+                pending.withLock { $0.remove(run) }
                 return nil
             }
-            return stand.end > copy.offset || stand.isComplete ? (run, copy) : nil
+            return length.end > copy.offset || length.isComplete ? (run, copy) : nil
         }
     }
 
@@ -230,7 +230,7 @@ final class LogCopier: Sendable {
         to neighbour: Neighbour
     ) async -> Bool {
         var offset = copy.offset
-        for _ in 0..<Self.pagesPerTurn {
+        for _ in 0..<Self.pagesPerRound {
             guard
                 let page = await ifSuccessful({
                     try await logs.read(run, from: offset, limit: Self.pageBytes)
@@ -238,14 +238,14 @@ final class LogCopier: Sendable {
                 page.next > offset || page.isComplete
             else { return true }
             switch await send(page, from: offset, of: run, copy, to: neighbour) {
-            case .nothing: return false
-            case .refusal: return true
+            case .noResponse: return false
+            case .rejected: return true
             case .end(let end):
                 if page.isComplete, end >= page.end {
-                    list.withLock { $0.done(run) }
+                    pending.withLock { $0.remove(run) }
                     return true
                 }
-                list.withLock { $0.reached(end, of: run) }
+                pending.withLock { $0.recordOffset(end, of: run) }
                 guard end != offset else { return true }
                 offset = end
             }
@@ -253,11 +253,11 @@ final class LogCopier: Sendable {
         return true
     }
 
-    private enum Answer {
+    private enum SendResult {
         /// The offset at which the neighbour's copy ends.
         case end(Int64)
-        case refusal
-        case nothing
+        case rejected
+        case noResponse
     }
 
     private func send(
@@ -266,7 +266,7 @@ final class LogCopier: Sendable {
         of run: RunID,
         _ copy: PendingCopies.Copy,
         to neighbour: Neighbour
-    ) async -> Answer {
+    ) async -> SendResult {
         let keep = copy.keep
         let query = """
             from=\(offset)&bytes=\(max(0, keep.logBytes))\
@@ -274,11 +274,11 @@ final class LogCopier: Sendable {
             &job=\(PercentCoding.encode(copy.job.text))
             """
         let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
-        guard let answer = await post(page.value, at: path, to: neighbour) else { return .nothing }
-        let value = answer.status == 200 ? JSON.parseIfValid(answer.body) : nil
+        guard let response = await post(page.value, at: path, to: neighbour) else { return .noResponse }
+        let value = response.status == 200 ? JSON.parseIfValid(response.body) : nil
         guard let end = value?["end"]?.integer, end >= 0 else {
-            record("HTTP \(answer.status)", neighbour)
-            return .refusal
+            record("HTTP \(response.status)", neighbour)
+            return .rejected
         }
         record(nil, neighbour)
         return .end(end)
@@ -286,7 +286,7 @@ final class LogCopier: Sendable {
 
     private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPClientResponse?
     {
-        let answer = await ifSuccessful {
+        let response = await ifSuccessful {
             try await client.send(
                 "POST",
                 path,
@@ -295,17 +295,17 @@ final class LogCopier: Sendable {
                 within: .seconds(5)
             )
         }
-        if answer == nil { record("nothing", neighbour) }
-        return answer
+        if response == nil { record("nothing", neighbour) }
+        return response
     }
 
     /// Logs when a neighbour begins to fail, and when it accepts copies again.
     private func record(_ failure: String?, _ neighbour: Neighbour) {
-        let isNews = isFailing.withLock { isFailing in
+        let hasChanged = isFailing.withLock { isFailing in
             defer { isFailing = failure != nil }
             return isFailing != (failure != nil)
         }
-        guard isNews else { return }
+        guard hasChanged else { return }
         if let failure {
             log.warning("copies.refused", ["by": neighbour.name.text, "answer": failure])
         } else {

@@ -31,7 +31,7 @@ struct LogCopies: Sendable {
     /// `keep` is the job's log retention, which applies within the limits for copies.
     ///
     /// - Returns: `nil` if the page cannot be part of any log; nothing is stored then.
-    func take(
+    func store(
         _ page: LogPage,
         from offset: Int64,
         of run: RunID,
@@ -39,17 +39,17 @@ struct LogCopies: Sendable {
         keep options: Retention
     ) async throws(LogError) -> Int64? {
         guard let part = LogPart(page, from: offset) else { return nil }
-        return try await sink.copy(part, of: run, job: job, keep: Self.granting(options))
+        return try await sink.copy(part, of: run, job: job, keep: Self.clamped(options))
     }
 
     /// Adds short logs, in one commit.
-    func take(_ logs: [WholeLog]) async throws(LogError) {
+    func store(_ logs: [WholeLog]) async throws(LogError) {
         var logs = logs
-        for place in logs.indices { logs[place].keep = Self.granting(logs[place].keep) }
+        for index in logs.indices { logs[index].keep = Self.clamped(logs[index].keep) }
         try await sink.add(logs)
     }
 
-    private static func granting(_ options: Retention) -> Retention {
+    private static func clamped(_ options: Retention) -> Retention {
         var keep = Retention()
         keep.runs = .max
         keep.age = min(options.age, Self.age)

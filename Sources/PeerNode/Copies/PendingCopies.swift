@@ -11,13 +11,13 @@ struct PendingCopies: Equatable, Sendable {
         /// The offset up to which the neighbour has the log.
         var offset: Int64 = 0
         /// The number of copy rounds since the run ended; `nil` while it is running.
-        var turnsSinceEnd: Int?
+        var roundsSinceEnd: Int?
     }
 
     /// The maximum number of tracked runs; further ones are not copied.
     static let limit = 20_000
     /// The number of rounds after a run's end before its incomplete log is abandoned.
-    static let patience = 60
+    static let roundLimit = 60
 
     private(set) var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
@@ -35,29 +35,29 @@ struct PendingCopies: Equatable, Sendable {
         copies[run] = Copy(job: job, keep: keep)
     }
 
-    mutating func ended(_ run: RunID) {
-        copies[run]?.turnsSinceEnd = 0
+    mutating func recordEnd(_ run: RunID) {
+        copies[run]?.roundsSinceEnd = 0
     }
 
     /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
     /// 0.
-    mutating func turn(to neighbour: NodeName) -> [RunID: Copy] {
+    mutating func beginRound(to neighbour: NodeName) -> [RunID: Copy] {
         for (run, copy) in copies {
             if neighbour != self.neighbour { copies[run]?.offset = 0 }
-            guard let turns = copy.turnsSinceEnd else { continue }
-            copies[run]?.turnsSinceEnd = turns + 1
-            if turns >= Self.patience { copies[run] = nil }
+            guard let rounds = copy.roundsSinceEnd else { continue }
+            copies[run]?.roundsSinceEnd = rounds + 1
+            if rounds >= Self.roundLimit { copies[run] = nil }
         }
         self.neighbour = neighbour
         return copies
     }
 
     /// Records that the neighbour has the log of `run` up to `offset`.
-    mutating func reached(_ offset: Int64, of run: RunID) {
+    mutating func recordOffset(_ offset: Int64, of run: RunID) {
         copies[run]?.offset = offset
     }
 
-    mutating func done(_ run: RunID) {
+    mutating func remove(_ run: RunID) {
         copies[run] = nil
     }
 }

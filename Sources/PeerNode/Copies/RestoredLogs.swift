@@ -80,7 +80,7 @@ struct RestoredLogs: Sendable {
     }
 }
 
-extension NodeParts {
+extension NodeContext {
     /// The logs that were restored to this node from a backup.
     var restoredLogs: RestoredLogs {
         RestoredLogs(path: settings.member.dataFolder + "/restored.db", file: restoredFile)

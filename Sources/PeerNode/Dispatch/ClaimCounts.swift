@@ -10,15 +10,15 @@ package struct ClaimCounts: Equatable, Sendable {
     package var items = 0
     package private(set) var won = 0
     /// The number of items that other nodes had already decided.
-    package private(set) var taken = 0
+    package private(set) var lost = 0
 
     package init() {}
 
-    mutating func count(_ outcomes: [ClaimOutcome]) {
+    mutating func record(_ outcomes: [ClaimOutcome]) {
         for outcome in outcomes {
             switch outcome {
             case .won: won += 1
-            case .taken: taken += 1
+            case .taken: lost += 1
             case .stale, .disabled, .gone, .early, .overQuota: break
             }
         }

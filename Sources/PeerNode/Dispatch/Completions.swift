@@ -43,44 +43,44 @@ package actor Completions {
     }
 
     private static let batchLimit = 200
-    private static let pause = Duration.milliseconds(5)
+    private static let batchDelay = Duration.milliseconds(5)
 
     private let loop: EventLoop
     private let store: any LeaseStore
     private let log: DaemonLog
-    private let recorded: @Sendable (RunID) -> Void
-    private let triggered: @Sendable () -> Void
-    private let failed: @Sendable () -> Void
-    private let timersEnded: @Sendable (UID, TimerOutcome) -> Void
-    private let runEnded: @Sendable (RunID) -> Void
+    private let onRecorded: @Sendable (RunID) -> Void
+    private let onTriggered: @Sendable () -> Void
+    private let onFailed: @Sendable () -> Void
+    private let onTimersEnded: @Sendable (UID, TimerOutcome) -> Void
+    private let onRunEnded: @Sendable (RunID) -> Void
     /// The time at which each lane first tried to deliver its current batch.
-    private var tries: [Lane: MonotonicInstant] = [:]
+    private var firstAttempts: [Lane: MonotonicInstant] = [:]
     /// The queued completions by lane; a lane has an entry for as long as it is being delivered.
     private var lanes: [Lane: [Item]] = [:]
     private var waiting: Set<RunID> = []
     private let newLanes = Mailbox<Lane>()
 
-    /// Calls `recorded` on the loop for each run whose end the store has recorded, or never will.
+    /// Calls `onRecorded` on the loop for each run whose end the store has recorded, or never will.
     ///
-    /// `failed` is called after the store has recorded ends that need attention.
+    /// `onFailed` is called after the store has recorded ends that need attention.
     package init(
         loop: EventLoop,
         store: any LeaseStore,
         log: DaemonLog,
-        triggered: @escaping @Sendable () -> Void = {},
-        failed: @escaping @Sendable () -> Void = {},
-        timersEnded: @escaping @Sendable (UID, TimerOutcome) -> Void = { _, _ in },
-        runEnded: @escaping @Sendable (RunID) -> Void = { _ in },
-        recorded: @escaping @Sendable (RunID) -> Void
+        onTriggered: @escaping @Sendable () -> Void = {},
+        onFailed: @escaping @Sendable () -> Void = {},
+        onTimersEnded: @escaping @Sendable (UID, TimerOutcome) -> Void = { _, _ in },
+        onRunEnded: @escaping @Sendable (RunID) -> Void = { _ in },
+        onRecorded: @escaping @Sendable (RunID) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.log = log
-        self.recorded = recorded
-        self.triggered = triggered
-        self.failed = failed
-        self.timersEnded = timersEnded
-        self.runEnded = runEnded
+        self.onRecorded = onRecorded
+        self.onTriggered = onTriggered
+        self.onFailed = onFailed
+        self.onTimersEnded = onTimersEnded
+        self.onRunEnded = onRunEnded
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -92,7 +92,7 @@ package actor Completions {
 
     /// Whether any batch has been undelivered for at least `limit`.
     package func areLate(by limit: Duration, at now: MonotonicInstant) -> Bool {
-        tries.values.contains { $0.duration(to: now) >= limit }
+        firstAttempts.values.contains { $0.duration(to: now) >= limit }
     }
 
     /// Whether a completion for `run` is queued or in flight.
@@ -121,12 +121,12 @@ package actor Completions {
     private func deliverAll(of lane: Lane) async {
         // Wait briefly, so that runs that end together share one commit.
         if lanes[lane]?.contains(where: \.isAwaited) == false {
-            await loop.sleep(for: Self.pause)
+            await loop.sleep(for: Self.batchDelay)
         }
         var failures = 0
         while let batch = nextBatch(of: lane) {
             do throws(StoreError) {
-                if failures == 0 { tries[lane] = SystemClock.monotonic }
+                if failures == 0 { firstAttempts[lane] = SystemClock.monotonic }
                 try await deliver(batch)
             } catch  where error.isCausedByContent && lane == batch[0].lane {
                 for item in batch { enqueue(item, in: .single(item.completion.run)) }
@@ -145,7 +145,7 @@ package actor Completions {
                 if Task.isCancelled { return }
                 continue
             }
-            tries[lane] = nil
+            firstAttempts[lane] = nil
             lanes[lane]?.removeFirst(batch.count)
             failures = 0
         }
@@ -166,12 +166,12 @@ package actor Completions {
         for (end, verdict) in zip(ends, outcome.ends) {
             // Stale ends are not logged: most were only sent in case the run had been forgotten.
             if !end.completion.state.wentWell, case .recorded = verdict {
-                report(verdict, of: end.completion)
+                logOutcome(verdict, of: end.completion)
             }
             waiting.remove(end.completion.run)
-            recorded(end.completion.run)
+            onRecorded(end.completion.run)
         }
-        timersEnded(job, outcome)
+        onTimersEnded(job, outcome)
     }
 
     private func deliver(_ batch: [Item]) async throws(StoreError) {
@@ -180,17 +180,17 @@ package actor Completions {
             batch[0].session,
             completions: batch.map(\.completion)
         )
-        if batch.contains(where: \.isAwaited) { triggered() }
-        if batch.contains(where: { RunState.troubles.contains($0.completion.state) }) { failed() }
+        if batch.contains(where: \.isAwaited) { onTriggered() }
+        if batch.contains(where: { RunState.troubles.contains($0.completion.state) }) { onFailed() }
         for (item, outcome) in zip(batch, outcomes) {
-            report(outcome, of: item.completion)
-            if outcome.closesSpan(after: item.completion) { runEnded(item.completion.run) }
+            logOutcome(outcome, of: item.completion)
+            if outcome.closesSpan(after: item.completion) { onRunEnded(item.completion.run) }
             waiting.remove(item.completion.run)
-            recorded(item.completion.run)
+            onRecorded(item.completion.run)
         }
     }
 
-    private func report(_ outcome: FinishOutcome, of completion: Completion) {
+    private func logOutcome(_ outcome: FinishOutcome, of completion: Completion) {
         let run = completion.run.text
         switch outcome {
         case .recorded(let retry):

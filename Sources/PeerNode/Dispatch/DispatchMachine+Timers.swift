@@ -38,36 +38,36 @@ struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator
     /// The time at which the pending summary was requested.
-    var asked: MonotonicInstant?
+    var summaryRequestedAt: MonotonicInstant?
     var nextSummary: MonotonicInstant?
     var summaryCount = 0
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
     /// The most recent claims that got no response; any runs that they won were not started.
-    var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
+    var unconfirmedClaims: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
     /// The store's clock in the first claim response that this process received.
-    var firstAnswer = Instant.endOfTime
+    var firstResponseTime = Instant.endOfTime
     var endedSessions = EndedSessions()
 }
 
 extension DispatchMachine {
     /// The interval, in summaries, at which every node audits all timer runs, even if others do
     /// too.
-    private static let auditTurns = 15
+    private static let summariesPerAudit = 15
     /// How long this node assumes that a claim without a response may still be committed.
-    private static let doubtTime = Duration.seconds(30)
+    private static let unconfirmedClaimTimeout = Duration.seconds(30)
 
     mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
         switch event {
         case .summary(let summary):
-            defer { timers.asked = nil }
-            guard let summary, let asked = timers.asked else { return [] }
-            timers.queues.read(summary.clock, askedAt: asked)
-            return take(summary, at: now)
+            defer { timers.summaryRequestedAt = nil }
+            guard let summary, let summaryRequestedAt = timers.summaryRequestedAt else { return [] }
+            timers.queues.recordClock(summary.clock, requestedAt: summaryRequestedAt)
+            return apply(summary, at: now)
         case .hint(let hint):
-            if let standing = scheduler.standing(toTimersOf: hint.job, at: now.wall) {
-                timers.queues.hear(hint, standing)
+            if let assignment = scheduler.standing(toTimersOf: hint.job, at: now.wall) {
+                timers.queues.recordHint(hint, assignment)
             }
             return []
         case .recorded(let job):
@@ -77,9 +77,9 @@ extension DispatchMachine {
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
             if isUnknown, let claim = timers.queues.claim(of: job) {
-                timers.doubts = (timers.doubts + [(claim.nonce, now.monotonic)]).suffix(1_000)
+                timers.unconfirmedClaims = (timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]).suffix(1_000)
             }
-            timers.queues.fail(job, at: now)
+            timers.queues.recordFailure(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
         case .audited(let job, var running):
             let living = running.liveSessions
@@ -96,20 +96,20 @@ extension DispatchMachine {
     }
 
     /// Claims the timers that are due and schedules the next wake-up; called after every event.
-    mutating func attendToTimers(at now: Moment) -> [Action] {
-        guard scheduler.hasTimers || !timers.runs.isEmpty || hasDoubts(at: now), let session,
+    mutating func advanceTimers(at now: Moment) -> [Action] {
+        guard scheduler.hasTimers || !timers.runs.isEmpty || hasUnconfirmedClaims(at: now), let session,
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if timers.asked == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true {
-            timers.asked = now.monotonic
+        if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true {
+            timers.summaryRequestedAt = now.monotonic
             timers.nextSummary = now.monotonic.advanced(by: TimerQueues.summaryInterval)
             actions.append(.timers(.readSummary))
         }
         let clock = timers.queues.clock(at: now)
         actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
         let times = [
-            timers.asked == nil ? timers.nextSummary : nil,
+            timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             timers.queues.wake(after: clock).map {
                 now.monotonic.advanced(by: clock.duration(to: $0))
             },
@@ -130,52 +130,52 @@ extension DispatchMachine {
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
         let share = TimerUsage.share(of: slots) - timers.runs.count - timers.queues.reserved
-        var room = min(share, scheduler.spareSlots)
+        var capacity = min(share, scheduler.spareSlots)
         var actions: [Action] = []
-        for (index, job) in jobs.enumerated() where room > 0 {
-            guard let standing = scheduler.standing(toTimersOf: job, at: now.wall) else {
+        for (index, job) in jobs.enumerated() where capacity > 0 {
+            guard let assignment = scheduler.standing(toTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = min(max(1, room / (jobs.count - index)), standing.workerRoom ?? .max)
+            let limit = min(max(1, capacity / (jobs.count - index)), assignment.workerRoom ?? .max)
             guard limit > 0 else { continue }
             let nonce = ClaimNonce(timers.random.next())
             var claim = TimerClaim(
                 by: session,
-                revision: standing.revision,
+                revision: assignment.revision,
                 nonce: nonce,
                 limit: limit
             )
-            claim.lanes = standing.lanes
+            claim.lanes = assignment.lanes
             claim = timers.queues.send(claim, of: job, at: now)
-            room -= claim.limit
+            capacity -= claim.limit
             actions.append(.timers(.claim(job, claim)))
         }
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
     }
 
     /// Whether a claim without a response may have won timers, which only this node can return.
-    func hasDoubts(at now: Moment) -> Bool {
-        timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
+    func hasUnconfirmedClaims(at now: Moment) -> Bool {
+        timers.unconfirmedClaims.last.map { $0.at.duration(to: now.monotonic) < Self.unconfirmedClaimTimeout } == true
     }
 
-    private mutating func take(_ summary: TimerSummary, at now: Moment) -> [Action] {
+    private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {
         timers.summaryCount += 1
-        let hasDoubts = hasDoubts(at: now)
+        let hasUnconfirmedClaims = hasUnconfirmedClaims(at: now)
         let through =
-            hasDoubts
+            hasUnconfirmedClaims
             ? summary.clock : summary.clock.advanced(by: .zero - TimerQueues.summaryInterval)
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {
-            let standing = scheduler.standing(toTimersOf: job, at: now.wall)
-            if let standing, let oldest = found.oldest[.waiting] {
-                timers.queues.count(job, oldest: oldest, at: summary.clock, standing)
+            let assignment = scheduler.standing(toTimersOf: job, at: now.wall)
+            if let assignment, let oldest = found.oldest[.waiting] {
+                timers.queues.recordOldest(job, oldest: oldest, at: summary.clock, assignment)
             }
             guard let oldest = found.oldest[.running], oldest <= through,
-                hasDoubts || own.contains(job)
-                    || standing?.lanes.contains(TimerLanes(lane: 0)) == true
-                    || timers.summaryCount.isMultiple(of: Self.auditTurns)
+                hasUnconfirmedClaims || own.contains(job)
+                    || assignment?.lanes.contains(TimerLanes(lane: 0)) == true
+                    || timers.summaryCount.isMultiple(of: Self.summariesPerAudit)
             else { continue }
             actions.append(.timers(.audit(job, through: through)))
         }
@@ -194,8 +194,8 @@ extension DispatchMachine {
                 // If the run has ended here meanwhile, its real completion is ahead of this one and
                 // wins. See `ForgottenRuns` for when a run has definitely not begun.
                 let isUnstarted =
-                    attempt.claimedAt < timers.firstAnswer
-                    || timers.doubts.contains { $0.nonce == nonce }
+                    attempt.claimedAt < timers.firstResponseTime
+                    || timers.unconfirmedClaims.contains { $0.nonce == nonce }
                 let end = Completion(
                     losing: attempt,
                     as: isUnstarted ? .returned : .lost,
@@ -215,12 +215,12 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard let claim = timers.queues.claim(of: job) else { return [] }
-        let places = TimerQueues.Places(
+        let scope = TimerQueues.CapacityScope(
             tenant: definition.name.tenant,
             pool: definition.spec.flow.pool
         )
-        timers.firstAnswer = min(timers.firstAnswer, outcome.clock)
-        timers.queues.conclude(job, outcome, in: places)
+        timers.firstResponseTime = min(timers.firstResponseTime, outcome.clock)
+        timers.queues.recordOutcome(job, outcome, in: scope)
         scheduler.count(timerRuns: outcome.grants.count, of: job)
         var actions: [Action] = outcome.blocker == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {

@@ -9,8 +9,8 @@ internal import Documents
 
 /// Decides what is claimed, started and reported, without side effects.
 ///
-/// The shell must answer every `define` with `defined`, and every `claim` with `claimed` or
-/// `failed`.
+/// The shell must answer every `define` with `definitionsLoaded`, and every `claim` with `claimed`
+/// or `failed`.
 ///
 /// Jobs with a flow are moved from their claim to their tenant's ``CommitLane``. A lane has one
 /// claim in flight, and batches the items that arrive meanwhile into the next.
@@ -20,7 +20,7 @@ package struct DispatchMachine: Sendable {
         /// The shell is ready to carry out actions, or its number of slots has changed.
         case began
         /// An event that concerns only the scheduler; claims, slots and trust have their own cases.
-        case heard(SchedulerEvent)
+        case scheduler(SchedulerEvent)
         /// The triggers that may be claimed, and how many starts of each job wait.
         case triggers([Trigger], waiting: [UID: Int])
         /// The session, and until when it may be relied on; `nil`: there is none.
@@ -38,9 +38,9 @@ package struct DispatchMachine: Sendable {
         /// These runs have ended; their slots are freed together, so that one claim refills them.
         case ended([RunReport])
         /// The definitions of a claim's jobs, except those that cannot be read.
-        case defined(RequestID, [UID: JobDefinition])
+        case definitionsLoaded(RequestID, [UID: JobDefinition])
         /// Some of a claim's job definitions must be read from the store, which is unavailable.
-        case undefined(RequestID)
+        case definitionsUnavailable(RequestID)
         case claimed(RequestID, [ClaimOutcome])
         /// A claim failed; with `isUnknown`, the store may still have committed it.
         case failed(RequestID, isUnknown: Bool)
@@ -51,7 +51,7 @@ package struct DispatchMachine: Sendable {
     /// An action for the shell to perform.
     package enum Action: Sendable {
         /// Read the definitions of these jobs.
-        case define(RequestID, [UID])
+        case loadDefinitions(RequestID, [UID])
         case claim(RequestID, [ClaimItem], SessionID)
         case start(RunOrder)
         /// Tell the runner that ``RunOrder/successorAt`` has changed.
@@ -67,7 +67,7 @@ package struct DispatchMachine: Sendable {
         /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
         /// Notify the other nodes of where these jobs have started.
-        case place([LastNode])
+        case placement([LastNode])
         /// The replica of these jobs is behind the store.
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
@@ -108,7 +108,7 @@ package struct DispatchMachine: Sendable {
     private static let laneBatch = 250
     /// The number of approvals that need no slot; further ones do, to bound a node's open runs.
     private static let freeApprovals = 1_000
-    private static let unansweredLimit = 10_000
+    private static let unconfirmedLimit = 10_000
 
     private let me: NodeName
     /// How many runs this node takes at once.
@@ -124,10 +124,10 @@ package struct DispatchMachine: Sendable {
     /// The open runs that are only waiting for approval, and take no slot.
     private var approvals: Set<RunID> = []
     /// The runs requested by claims that got no response, unless they were opened later.
-    private(set) var unanswered: Set<RunID> = []
+    private(set) var unconfirmedRuns: Set<RunID> = []
     private var successors = SuccessorForecast()
     private var recovery = OutageRecovery()
-    private var sticky = StickyOutlines()
+    private var sticky = StickyJobFinder()
     private var isDraining = false
     private(set) var isDiskWritable = true
     private(set) var isRunnerOutdated = false
@@ -146,21 +146,21 @@ package struct DispatchMachine: Sendable {
 
     /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
-        let actions = take(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
-        return actions + attendToTimers(at: now)
+        let actions = apply(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
+        return actions + advanceTimers(at: now)
     }
 
-    private mutating func take(_ event: Event, at now: Moment) -> [Action] {
+    private mutating func apply(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .timers(let event): return handle(event, at: now)
         case .surveyed: return []
         case .began: return schedule(.slots(free: freeSlots), at: now)
         case .triggers(let due, _): return schedule(.triggers(due), at: now)
-        case .heard(let event):
+        case .scheduler(let event):
             let actions = schedule(event, at: now)
             let uids = sticky.jobs(in: event)
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
-        case .trusted(let session, let until): return trust(session, until: until, at: now)
+        case .trusted(let session, let until): return updateTrust(session, until: until, at: now)
         case .draining(let isDraining):
             self.isDraining = isDraining || isStopping
             return schedule(.slots(free: freeSlots), at: now)
@@ -172,7 +172,7 @@ package struct DispatchMachine: Sendable {
             return schedule(.slots(free: freeSlots), at: now)
         case .stopping:
             isStopping = true
-            return take(.draining(true), at: now)
+            return apply(.draining(true), at: now)
         case .adopted(let orders):
             for order in orders { adopt(order) }
             return schedule(.slots(free: freeSlots), at: now)
@@ -183,8 +183,8 @@ package struct DispatchMachine: Sendable {
             }
             let ends = reports.compactMap { close($0) }
             return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
-        case .defined(let id, let found): return define(id, found, at: now)
-        case .undefined(let id):
+        case .definitionsLoaded(let id, let found): return applyDefinitions(id, found, at: now)
+        case .definitionsUnavailable(let id):
             requests[id] = nil
             return schedule(.claimRefused(id), at: now)
         case .claimed(let id, let outcomes):
@@ -196,11 +196,11 @@ package struct DispatchMachine: Sendable {
             granted = request.definitions ?? [:]
             defer { granted = [:] }
             return next + schedule(.claimed(id, outcomes), at: now)
-        case .failed(let id, let isUnknown): return fail(id, isUnknown: isUnknown, at: now)
+        case .failed(let id, let isUnknown): return handleClaimFailure(id, isUnknown: isUnknown, at: now)
         }
     }
 
-    private mutating func trust(
+    private mutating func updateTrust(
         _ session: SessionID?,
         until: MonotonicInstant?,
         at now: Moment
@@ -220,10 +220,10 @@ package struct DispatchMachine: Sendable {
         return waits ? [] : schedule(.trusted(until: until), at: now)
     }
 
-    private mutating func fail(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
+    private mutating func handleClaimFailure(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
         if isUnknown { requests[id]?.mayHaveCommitted = true }
-        if unanswered.count > Self.unansweredLimit { unanswered = [] }
-        unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
+        if unconfirmedRuns.count > Self.unconfirmedLimit { unconfirmedRuns = [] }
+        unconfirmedRuns.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
         let lane = requests[id]?.lane ?? .plain
         var actions = dropWaiting(in: lane, at: now)
         // A claim that may have been committed is kept for the retry, which must have the same
@@ -261,8 +261,8 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    var freeSlots: Int { takesRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
-    var takesRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
+    var freeSlots: Int { acceptsRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
+    var acceptsRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's wishes
@@ -275,7 +275,7 @@ package struct DispatchMachine: Sendable {
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: Refusal)] = []
-        var unfit: [RunReport] = []
+        var inputFailures: [RunReport] = []
         for decision in decisions {
             switch decision {
             case .claim(let id, let items): actions += claim(id, items, at: now)
@@ -285,20 +285,20 @@ package struct DispatchMachine: Sendable {
                     if why == .differs { actions.append(.refresh([grant.key.job])) }
                     refused.append((grant, why))
                 } else if let report = granted[grant.key.job]?.spec.failure(ofInputsOf: grant) {
-                    unfit.append(report)
+                    inputFailures.append(report)
                 } else if let known = granted[grant.key.job] {
                     actions.append(.start(order(grant, of: known, by: session, at: now)))
                 }
             case .readCursors(let uids): actions.append(.readCursors(uids))
             case .settle(let notes): actions.append(.settle(notes))
             case .pass(let notes): actions.append(.pass(notes))
-            case .ran(let lastNodes): actions.append(.place(lastNodes))
+            case .ran(let lastNodes): actions.append(.placement(lastNodes))
             case .refresh(let uids): actions.append(.refresh(uids))
-            case .wake(let instant): actions.append(.wake(at: instant))
+            case .wake(let time): actions.append(.wake(at: time))
             }
         }
         for (grant, why) in refused { actions += refuse(grant, why, at: now) }
-        for report in unfit { actions += end(report, at: now) }
+        for report in inputFailures { actions += end(report, at: now) }
         // The scheduler counted a slot for each new approval, so correct its count.
         if hasNewApproval { actions += schedule(.slots(free: freeSlots), at: now) }
         return actions
@@ -315,11 +315,11 @@ package struct DispatchMachine: Sendable {
             return [.claim(id, sent.items, session)]
         }
         requests[id] = Request(items: items, session: session)
-        return [.define(id, items.map(\.job))]
+        return [.loadDefinitions(id, items.map(\.job))]
     }
 
     /// Sends a claim without the jobs whose definitions cannot be read, since they could not start.
-    private mutating func define(
+    private mutating func applyDefinitions(
         _ id: RequestID,
         _ found: [UID: JobDefinition],
         at now: Moment
@@ -355,13 +355,13 @@ package struct DispatchMachine: Sendable {
         if plain.count < rest.count {
             let byTenant = Dictionary(grouping: rest, by: \.lane.tenant)
             for tenant in byTenant.keys.compactMap(\.self).sorted() {
-                let part = Request(
+                let subrequest = Request(
                     items: byTenant[tenant] ?? [],
                     session: request.session,
                     definitions: found.filter { $1.name.tenant == tenant },
                     lane: .flows(tenant: tenant)
                 )
-                actions += enqueue(part, of: tenant, from: id)
+                actions += enqueue(subrequest, of: tenant, from: id)
             }
         }
         if !missing.isEmpty { return schedule(.withdrawn(id, missing.sorted()), at: now) + actions }
@@ -371,35 +371,36 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Lanes of flows
 
-    /// Queues `part` of the request `id` as a claim in its lane, or merges it into a waiting one.
+    /// Queues `subrequest` of the request `id` as a claim in its lane, or merges it into a waiting
+    /// one.
     private mutating func enqueue(
-        _ part: Request,
+        _ subrequest: Request,
         of tenant: String,
         from id: RequestID
     ) -> [Action] {
-        let queue = lanes[part.lane] ?? []
+        let queue = lanes[subrequest.lane] ?? []
         let waiting = queue.dropFirst().last.flatMap {
             requests[$0]?.items.count ?? .max < Self.laneBatch ? $0 : nil
         }
-        let jobs = Set(part.items.map(\.job))
+        let jobs = Set(subrequest.items.map(\.job))
         guard let aside = scheduler.setAside(jobs, of: tenant, from: id, joining: waiting) else {
             return []
         }
         guard waiting == nil else {
-            requests[aside]?.items += part.items
-            requests[aside]?.definitions?.merge(part.definitions ?? [:]) { $1 }
+            requests[aside]?.items += subrequest.items
+            requests[aside]?.definitions?.merge(subrequest.definitions ?? [:]) { $1 }
             return []
         }
-        requests[aside] = part
-        lanes[part.lane] = queue + [aside]
-        return queue.isEmpty ? [.claim(aside, part.items, part.session)] : []
+        requests[aside] = subrequest
+        lanes[subrequest.lane] = queue + [aside]
+        return queue.isEmpty ? [.claim(aside, subrequest.items, subrequest.session)] : []
     }
 
     /// Sends the next claim of `lane` after its first has received a final response.
     private mutating func advance(_ lane: CommitLane, at now: Moment) -> [Action] {
         guard lanes[lane] != nil else { return [] }
         // Drop the waiting claims if this node could not start the runs that they would win.
-        let mayClaim = isTrusted(at: now.monotonic) && takesRuns
+        let mayClaim = isTrusted(at: now.monotonic) && acceptsRuns
         let dropped = mayClaim ? [] : dropWaiting(in: lane, at: now)
         lanes[lane]?.removeFirst()
         guard let id = lanes[lane]?.first, let next = requests[id] else {
@@ -458,7 +459,7 @@ package struct DispatchMachine: Sendable {
 
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
-        unanswered.remove(grant.run)
+        unconfirmedRuns.remove(grant.run)
         let retries = granted[grant.key.job]?.spec.retries
         if case .approval? = granted[grant.key.job]?.spec.task { approvals.insert(grant.run) }
         openRuns[grant.run] = OpenRun(
@@ -511,7 +512,7 @@ package struct DispatchMachine: Sendable {
 
     /// Reports how a run ended, and frees its slot.
     mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
-        take(.ended([report]), at: now)
+        apply(.ended([report]), at: now)
     }
 
     private mutating func close(_ report: RunReport) -> Action? {
@@ -531,10 +532,10 @@ package struct DispatchMachine: Sendable {
 }
 
 /// Finds the jobs with a sticky route in the events that are passed to the scheduler.
-private struct StickyOutlines {
+private struct StickyJobFinder {
     /// The number of outlines loaded so far, and the indices of the sticky ones.
     private var count = 0
-    private var places: Set<Int> = []
+    private var indices: Set<Int> = []
 
     mutating func jobs(in event: SchedulerEvent) -> [UID] {
         switch event {
@@ -545,13 +546,13 @@ private struct StickyOutlines {
     }
 
     private mutating func jobs(on page: JobPage) -> [UID] {
-        if page.isFirst { (count, places) = (0, []) }
-        for (place, outline) in page.outlines.enumerated()
+        if page.isFirst { (count, indices) = (0, []) }
+        for (placement, outline) in page.outlines.enumerated()
         where outline.job.spec.route == .sticky {
-            places.insert(count + place)
+            indices.insert(count + placement)
         }
         count += page.outlines.count
-        return page.rows.filter { places.contains($0.outline) }.map(\.uid.uid)
+        return page.rows.filter { indices.contains($0.outline) }.map(\.uid.uid)
             + Self.jobs(among: page.others)
     }
 

@@ -8,7 +8,7 @@ package import Scheduler
 package import Vocabulary
 
 /// Races for runs on behalf of this node, and starts those it wins.
-package actor Dispatcher: ListHolder {
+package actor Dispatcher: JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
         case start(RunOrder)
@@ -16,7 +16,7 @@ package actor Dispatcher: ListHolder {
         /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
         /// Notify the other nodes of where these jobs have started.
-        case place([LastNode])
+        case placement([LastNode])
         /// The replica of these jobs is behind the store.
         case refresh([UID])
         case finish(Completions.Item)
@@ -29,7 +29,7 @@ package actor Dispatcher: ListHolder {
     }
 
     private enum Work: Sendable {
-        case define(RequestID, [UID])
+        case loadDefinitions(RequestID, [UID])
         case claim(RequestID, [ClaimItem], SessionID)
         case readCursors([UID])
         case readLastNodes([UID])
@@ -43,31 +43,31 @@ package actor Dispatcher: ListHolder {
     private let store: any LeaseStore
     private let definitions: @Sendable ([UID]) async throws -> [UID: JobDefinition]
     private let log: DaemonLog
-    private let tell: @Sendable (Update) -> Void
+    private let notify: @Sendable (Update) -> Void
     private var machine: DispatchMachine
     private var wakeUpTimer = WakeUpTimer()
     private var claims = ClaimCounts()
-    private var ends = EndBatch()
+    private var ends = CompletionBatch()
     private let work = Mailbox<Work>()
 
     /// Creates a dispatcher, which is idle until ``run()`` is called.
     ///
     /// `definitions` returns the job definitions that can currently be read, and throws if the
-    /// store is unavailable. `tell` is called on the loop, in order, and must not block.
+    /// store is unavailable. `notify` is called on the loop, in order, and must not block.
     package init(
         loop: EventLoop,
         store: any LeaseStore,
         machine: DispatchMachine,
         log: DaemonLog,
         definitions: @escaping @Sendable ([UID]) async throws -> [UID: JobDefinition],
-        tell: @escaping @Sendable (Update) -> Void
+        notify: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.machine = machine
         self.log = log
         self.definitions = definitions
-        self.tell = tell
+        self.notify = notify
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -87,68 +87,68 @@ package actor Dispatcher: ListHolder {
     // MARK: What the node learns
 
     package func put(_ entries: [JobEntry]) {
-        handle(.heard(.put(entries)))
+        handle(.scheduler(.put(entries)))
     }
 
     package func load(_ page: JobPage) {
-        handle(.heard(.load(page)))
+        handle(.scheduler(.load(page)))
     }
 
     /// Recomputes schedules with the current time zone data.
     package func renewZones() {
-        handle(.heard(.zonesRenewed))
+        handle(.scheduler(.zonesRenewed))
     }
 
-    package func removed(_ uids: [UID]) {
-        handle(.heard(.removed(uids)))
+    package func removeJobs(_ uids: [UID]) {
+        handle(.scheduler(.removed(uids)))
     }
 
     package func load(_ calendars: [CalendarEntry]) {
-        handle(.heard(.loadCalendars(calendars)))
+        handle(.scheduler(.loadCalendars(calendars)))
     }
 
-    package func calendars(_ entries: [CalendarEntry]) {
-        handle(.heard(.calendars(entries)))
+    package func putCalendars(_ entries: [CalendarEntry]) {
+        handle(.scheduler(.calendars(entries)))
     }
 
-    package func calendarsRemoved(_ names: [ObjectKey]) {
-        handle(.heard(.calendarsRemoved(names)))
+    package func removeCalendars(_ names: [ObjectKey]) {
+        handle(.scheduler(.calendarsRemoved(names)))
     }
 
-    package func calendarsRemoved(allBut kept: Set<ObjectKey>) {
+    package func removeCalendars(allBut kept: Set<ObjectKey>) {
         let gone = machine.calendarNames.subtracting(kept)
-        if !gone.isEmpty { handle(.heard(.calendarsRemoved(gone.sorted()))) }
+        if !gone.isEmpty { handle(.scheduler(.calendarsRemoved(gone.sorted()))) }
     }
 
-    package func members(_ candidates: [Candidate]) {
-        handle(.heard(.members(candidates)))
+    package func updateMembers(_ candidates: [Candidate]) {
+        handle(.scheduler(.members(candidates)))
     }
 
-    package func trusted(_ session: SessionID?, until: MonotonicInstant?) {
+    package func updateTrust(_ session: SessionID?, until: MonotonicInstant?) {
         handle(.trusted(session, until: until))
     }
 
-    func workers(_ slots: [WorkerSlots]) {
-        handle(.heard(.workers(slots)))
+    func updateWorkers(_ slots: [WorkerSlots]) {
+        handle(.scheduler(.workers(slots)))
     }
 
-    package func triggers(_ triggers: [Trigger], waiting: [UID: Int]) {
+    package func updateTriggers(_ triggers: [Trigger], waiting: [UID: Int]) {
         handle(.triggers(triggers, waiting: waiting))
     }
 
-    package func settled(_ notes: [SettledNote]) {
-        handle(.heard(.settled(notes)))
+    package func recordSettled(_ notes: [SettledNote]) {
+        handle(.scheduler(.settled(notes)))
     }
 
-    package func passed(_ notes: [SettledNote], by node: NodeName) {
-        handle(.heard(.passed(notes, by: node)))
+    package func recordPassed(_ notes: [SettledNote], by node: NodeName) {
+        handle(.scheduler(.passed(notes, by: node)))
     }
 
-    package func ran(_ lastNodes: [LastNode]) {
-        handle(.heard(.ran(lastNodes)))
+    package func recordLastNodes(_ lastNodes: [LastNode]) {
+        handle(.scheduler(.ran(lastNodes)))
     }
 
-    package func timers(_ event: TimerEvent) {
+    package func handleTimers(_ event: TimerEvent) {
         handle(.timers(event))
     }
 
@@ -160,13 +160,13 @@ package actor Dispatcher: ListHolder {
     /// Whether the disk is writable, which this node requires to claim runs.
     var isDiskWritable: Bool { machine.isDiskWritable }
 
-    func disk(isWritable: Bool) {
+    func updateDisk(isWritable: Bool) {
         handle(.disk(isWritable: isWritable))
     }
 
-    var takesRuns: Bool { machine.takesRuns }
+    var acceptsRuns: Bool { machine.acceptsRuns }
 
-    func runner(isOutdated: Bool) {
+    func updateRunner(isOutdated: Bool) {
         if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }
     }
 
@@ -181,7 +181,7 @@ package actor Dispatcher: ListHolder {
     }
 
     /// Handles a local run's end: forwards its completion and frees its slot, batched with others.
-    package func ended(_ report: RunReport) {
+    package func recordEnd(_ report: RunReport) {
         guard
             let wait = ends.add(
                 report,
@@ -200,13 +200,13 @@ package actor Dispatcher: ListHolder {
     ///
     /// A committed claim's response may still be in flight, so this first waits for all current
     /// claims. After `limit` it returns `nil` rather than guess.
-    package func unknown(
+    package func unknownRuns(
         among open: [RunRecord],
         within limit: Duration
     ) async -> [RunRecord]? {
-        let underWay = machine.sent
+        let inFlight = machine.sent
         let deadline = SystemClock.monotonic.advanced(by: limit)
-        while !underWay.isDisjoint(with: machine.sent) {
+        while !inFlight.isDisjoint(with: machine.sent) {
             guard SystemClock.monotonic < deadline, !Task.isCancelled else { return nil }
             await Task.pause(for: .milliseconds(20))
         }
@@ -214,7 +214,7 @@ package actor Dispatcher: ListHolder {
     }
 
     /// Whether this process claimed `run` but never received a response that it had won.
-    func isUnanswered(_ run: RunID) -> Bool { machine.unanswered.contains(run) }
+    func isUnconfirmed(_ run: RunID) -> Bool { machine.unconfirmedRuns.contains(run) }
 
     /// The session, while it may be relied on.
     var trustedSession: SessionID? { isTrusted ? machine.session : nil }
@@ -228,7 +228,7 @@ package actor Dispatcher: ListHolder {
     /// Whether the response to a pending claim may still start runs.
     var isClaiming: Bool { machine.isClaiming && isTrusted }
     /// Whether a claim without a response may have won timers that must be returned.
-    var hasDoubts: Bool { machine.hasDoubts(at: now) && isTrusted }
+    var hasUnconfirmedClaims: Bool { machine.hasUnconfirmedClaims(at: now) && isTrusted }
 
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         machine.status
@@ -255,10 +255,10 @@ package actor Dispatcher: ListHolder {
     private func perform(_ actions: [DispatchMachine.Action]) {
         for action in actions {
             switch action {
-            case .define(let id, let uids): work.post(.define(id, uids))
+            case .loadDefinitions(let id, let uids): work.post(.loadDefinitions(id, uids))
             case .claim(let id, let items, let session): work.post(.claim(id, items, session))
             case .start(let order): start(order)
-            case .successor(let run, let time): tell(.successor(of: run, at: time))
+            case .successor(let run, let time): notify(.successor(of: run, at: time))
             case .survey(let survey): work.post(.survey(survey))
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
@@ -266,14 +266,14 @@ package actor Dispatcher: ListHolder {
                 let completion = run.completion(chance: .random(in: 0..<1))
                 var item = Completions.Item(session: run.session, completion: completion)
                 item.timer = run.timer.map { (run.report.key.job, $0) }
-                tell(.finish(item))
+                notify(.finish(item))
             case .timers(let action): perform(action)
             case .readCursors(let uids): work.post(.readCursors(uids))
             case .readLastNodes(let uids): work.post(.readLastNodes(uids))
-            case .settle(let notes): tell(.settle(notes))
-            case .pass(let notes): tell(.pass(notes))
-            case .place(let lastNodes): tell(.place(lastNodes))
-            case .refresh(let uids): tell(.refresh(uids))
+            case .settle(let notes): notify(.settle(notes))
+            case .pass(let notes): notify(.pass(notes))
+            case .placement(let lastNodes): notify(.placement(lastNodes))
+            case .refresh(let uids): notify(.refresh(uids))
             case .wake(let instant): wake(at: instant)
             }
         }
@@ -284,37 +284,37 @@ package actor Dispatcher: ListHolder {
         case .readSummary: work.post(.readSummary)
         case .claim(let job, let claim): work.post(.claimTimers(job, claim))
         case .audit(let job, let through): work.post(.audit(job, through: through))
-        case .kill(let order): tell(.kill(order))
+        case .kill(let order): notify(.kill(order))
         case .close(let job, let end):
             var item = Completions.Item(
                 session: machine.session ?? SessionID(0),
                 completion: end.completion
             )
             item.timer = (job, end.key)
-            tell(.finish(item))
+            notify(.finish(item))
         case .wake(let time):
             loop.call(at: time) { [weak self] in
-                self?.assumeIsolated { $0.timers(.deadlineReached) }
+                self?.assumeIsolated { $0.handleTimers(.deadlineReached) }
             }
         }
     }
 
-    private func wake(at instant: Instant) {
-        let delay = SystemClock.time(until: instant)
+    private func wake(at time: Instant) {
+        let delay = SystemClock.time(until: time)
         guard let due = wakeUpTimer.request(after: delay, from: SystemClock.monotonic) else {
             return
         }
         loop.call(at: due) { [weak self] in
             self?.assumeIsolated { dispatcher in
                 guard dispatcher.wakeUpTimer.fire(due) else { return }
-                dispatcher.handle(.heard(.deadlineReached))
+                dispatcher.handle(.scheduler(.deadlineReached))
             }
         }
     }
 
     private func start(_ order: RunOrder) {
         let grant = order.grant
-        defer { tell(.start(order)) }
+        defer { notify(.start(order)) }
         // Timer runs are not logged: they come by the thousand, and their records hold all of this.
         guard grant.cause.timer == nil else { return }
         log.info(
@@ -331,25 +331,25 @@ package actor Dispatcher: ListHolder {
 
     private func perform(_ work: Work) async {
         switch work {
-        case .define(let id, let uids):
+        case .loadDefinitions(let id, let uids):
             do {
-                handle(.defined(id, try await definitions(uids)))
+                handle(.definitionsLoaded(id, try await definitions(uids)))
             } catch {
                 log.warning("claim.refused", ["request": id.text, "error": "\(error)"])
-                handle(.undefined(id))
+                handle(.definitionsUnavailable(id))
             }
         case .claim(let id, let items, let session): await claim(id, items, session)
         case .readCursors(let uids):
             do throws(StoreError) {
-                handle(.heard(.cursors(try await store.cursors(of: uids))))
+                handle(.scheduler(.cursors(try await store.cursors(of: uids))))
             } catch {
                 log.debug("cursors.unavailable", ["error": "\(error)"])
-                handle(.heard(.cursorsUnavailable(uids)))
+                handle(.scheduler(.cursorsUnavailable(uids)))
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
         case .survey(let survey): await fill(in: survey)
-        case .readSummary: timers(.summary(await ifSuccessful { try await store.timerSummary() }))
-        case .claimTimers(let job, let claim): timers(await send(claim, of: job))
+        case .readSummary: handleTimers(.summary(await ifSuccessful { try await store.timerSummary() }))
+        case .claimTimers(let job, let claim): handleTimers(await send(claim, of: job))
         case .audit(let job, let through):
             guard
                 let running = await ifSuccessful({
@@ -358,19 +358,19 @@ package actor Dispatcher: ListHolder {
             else {
                 return
             }
-            timers(.audited(job, running))
+            handleTimers(.audited(job, running))
         }
     }
 
-    private func fill(in question: JobSurvey) async {
-        var survey = question
-        var asked: Set<UID> = []
+    private func fill(in request: JobSurvey) async {
+        var survey = request
+        var requested: Set<UID> = []
         var missing = Set(survey.revisions.keys)
         do {
             while !missing.isEmpty {
                 survey.definitions.merge(try await definitions(missing.sorted())) { $1 }
-                asked.formUnion(missing)
-                missing = survey.upstream.union(survey.downstream).subtracting(asked)
+                requested.formUnion(missing)
+                missing = survey.upstream.union(survey.downstream).subtracting(requested)
             }
             if case let upstream = survey.upstream.sorted(), !upstream.isEmpty {
                 let runs = try await store.recentRuns(of: upstream, count: 1).runs.values.joined()
@@ -396,7 +396,7 @@ package actor Dispatcher: ListHolder {
             )
         } catch {
             log.warning("timers.unclaimed", ["job": definition.name.name, "error": "\(error)"])
-            return .failed(job, isUnknown: error.mayBeDone)
+            return .failed(job, isUnknown: error.mayHaveCommitted)
         }
     }
 
@@ -408,7 +408,7 @@ package actor Dispatcher: ListHolder {
         do throws(StoreError) {
             guard let last = try await store.runs(filter).first else { return }
             let lastNode = LastNode(job: uid, node: last.node, fence: last.fence)
-            handle(.heard(.ran([lastNode])))
+            handle(.scheduler(.ran([lastNode])))
         } catch {
             log.debug("placement.unavailable", ["job": uid.text, "error": "\(error)"])
         }
@@ -419,22 +419,22 @@ package actor Dispatcher: ListHolder {
             claims.sent += 1
             claims.items += items.count
             let outcomes = try await store.claimWithInputs(session, id: id, items: items)
-            claims.count(outcomes)
+            claims.record(outcomes)
             handle(.claimed(id, outcomes))
             if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
-                tell(.triggered)
+                notify(.triggered)
             }
         } catch {
-            let event = error.mayBeDone ? "claim.unknown" : "claim.refused"
+            let event = error.mayHaveCommitted ? "claim.unknown" : "claim.refused"
             log.warning(event, ["request": id.text, "error": "\(error)"])
-            handle(.failed(id, isUnknown: error.mayBeDone))
+            handle(.failed(id, isUnknown: error.mayHaveCommitted))
         }
     }
 }
 
 extension StoreError {
     /// Whether the store may have applied the request despite the error.
-    fileprivate var mayBeDone: Bool {
+    fileprivate var mayHaveCommitted: Bool {
         switch self {
         case .unknown: true
         case .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob,

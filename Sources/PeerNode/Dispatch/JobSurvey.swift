@@ -7,7 +7,7 @@ package import Vocabulary
 package struct JobSurvey: Sendable {
     /// The queried jobs, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]
-    let askedAt: Instant
+    let requestedAt: Instant
     /// The current definitions of the queried jobs and of their ``upstream`` and ``downstream``
     /// jobs.
     package var definitions: [UID: JobDefinition] = [:]

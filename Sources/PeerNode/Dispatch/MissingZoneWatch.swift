@@ -6,23 +6,23 @@ package import Vocabulary
 package struct MissingZoneWatch: Sendable {
     private static let interval = Duration.seconds(10)
 
-    private var told: Set<String> = []
-    private var lookedAt: MonotonicInstant?
+    private var reported: Set<String> = []
+    private var checkedAt: MonotonicInstant?
 
     package init() {}
 
     /// Returns the zones in `missing` that were not missing at the previous call, sorted by name.
-    package mutating func news(among missing: [String]) -> [String] {
-        let news = missing.filter { !told.contains($0) }
-        told = Set(missing)
-        return news.sorted()
+    package mutating func newlyMissing(among missing: [String]) -> [String] {
+        let newlyMissing = missing.filter { !reported.contains($0) }
+        reported = Set(missing)
+        return newlyMissing.sorted()
     }
 
     /// Whether it is time to check for newly installed zones; checks are spaced out as they read
     /// files.
-    package mutating func isTimeToLook(at now: MonotonicInstant) -> Bool {
-        if let lookedAt, lookedAt.duration(to: now) < Self.interval { return false }
-        lookedAt = now
+    package mutating func isCheckDue(at now: MonotonicInstant) -> Bool {
+        if let checkedAt, checkedAt.duration(to: now) < Self.interval { return false }
+        checkedAt = now
         return true
     }
 }

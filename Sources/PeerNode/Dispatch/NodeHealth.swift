@@ -7,11 +7,11 @@ internal import Vocabulary
 
 /// A node's self-detected health problems, readable from any thread.
 final class NodeHealth: Sendable {
-    struct Doubts: Equatable, Sendable {
+    struct Conditions: Equatable, Sendable {
         /// Whether the replica has been behind the store for too long.
         var isStale = false
         /// Whether the node's clock is off by more than the allowed bound.
-        var isClockOff = false
+        var isClockSkewed = false
         /// Whether most members' clocks disagree, so that none can be trusted.
         var areClocksSplit = false
         /// How far other members' clocks are ahead of this node's; `nil` if there are none.
@@ -19,18 +19,18 @@ final class NodeHealth: Sendable {
         /// The most common time zone data release, if this node's is different.
         var otherZoneData: String?
         /// Whether the runner is not responding.
-        var isRunnerSilent = false
+        var isRunnerUnresponsive = false
         /// The time since which the node has had no trusted session.
         var untrustedSince: MonotonicInstant?
-        var clockOffSince: MonotonicInstant?
+        var clockSkewedSince: MonotonicInstant?
 
         /// Whether to redirect workers to their next node, so that a wrong clock does not start
         /// their jobs.
         ///
         /// This is true for only two seconds a minute, since a worker without another node must
         /// come back.
-        func passesWorkersOn(at now: MonotonicInstant) -> Bool {
-            clockOffSince.map { $0.duration(to: now).milliseconds % 60_000 < 2_000 } ?? false
+        func redirectsWorkers(at now: MonotonicInstant) -> Bool {
+            clockSkewedSince.map { $0.duration(to: now).milliseconds % 60_000 < 2_000 } ?? false
         }
         /// Whether run output is no longer stored here; this flag does not make the node
         /// ineligible.
@@ -43,16 +43,16 @@ final class NodeHealth: Sendable {
         }
     }
 
-    private let state = Mutex(Doubts())
+    private let state = Mutex(Conditions())
 
-    var doubts: Doubts { state.withLock(\.self) }
+    var conditions: Conditions { state.withLock(\.self) }
 
     /// Updates the health state, and returns its previous value.
     @discardableResult
-    func change(_ change: (inout Doubts) -> Void) -> Doubts {
-        state.withLock { doubts in
-            let before = doubts
-            change(&doubts)
+    func change(_ change: (inout Conditions) -> Void) -> Conditions {
+        state.withLock { conditions in
+            let before = conditions
+            change(&conditions)
             return before
         }
     }
@@ -64,17 +64,17 @@ extension [Member] {
     func candidates(
         _ me: NodeName,
         isDraining: Bool,
-        doubts: NodeHealth.Doubts
+        conditions: NodeHealth.Conditions
     ) -> [Candidate] {
         aliveNodes.map { member in
             var candidate = Candidate(member)
             // Other nodes distrust their clocks too, but their flags may not have arrived yet.
-            if doubts.areClocksSplit { candidate.isClockOff = true }
+            if conditions.areClocksSplit { candidate.isClockOff = true }
             guard member.name == me else { return candidate }
             candidate.isDraining = isDraining
-            candidate.isStale = doubts.isStale
-            candidate.isClockOff = doubts.isClockOff
-            candidate.isRunnerSilent = doubts.isRunnerSilent
+            candidate.isStale = conditions.isStale
+            candidate.isClockOff = conditions.isClockSkewed
+            candidate.isRunnerSilent = conditions.isRunnerUnresponsive
             candidate.clockOffset = .zero
             return candidate
         }

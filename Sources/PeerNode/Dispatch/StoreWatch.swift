@@ -23,12 +23,12 @@ package struct StoreWatch: Sendable {
     }
 
     /// How long to wait for gossip to deliver missing changes before fetching them.
-    private static let gossipPatience = Duration.seconds(1)
+    private static let gossipTimeout = Duration.seconds(1)
     /// How long the replica may lag before it counts as stale.
     private static let staleAfter = Duration.seconds(2)
 
     /// The timeout of a long poll of the store.
-    private static let patience = Duration.seconds(1)
+    private static let timeout = Duration.seconds(1)
     /// The shortest poll timeout while the replica is behind.
     private static let interval = Duration.milliseconds(200)
     /// The shorter poll timeout that a tailer uses while edits are arriving.
@@ -41,43 +41,43 @@ package struct StoreWatch: Sendable {
     private let replica: Replica
     /// Whether this node is among those that fetch edits at once, rather than wait for gossip.
     private let isTailer: @Sendable () -> Bool
-    private let tell: @Sendable (Update) async -> Void
+    private let notify: @Sendable (Update) async -> Void
 
     package init(
         store: any LeaseStore,
         tailer: StoreTailer,
         replica: Replica,
         isTailer: @escaping @Sendable () -> Bool,
-        tell: @escaping @Sendable (Update) async -> Void
+        notify: @escaping @Sendable (Update) async -> Void
     ) {
         self.store = store
         self.tailer = tailer
         self.replica = replica
         self.isTailer = isTailer
-        self.tell = tell
+        self.notify = notify
     }
 
     /// Watches until the surrounding task is cancelled.
     package func run(under monitor: ActivityMonitor) async {
         var last: StorePulse?
         var replicationLag: ReplicationLag?
-        var movedAt: MonotonicInstant?
-        var freshness = Freshness(patience: Self.staleAfter)
+        var lastEditAt: MonotonicInstant?
+        var freshness = Freshness(timeout: Self.staleAfter)
         await monitor.loop("store-watch", every: .zero) {
             let pulse = try await next(
                 after: last,
                 behindSince: replicationLag?.since,
-                movedAt: movedAt
+                lastEditAt: lastEditAt
             )
             // Report triggers before fetching edits, which may take long.
-            if pulse.triggers != last?.triggers { await tell(.triggers) }
-            if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
+            if pulse.triggers != last?.triggers { await notify(.triggers) }
+            if let last, last.head != pulse.head { lastEditAt = SystemClock.monotonic }
             replicationLag = await follow(pulse.head, replicationLag)
-            let isLevel = await isLevel(with: pulse.head, last: last?.head)
-            if let isStale = freshness.news(isLevel: isLevel, at: SystemClock.monotonic) {
-                await tell(.stale(isStale))
+            let isCaughtUp = await isCaughtUp(with: pulse.head, last: last?.head)
+            if let isStale = freshness.update(isCaughtUp: isCaughtUp, at: SystemClock.monotonic) {
+                await notify(.stale(isStale))
             }
-            if pulse.kills != last?.kills { await tell(.kills) }
+            if pulse.kills != last?.kills { await notify(.kills) }
             last = pulse
         }
     }
@@ -87,17 +87,17 @@ package struct StoreWatch: Sendable {
     private func next(
         after last: StorePulse?,
         behindSince: MonotonicInstant?,
-        movedAt: MonotonicInstant?
+        lastEditAt: MonotonicInstant?
     ) async throws(StoreError) -> StorePulse {
         guard let last else { return try await store.pulse() }
-        var limit = Self.patience
+        var limit = Self.timeout
         if let behindSince {
             // Poll soon enough to catch what gossip has not delivered in time, but not for every
             // edit.
-            let left = Self.gossipPatience - behindSince.duration(to: SystemClock.monotonic)
+            let left = Self.gossipTimeout - behindSince.duration(to: SystemClock.monotonic)
             limit = max(Self.interval, min(limit, left))
         }
-        if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod,
+        if let lastEditAt, lastEditAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod,
             isTailer()
         {
             limit = Self.fastPollTimeout
@@ -107,11 +107,11 @@ package struct StoreWatch: Sendable {
 
     /// Whether the replica is at the store's position or, during continuous edits, at least at its
     /// position in the previous poll.
-    private func isLevel(with head: Position, last: Position?) async -> Bool {
-        let have = await replica.position()
-        if have == head { return true }
+    private func isCaughtUp(with head: Position, last: Position?) async -> Bool {
+        let local = await replica.position()
+        if local == head { return true }
         guard let last else { return false }
-        return have.revision >= last.revision && head.revision > have.revision
+        return local.revision >= last.revision && head.revision > local.revision
     }
 
     /// Fetches edits if this node is a tailer, or if gossip has not delivered them within a second.
@@ -119,14 +119,14 @@ package struct StoreWatch: Sendable {
     /// During continuous edits a node is always slightly behind, so it fetches only if it still
     /// lacks a change that it lacked a second ago.
     private func follow(_ head: Position, _ known: ReplicationLag?) async -> ReplicationLag? {
-        let have = await replica.position()
-        guard have != head else { return nil }
+        let local = await replica.position()
+        guard local != head else { return nil }
         let now = SystemClock.monotonic
         var replicationLag = known ?? ReplicationLag(head: head, since: now)
-        if have.revision >= replicationLag.head.revision, head.revision > have.revision {
+        if local.revision >= replicationLag.head.revision, head.revision > local.revision {
             replicationLag = ReplicationLag(head: head, since: now)
         }
-        if isTailer() || replicationLag.since.duration(to: now) > Self.gossipPatience {
+        if isTailer() || replicationLag.since.duration(to: now) > Self.gossipTimeout {
             _ = await tailer.catchUp()
             return nil
         }
@@ -136,19 +136,19 @@ package struct StoreWatch: Sendable {
 
 /// Tracks whether a replica is too stale to schedule from.
 package struct Freshness: Sendable {
-    private let patience: Duration
+    private let timeout: Duration
     private var behindSince: MonotonicInstant?
     private var isStale = false
 
-    package init(patience: Duration) {
-        self.patience = patience
+    package init(timeout: Duration) {
+        self.timeout = timeout
     }
 
     /// Returns whether the replica is now stale, or `nil` if that has not changed.
-    package mutating func news(isLevel: Bool, at now: MonotonicInstant) -> Bool? {
-        behindSince = isLevel ? nil : behindSince ?? now
+    package mutating func update(isCaughtUp: Bool, at now: MonotonicInstant) -> Bool? {
+        behindSince = isCaughtUp ? nil : behindSince ?? now
         let wasStale = isStale
-        isStale = behindSince.map { $0.duration(to: now) >= patience } ?? false
+        isStale = behindSince.map { $0.duration(to: now) >= timeout } ?? false
         return isStale == wasStale ? nil : isStale
     }
 }

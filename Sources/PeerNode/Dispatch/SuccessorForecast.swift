@@ -31,7 +31,7 @@ struct SuccessorForecast: Sendable {
             upstream = jobs
             self.first = first
             isSerial = known.spec.flow.isSerial
-            idleAt = jobs.isDisjoint(with: survey.running) ? survey.askedAt : nil
+            idleAt = jobs.isDisjoint(with: survey.running) ? survey.requestedAt : nil
         }
     }
 
@@ -43,7 +43,7 @@ struct SuccessorForecast: Sendable {
         /// A retry after node loss, or the next run in a pool.
         ///
         /// Another node can also adopt a Pod at once.
-        case whatFollowsTakeover
+        case takeoverRuns
         /// The job's other runs.
         ///
         /// With `queues`, a scheduled time that overlaps the run waits for it.
@@ -56,7 +56,7 @@ struct SuccessorForecast: Sendable {
             if case .approval = spec.task {
                 self = .idle
             } else if spec.nodeLoss != .lost || spec.flow.pool != nil || spec.pod != nil {
-                self = .whatFollowsTakeover
+                self = .takeoverRuns
             } else if cause.timer != nil || spec.overlap == .allow(limit: nil) && !isSerial {
                 self = .nothing
             } else if spec.isFollower {
@@ -128,9 +128,9 @@ struct SuccessorForecast: Sendable {
             due = Set(triggers.filter { !$0.cause.isPart && counts[$0.key.job] == 1 }.map(\.key))
             return revise(&scheduler, now)
         case .surveyed(let survey):
-            learn(from: survey)
+            apply(from: survey)
             return revise(&scheduler, now)
-        case .heard(.put(let jobs)):
+        case .scheduler(.put(let jobs)):
             // Update the exclusions now rather than in the survey, which may need the store.
             let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
             for edited in jobs {
@@ -144,7 +144,7 @@ struct SuccessorForecast: Sendable {
                 }
             }
             return revise(&scheduler, now) + survey(scheduler, now)
-        case .trusted, .heard(.calendars):
+        case .trusted, .scheduler(.calendars):
             return revise(&scheduler, now) + survey(scheduler, now)
         case .timers(.audited(_, let running)):
             var hasChanged = false
@@ -178,10 +178,10 @@ struct SuccessorForecast: Sendable {
     ) -> [DispatchMachine.Action] {
         var revisions: [UID: Revision] = [:]
         for job in jobs { revisions[job] = scheduler.knownRevision(of: job) }
-        return revisions.isEmpty ? [] : [.survey(JobSurvey(revisions: revisions, askedAt: now))]
+        return revisions.isEmpty ? [] : [.survey(JobSurvey(revisions: revisions, requestedAt: now))]
     }
 
-    private mutating func learn(from survey: JobSurvey) {
+    private mutating func apply(from survey: JobSurvey) {
         for (run, var entry) in entries {
             let job = entry.grant.key.job
             guard let revision = survey.revisions[job], let spec = survey.definitions[job]?.spec
@@ -240,7 +240,7 @@ struct SuccessorForecast: Sendable {
         case .idle: return .endOfTime
         case _ where entry.isFollowedAfterLoss: return .epoch
         case .nothing: return .endOfTime
-        case .whatFollowsTakeover: return .epoch
+        case .takeoverRuns: return .epoch
         case .chain:
             guard let chain = entry.chain, let idleAt = chain.idleAt, !chain.wasBusy else {
                 return .epoch

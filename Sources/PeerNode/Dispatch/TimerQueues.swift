@@ -9,7 +9,7 @@ internal import Vocabulary
 /// Its size does not depend on the number of timers. All times are on the store's clock.
 struct TimerQueues: Sendable {
     /// The tenant quota and the pool that a job's timers count against.
-    struct Places: Equatable {
+    struct CapacityScope: Equatable {
         let tenant: String
         let pool: String?
     }
@@ -17,7 +17,7 @@ struct TimerQueues: Sendable {
     private struct Queue {
         /// The next time at which a claim could win a timer.
         var next: Instant?
-        var floor: Instant?
+        var lowerBound: Instant?
         /// The obstacle that limited the last claim, and the time until which to hold off.
         var hold: (obstacle: TimerOutcome.Blocker?, until: Instant)?
         /// The claim size, reduced under a pool or quota, where most of a full claim would be read
@@ -25,8 +25,8 @@ struct TimerQueues: Sendable {
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
         /// The turn in which this job last won a timer.
-        var served = 0
-        var places: Places?
+        var lastServedTurn = 0
+        var scope: CapacityScope?
 
         var wake: Instant? {
             guard sent == nil, let next else { return nil }
@@ -38,12 +38,12 @@ struct TimerQueues: Sendable {
     private static let batchLimit = 250
     /// How overdue a timer must be for a node to claim it outside its lanes, or if it has no lanes
     /// at all.
-    private static let patience = Duration.milliseconds(250)
-    private static let longPatience = Duration.seconds(1)
+    private static let stealDelay = Duration.milliseconds(250)
+    private static let lanelessStealDelay = Duration.seconds(1)
     private static let pauseAfterFailure = Duration.milliseconds(200)
 
     private var queues: [UID: Queue] = [:]
-    private var reading: (clock: Instant, at: MonotonicInstant)?
+    private var clockSample: (clock: Instant, at: MonotonicInstant)?
     private var turn = 0
 
     /// The slots that claims under way may need.
@@ -56,35 +56,35 @@ struct TimerQueues: Sendable {
     ///
     /// The estimate errs ahead, since the response to an early claim corrects it.
     func clock(at now: Moment) -> Instant {
-        reading.map { $0.clock.advanced(by: $0.at.duration(to: now.monotonic)) } ?? now.wall
+        clockSample.map { $0.clock.advanced(by: $0.at.duration(to: now.monotonic)) } ?? now.wall
     }
 
-    mutating func read(_ clock: Instant, askedAt time: MonotonicInstant) { reading = (clock, time) }
+    mutating func recordClock(_ clock: Instant, requestedAt time: MonotonicInstant) { clockSample = (clock, time) }
 
     /// Records when the oldest timer of `job` may start, as of `clock`.
-    mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerAssignment)
+    mutating func recordOldest(_ job: UID, oldest: Instant, at clock: Instant, _ assignment: TimerAssignment)
     {
-        let isFirst = !standing.lanes.isEmpty
-        let limit = clock.advanced(by: isFirst ? TimerClaim.horizon : .zero - Self.longPatience)
+        let isFirst = !assignment.lanes.isEmpty
+        let limit = clock.advanced(by: isFirst ? TimerClaim.horizon : .zero - Self.lanelessStealDelay)
         guard oldest <= limit else { return }
         expect(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
-        queues[job]?.floor = min(oldest, clock.advanced(by: .zero - Self.summaryInterval))
+        queues[job]?.lowerBound = min(oldest, clock.advanced(by: .zero - Self.summaryInterval))
     }
 
-    mutating func hear(_ hint: TimerHint, _ standing: TimerAssignment) {
-        guard !standing.lanes.isEmpty else { return }
-        let isOthers = standing.lanes.isDisjoint(with: hint.lanes)
-        expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.patience) : hint.at)
+    mutating func recordHint(_ hint: TimerHint, _ assignment: TimerAssignment) {
+        guard !assignment.lanes.isEmpty else { return }
+        let isOthers = assignment.lanes.isDisjoint(with: hint.lanes)
+        expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.stealDelay) : hint.at)
     }
 
     /// Wakes all jobs that wait for the pool or quota in which this node has freed capacity of
     /// `job`.
     mutating func release(_ job: UID) {
-        guard let freed = queues[job]?.places else { return }
-        for (other, queue) in queues where queue.places?.tenant == freed.tenant {
-            let obstacle = queue.hold?.obstacle
-            guard obstacle == .quota || obstacle == .pool && queue.places == freed else { continue }
+        guard let freed = queues[job]?.scope else { return }
+        for (other, queue) in queues where queue.scope?.tenant == freed.tenant {
+            let blocker = queue.hold?.obstacle
+            guard blocker == .quota || blocker == .pool && queue.scope == freed else { continue }
             queues[other]?.hold = nil
             queues[other]?.next = .epoch
         }
@@ -93,7 +93,7 @@ struct TimerQueues: Sendable {
     /// Returns the jobs whose timers should be claimed now, the least recently served first.
     func due(at clock: Instant) -> [UID] {
         queues.filter { $1.wake.map { $0 <= clock } == true }
-            .sorted { ($0.value.served, $0.key) < ($1.value.served, $1.key) }.map(\.key)
+            .sorted { ($0.value.lastServedTurn, $0.key) < ($1.value.lastServedTurn, $1.key) }.map(\.key)
     }
 
     /// Returns the earliest time after `clock` at which a job becomes due.
@@ -106,20 +106,20 @@ struct TimerQueues: Sendable {
         var queue = queues[job] ?? Queue()
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
-        claim.takeoverDelay = claim.lanes.isEmpty ? Self.longPatience : Self.patience
-        claim.earliest = queue.floor ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
+        claim.takeoverDelay = claim.lanes.isEmpty ? Self.lanelessStealDelay : Self.stealDelay
+        claim.earliest = queue.lowerBound ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
         queue.next = nil
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
         return claim
     }
 
-    mutating func conclude(_ job: UID, _ outcome: TimerOutcome, in places: Places) {
+    mutating func recordOutcome(_ job: UID, _ outcome: TimerOutcome, in scope: CapacityScope) {
         guard var queue = queues[job], let sent = queue.sent else { return }
-        read(outcome.clock, askedAt: sent.at)
+        recordClock(outcome.clock, requestedAt: sent.at)
         turn += 1
-        if !outcome.grants.isEmpty { queue.served = turn }
-        queue.places = places
+        if !outcome.grants.isEmpty { queue.lastServedTurn = turn }
+        queue.scope = scope
         queue.sent = nil
         queue.hold = nil
         queue.limit = Self.batchLimit
@@ -133,7 +133,7 @@ struct TimerQueues: Sendable {
         queues[job] = queue.next == nil ? nil : queue
     }
 
-    mutating func fail(_ job: UID, at now: Moment) {
+    mutating func recordFailure(_ job: UID, at now: Moment) {
         let again = clock(at: now).advanced(by: Self.pauseAfterFailure)
         queues[job]?.sent = nil
         queues[job]?.hold = (nil, again)

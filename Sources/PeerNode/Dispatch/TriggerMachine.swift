@@ -7,28 +7,28 @@ package import Vocabulary
 ///
 /// Only one query is in flight at a time, so responses stay in order. A change during a query
 /// causes another one afterwards. Wake-ups use monotonic time, not this node's wall clock. The
-/// shell must answer every `ask` with `answered` or `failed`.
+/// shell must answer every `fetch` with `fetched` or `failed`.
 package struct TriggerMachine: Sendable {
     package enum Event: Sendable {
         /// The store's triggers may have changed.
         case changed
-        case answered(TriggerOutlook)
+        case fetched(TriggerOutlook)
         case failed
         case deadlineReached
     }
 
     package enum Action: Equatable, Sendable {
         /// Ask the store for its outlook, with ``TriggerMachine/limit``.
-        case ask
+        case fetch
         /// Pass the scheduler the claimable triggers, and the number of waiting starts for each
         /// job.
-        case list([Trigger], waiting: [UID: Int] = [:])
+        case publish([Trigger], waiting: [UID: Int] = [:])
         case wake(at: MonotonicInstant)
     }
 
     private enum Phase {
         case idle(alarm: MonotonicInstant?)
-        case asking(since: MonotonicInstant, isOutdated: Bool)
+        case fetching(since: MonotonicInstant, isOutdated: Bool)
     }
 
     /// How many triggers of each job are asked for at once.
@@ -36,7 +36,7 @@ package struct TriggerMachine: Sendable {
     private static let pauseAfterFailure = Duration.milliseconds(200)
     /// The poll interval after a truncated response; the rest appears as these triggers are
     /// handled.
-    private static let pauseAfterFullAnswer = Duration.seconds(1)
+    private static let pauseAfterTruncation = Duration.seconds(1)
     /// The longest poll interval while triggers wait, since nothing reports a step of the store's
     /// clock.
     private static let longestPause = Duration.seconds(10)
@@ -48,35 +48,35 @@ package struct TriggerMachine: Sendable {
     /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
         switch (phase, event) {
-        case (.idle, .changed), (.asking(_, isOutdated: true), .failed):
-            return ask(at: now)
+        case (.idle, .changed), (.fetching(_, isOutdated: true), .failed):
+            return fetch(at: now)
         case (.idle(let alarm?), .deadlineReached):
-            return now < alarm ? [] : ask(at: now)
-        case (.asking(let since, _), .changed):
-            phase = .asking(since: since, isOutdated: true)
+            return now < alarm ? [] : fetch(at: now)
+        case (.fetching(let since, _), .changed):
+            phase = .fetching(since: since, isOutdated: true)
             return []
-        case (.asking(_, isOutdated: true), .answered(let outlook)):
-            return [.list(outlook.due, waiting: outlook.waiting)] + ask(at: now)
-        case (.asking(let since, isOutdated: false), .answered(let outlook)):
+        case (.fetching(_, isOutdated: true), .fetched(let outlook)):
+            return [.publish(outlook.due, waiting: outlook.waiting)] + fetch(at: now)
+        case (.fetching(let since, isOutdated: false), .fetched(let outlook)):
             // Measure from the request, since the response may have been delayed.
             let alarm = pause(after: outlook).map {
                 max(since.advanced(by: $0), now.advanced(by: .milliseconds(1)))
             }
-            return [.list(outlook.due, waiting: outlook.waiting)] + rest(until: alarm)
-        case (.asking(_, isOutdated: false), .failed):
-            return rest(until: now.advanced(by: Self.pauseAfterFailure))
-        case (.idle(nil), .deadlineReached), (.asking, .deadlineReached), (.idle, .answered),
+            return [.publish(outlook.due, waiting: outlook.waiting)] + becomeIdle(until: alarm)
+        case (.fetching(_, isOutdated: false), .failed):
+            return becomeIdle(until: now.advanced(by: Self.pauseAfterFailure))
+        case (.idle(nil), .deadlineReached), (.fetching, .deadlineReached), (.idle, .fetched),
             (.idle, .failed):
             return []
         }
     }
 
-    private mutating func ask(at now: MonotonicInstant) -> [Action] {
-        phase = .asking(since: now, isOutdated: false)
-        return [.ask]
+    private mutating func fetch(at now: MonotonicInstant) -> [Action] {
+        phase = .fetching(since: now, isOutdated: false)
+        return [.fetch]
     }
 
-    private mutating func rest(until alarm: MonotonicInstant?) -> [Action] {
+    private mutating func becomeIdle(until alarm: MonotonicInstant?) -> [Action] {
         phase = .idle(alarm: alarm)
         return alarm.map { [.wake(at: $0)] } ?? []
     }
@@ -85,8 +85,8 @@ package struct TriggerMachine: Sendable {
     private func pause(after outlook: TriggerOutlook) -> Duration? {
         guard !outlook.due.isEmpty || outlook.next != nil else { return nil }
         let counts = Dictionary(outlook.due.lazy.map { ($0.key.job, 1) }, uniquingKeysWith: +)
-        let isWhole = counts.values.allSatisfy { $0 < Self.limit }
-        let most = isWhole ? Self.longestPause : Self.pauseAfterFullAnswer
+        let isComplete = counts.values.allSatisfy { $0 < Self.limit }
+        let most = isComplete ? Self.longestPause : Self.pauseAfterTruncation
         return outlook.next.map { min(most, outlook.clock.duration(to: $0)) } ?? most
     }
 }

@@ -11,24 +11,24 @@ struct TriggerWatch: Sendable {
     /// Requests a query of the store; repeated calls are coalesced.
     func refresh() { events.post(.changed) }
 
-    /// Makes ``run(asking:on:log:list:)`` return once the current query has completed.
+    /// Makes ``run(polling:on:log:publish:)`` return once the current query has completed.
     func end() { events.close() }
 
     /// Watches until ``end()``, or until the surrounding task is cancelled.
     func run(
-        asking store: any LeaseStore,
+        polling store: any LeaseStore,
         on loop: EventLoop,
         log: DaemonLog,
-        list: ([Trigger], [UID: Int]) async -> Void
+        publish: ([Trigger], [UID: Int]) async -> Void
     ) async {
         var machine = TriggerMachine()
         await withDiscardingTaskGroup { group in
             for await event in events {
                 for action in machine.handle(event, at: SystemClock.monotonic) {
                     switch action {
-                    case .ask:
-                        group.addImmediateTask { events.post(await ask(store, log)) }
-                    case .list(let triggers, let waiting): await list(triggers, waiting)
+                    case .fetch:
+                        group.addImmediateTask { events.post(await fetch(store, log)) }
+                    case .publish(let triggers, let waiting): await publish(triggers, waiting)
                     case .wake(let alarm): loop.call(at: alarm) { events.post(.deadlineReached) }
                     }
                 }
@@ -36,12 +36,12 @@ struct TriggerWatch: Sendable {
         }
     }
 
-    private func ask(
+    private func fetch(
         _ store: any LeaseStore,
         _ log: DaemonLog
     ) async -> TriggerMachine.Event {
         do throws(StoreError) {
-            return .answered(try await store.triggerOutlook(perJob: TriggerMachine.limit))
+            return .fetched(try await store.triggerOutlook(perJob: TriggerMachine.limit))
         } catch {
             log.debug("triggers.unavailable", ["error": "\(error)"])
             return .failed

@@ -11,7 +11,7 @@ package struct ZoneDataWatch: Sendable {
 
     /// How long a new release must be present before use, since a package replaces files one by
     /// one.
-    private static let patience = Duration.seconds(3)
+    private static let settleTime = Duration.seconds(3)
 
     /// The release that this node uses to evaluate schedules.
     private var own: String
@@ -32,7 +32,7 @@ package struct ZoneDataWatch: Sendable {
             installed = (found, now)
             return nil
         }
-        guard installed.since.duration(to: now) >= Self.patience else { return nil }
+        guard installed.since.duration(to: now) >= Self.settleTime else { return nil }
         self.installed = nil
         own = found
         known = [:]
@@ -49,8 +49,8 @@ package struct ZoneDataWatch: Sendable {
         for node in alive {
             if let release = node.tags[Self.tag], release != own { differing[node.name] = release }
         }
-        let news = differing.filter { known[$0.key] != $0.value }
+        let changed = differing.filter { known[$0.key] != $0.value }
         known = differing
-        return news.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+        return changed.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 }

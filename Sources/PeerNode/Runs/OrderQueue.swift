@@ -28,7 +28,7 @@ struct OrderQueue {
     private var unconfirmedBytes = 0
 
     /// How many bytes may be sent before the runner has to confirm them.
-    var room: Int { Self.window - unconfirmedBytes }
+    var capacity: Int { Self.window - unconfirmedBytes }
     var isEmpty: Bool { waiting.isEmpty }
 
     func contains(_ run: RunID) -> Bool { waiting.contains(run) }
@@ -45,7 +45,7 @@ struct OrderQueue {
         guard !queues.isEmpty else { return [] }
         let heads = queues.map { Array($0.prefix(Self.batch / queues.count)) }
         return (0..<(heads.map(\.count).max() ?? 0))
-            .flatMap { place in heads.compactMap { $0.dropFirst(place).first } }
+            .flatMap { index in heads.compactMap { $0.dropFirst(index).first } }
             .filter { contains($0.grant.run) }
     }
 
@@ -63,25 +63,25 @@ struct OrderQueue {
         return true
     }
 
-    mutating func sent(_ line: Line) {
+    mutating func recordSent(_ line: Line) {
         unconfirmedBytes += line.bytes.count
     }
 
     /// Records that the runner has read everything that was sent.
-    mutating func confirmed() {
+    mutating func recordConfirmation() {
         unconfirmedBytes = 0
     }
 
-    /// Encodes the leading `orders`, up to and including the one that fills `room`.
+    /// Encodes the leading `orders`, up to and including the one that fills `capacity`.
     ///
     /// - Complexity: O(their bytes), which is too slow for an event loop unless all are short.
-    static func lines(of orders: [RunOrder], filling room: Int) -> [Line] {
+    static func encode(of orders: [RunOrder], filling capacity: Int) -> [Line] {
         var lines: [Line] = []
-        var room = room
-        for order in orders where room > 0 {
+        var capacity = capacity
+        for order in orders where capacity > 0 {
             let bytes = RunnerRequest.start(order).line
             lines.append(Line(order: order, bytes: bytes))
-            room -= bytes.count
+            capacity -= bytes.count
         }
         return lines
     }

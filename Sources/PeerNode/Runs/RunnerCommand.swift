@@ -10,7 +10,7 @@ internal import Vocabulary
 /// `rota-node runner`, as a node or systemd starts it.
 enum RunnerCommand {
     /// The first word of its command line.
-    static let word = "runner"
+    static let name = "runner"
 
     /// The node settings that also apply to its runner.
     private static let settings: Set = [
@@ -19,7 +19,7 @@ enum RunnerCommand {
     ]
 
     static let command = Command(
-        word,
+        name,
         "Runs the tasks of a node; the node or systemd starts it",
         details: """
             It outlives its node, so that a node that is killed or updated takes no task \
@@ -38,7 +38,7 @@ enum RunnerCommand {
     /// The command line of a runner.
     static func arguments(_ settings: RunnerSettings, log: DaemonLog) -> [String] {
         [
-            "rota-node", word, "--name", settings.name.text, "--data", settings.dataFolder,
+            "rota-node", name, "--name", settings.name.text, "--data", settings.dataFolder,
             "--log-level", "\(log.lowest)",
         ] + settings.host.arguments
     }

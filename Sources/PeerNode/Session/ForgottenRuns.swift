@@ -32,9 +32,9 @@ struct ForgottenRuns: Sendable {
         for pause in pauses {
             await Task.pause(for: pause)
             while true {
-                let living = await current()
-                guard !Task.isCancelled, living == nil || living == session else { return }
-                if living != nil, let forgotten = await look(for: session) {
+                let live = await current()
+                guard !Task.isCancelled, live == nil || live == session else { return }
+                if live != nil, let forgotten = await untrackedRuns(for: session) {
                     for record in forgotten where reported.insert(record.id).inserted {
                         report(
                             record,
@@ -55,7 +55,7 @@ struct ForgottenRuns: Sendable {
     func watch(every interval: Duration, under monitor: ActivityMonitor) async {
         var suspects: Set<RunID> = []
         await monitor.loop("forgotten-runs", every: interval) {
-            guard let session = await current(), let found = await look(for: session) else {
+            guard let session = await current(), let found = await untrackedRuns(for: session) else {
                 return
             }
             for record in found where suspects.contains(record.id) {
@@ -68,7 +68,7 @@ struct ForgottenRuns: Sendable {
     }
 
     /// Returns the untracked open runs of `session`, or `nil` if they cannot be determined now.
-    private func look(for session: SessionID) async -> [RunRecord]? {
+    private func untrackedRuns(for session: SessionID) async -> [RunRecord]? {
         var filter = RunFilter()
         filter.session = session
         filter.states = [.open]

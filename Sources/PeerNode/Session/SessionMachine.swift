@@ -40,7 +40,7 @@ package struct SessionMachine: Equatable, Sendable {
         case renewFailed(SessionID, isLost: Bool)
         case observed([SessionView])
         /// Kill orders, or other data that a renewal returns, have changed.
-        case hurry
+        case renewNow
         case deadlineReached
     }
 
@@ -82,7 +82,7 @@ package struct SessionMachine: Equatable, Sendable {
     /// The time at which the store last responded to a write from this node.
     private var wroteAt: MonotonicInstant?
     private var ended = EndedSessions()
-    private var renewalsUnderWay = 0
+    private var renewalsInFlight = 0
     private var wakeAt: MonotonicInstant?
 
     package init(settings: SessionSettings) {
@@ -100,34 +100,34 @@ package struct SessionMachine: Equatable, Sendable {
             return [.resume(session)]
 
         case (.resuming(let ours, nil), .resumed(let session, let sentAt)):
-            return ours == session ? live(session, sentAt: sentAt, at: now) : []
+            return ours == session ? becomeLive(session, sentAt: sentAt, at: now) : []
 
         case (.resuming(let ours, nil), .resumeFailed(let session, let isLost)):
             return ours == session ? resumeFailed(session, isLost: isLost, at: now) : []
 
         case (.opening, .opened(let session, let sentAt)):
-            return live(session, sentAt: sentAt, at: now)
+            return becomeLive(session, sentAt: sentAt, at: now)
 
         case (.opening, .openRefused), (.opening, .openFailed):
             if event == .openRefused { wroteAt = now }
             return openRefused(at: now)
 
         case (.live(let ours), .renewed(let session, let sentAt)):
-            renewalsUnderWay = max(0, renewalsUnderWay - 1)
+            renewalsInFlight = max(0, renewalsInFlight - 1)
             wroteAt = now
             return ours == session ? [trust(session, sentAt: sentAt)] : []
 
         case (.live(let ours), .renewFailed(let session, let isLost)):
-            renewalsUnderWay = max(0, renewalsUnderWay - 1)
-            return ours == session && isLost ? lose() : []
+            renewalsInFlight = max(0, renewalsInFlight - 1)
+            return ours == session && isLost ? abandonSession() : []
 
         case (.live(let ours), .observed(let views)):
-            return judge(views, ours: ours, at: now)
+            return checkSessions(views, ours: ours, at: now)
 
         case (.opening, .observed(let views)), (.waiting, .observed(let views)):
-            return judge(views, ours: nil, at: now)
+            return checkSessions(views, ours: nil, at: now)
 
-        case (.live, .hurry):
+        case (.live, .renewNow):
             nextRenewal = now
             return proceed(at: now)
 
@@ -140,10 +140,10 @@ package struct SessionMachine: Equatable, Sendable {
             (.waiting, .resume), (.waiting, .resumed), (.waiting, .resumeFailed),
             (.live, .resume), (.live, .resumed), (.live, .resumeFailed),
             (.idle, .opened), (.idle, .openRefused), (.idle, .renewed), (.idle, .renewFailed),
-            (.idle, .observed), (.idle, .hurry),
-            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed), (.opening, .hurry),
+            (.idle, .observed), (.idle, .renewNow),
+            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed), (.opening, .renewNow),
             (.waiting, .start), (.waiting, .opened), (.waiting, .openRefused),
-            (.waiting, .renewed), (.waiting, .renewFailed), (.waiting, .hurry),
+            (.waiting, .renewed), (.waiting, .renewFailed), (.waiting, .renewNow),
             (.live, .start), (.live, .opened), (.live, .openRefused):
             return []
         }
@@ -154,7 +154,7 @@ package struct SessionMachine: Equatable, Sendable {
         isLost: Bool,
         at now: MonotonicInstant
     ) -> [Action] {
-        if isLost { return lose() }
+        if isLost { return abandonSession() }
         let retry = now.advanced(by: settings.reopenInterval)
         phase = .resuming(session, until: retry)
         return wake(at: retry, now)
@@ -168,7 +168,7 @@ package struct SessionMachine: Equatable, Sendable {
         return [.observe] + wake(at: retry, now)
     }
 
-    private mutating func live(
+    private mutating func becomeLive(
         _ session: SessionID,
         sentAt: MonotonicInstant,
         at now: MonotonicInstant
@@ -186,9 +186,9 @@ package struct SessionMachine: Equatable, Sendable {
     }
 
     /// Abandons a dead session for good, and immediately opens a new one.
-    private mutating func lose() -> [Action] {
+    private mutating func abandonSession() -> [Action] {
         phase = .opening
-        renewalsUnderWay = 0
+        renewalsInFlight = 0
         observations = [:]
         observedAt = nil
         return [.trust(nil, until: nil), .open]
@@ -212,8 +212,8 @@ package struct SessionMachine: Equatable, Sendable {
             if let due = nextRenewal, due <= now {
                 nextRenewal = now.advanced(by: settings.renewalInterval)
                 // Keep at most two renewals in flight to an unresponsive store.
-                if renewalsUnderWay < 2 {
-                    renewalsUnderWay += 1
+                if renewalsInFlight < 2 {
+                    renewalsInFlight += 1
                     actions.append(.renew(session))
                 }
             }
@@ -230,16 +230,16 @@ package struct SessionMachine: Equatable, Sendable {
 
     /// Requests a wake-up unless a pending one is early enough; each wake-up requests the next, so
     /// a duplicate would repeat forever.
-    private mutating func wake(at instant: MonotonicInstant, _ now: MonotonicInstant) -> [Action] {
-        if let wakeAt, wakeAt > now, wakeAt <= instant { return [] }
-        wakeAt = instant
-        return [.wake(at: instant)]
+    private mutating func wake(at time: MonotonicInstant, _ now: MonotonicInstant) -> [Action] {
+        if let wakeAt, wakeAt > now, wakeAt <= time { return [] }
+        wakeAt = time
+        return [.wake(at: time)]
     }
 
     /// Records which sessions were renewed, and expires those that have stalled for too long.
     ///
     /// This node cannot take over runs without a session of its own.
-    private mutating func judge(
+    private mutating func checkSessions(
         _ views: [SessionView],
         ours: SessionID?,
         at now: MonotonicInstant

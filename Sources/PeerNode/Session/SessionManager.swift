@@ -30,7 +30,7 @@ package actor SessionManager {
     private let identity: NodeIdentity
     private let settings: SessionSettings
     private let log: DaemonLog
-    private let tell: @Sendable (Update) -> Void
+    private let notify: @Sendable (Update) -> Void
     private var machine: SessionMachine
     private var session: SessionID?
     private let work = Mailbox<Work>()
@@ -41,14 +41,14 @@ package actor SessionManager {
         identity: NodeIdentity,
         settings: SessionSettings,
         log: DaemonLog,
-        tell: @escaping @Sendable (Update) -> Void
+        notify: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.identity = identity
         self.settings = settings
         self.log = log
-        self.tell = tell
+        self.notify = notify
         machine = SessionMachine(settings: settings)
     }
 
@@ -71,8 +71,8 @@ package actor SessionManager {
     package var current: SessionID? { session }
 
     /// Renews the session early, because data that a renewal returns has changed.
-    package func hurry() {
-        handle(.hurry)
+    package func renewNow() {
+        handle(.renewNow)
     }
 
     /// Closes the session gracefully; no claim may be in flight.
@@ -98,9 +98,9 @@ package actor SessionManager {
             case .trust(let session, let until):
                 if session != self.session { logChange(to: session) }
                 self.session = session
-                tell(.trusted(session, until: until))
-            case .wake(let instant):
-                loop.call(at: instant) { [weak self] in
+                notify(.trusted(session, until: until))
+            case .wake(let time):
+                loop.call(at: time) { [weak self] in
                     self?.assumeIsolated { $0.handle(.deadlineReached) }
                 }
             }
@@ -129,7 +129,7 @@ package actor SessionManager {
             case .renew(let session):
                 let renewal = try await store.renew(session)
                 handle(.renewed(session, sentAt: sentAt))
-                tell(.renewal(renewal))
+                notify(.renewal(renewal))
             case .observe:
                 handle(.observed(try await store.sessions()))
             case .expire(let dead, let beat):
@@ -140,7 +140,7 @@ package actor SessionManager {
                 try await takeOver(dead, endedFor: age)
             }
         } catch {
-            failed(work, error)
+            handleFailure(work, error)
         }
     }
 
@@ -152,17 +152,17 @@ package actor SessionManager {
         guard spared.count < open.count else { return }
         while true {
             let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
-            if !lost.isEmpty { tell(.tookOver(lost.filter { !$0.outlivesNode })) }
+            if !lost.isEmpty { notify(.tookOver(lost.filter { !$0.outlivesNode })) }
             if lost.count < 100 { return }
         }
     }
 
-    private func failed(_ work: Work, _ error: StoreError) {
+    private func handleFailure(_ work: Work, _ error: StoreError) {
         switch work {
         case .open:
             log.warning("session.open-failed", ["error": "\(error)"])
             guard case .nodeNameInUse = error else { return handle(.openFailed) }
-            tell(.nameInUse(error))
+            notify(.nameInUse(error))
             handle(.openRefused)
         case .resume(let session):
             let isLost = Self.isOver(error)

@@ -18,8 +18,8 @@ enum SpanDocument {
     }
 
     /// Returns the number of spans that the collector's success response reports as rejected.
-    static func rejectedCount(in answer: Value) -> Int {
-        let count = answer["partialSuccess"]?["rejectedSpans"]
+    static func rejectedCount(in response: Value) -> Int {
+        let count = response["partialSuccess"]?["rejectedSpans"]
         return max(0, count?.integer.map { Int($0) } ?? Int(count?.string ?? "") ?? 0)
     }
 

@@ -28,7 +28,7 @@ final class SpanExporter: Sendable {
         /// The pending items; only the single sending task removes them, from the front.
         var queue: [Item] = []
         var counts = Counts()
-        var trouble: String?
+        var failure: String?
     }
 
     static let queueLimit = 20_000
@@ -59,7 +59,7 @@ final class SpanExporter: Sendable {
 
     var counts: Counts { state.withLock { $0.counts } }
     /// The reason why the last batch was not delivered, if it failed.
-    var trouble: String? { state.withLock { $0.trouble } }
+    var failure: String? { state.withLock { $0.failure } }
 
     func add(_ spans: [RunSpan]) { enqueue(spans.map(Item.span)) }
     func add(ended run: RunID) { enqueue([.unread(run)]) }
@@ -79,7 +79,7 @@ final class SpanExporter: Sendable {
 
     /// Waits up to a second for the queue to empty, unless the collector is known to be failing.
     func waitForLast() async {
-        for _ in 0..<50 where counts.waiting > 0 && trouble == nil {
+        for _ in 0..<50 where counts.waiting > 0 && failure == nil {
             await Task.pause(for: .milliseconds(20))
         }
     }
@@ -89,15 +89,15 @@ final class SpanExporter: Sendable {
         repeat {
             do {
                 let (spans, count) = try await nextBatch()
-                guard let taken = try await deliver(spans) else { return false }
+                guard let accepted = try await deliver(spans) else { return false }
                 state.withLock { state in
                     state.queue.removeFirst(count)
                     state.counts.waiting -= count
-                    state.counts.sent += taken
-                    state.counts.dropped += spans.count - taken
+                    state.counts.sent += accepted
+                    state.counts.dropped += spans.count - accepted
                 }
             } catch {
-                note("\(error)")
+                recordFailure("\(error)")
                 return false
             }
         } while counts.waiting > 0
@@ -149,23 +149,23 @@ final class SpanExporter: Sendable {
     /// retried.
     private func deliver(_ spans: [RunSpan]) async throws -> Int? {
         guard !spans.isEmpty else { return 0 }
-        let answer = try await send(JSON.bytes(SpanDocument.value(of: spans)))
-        let said = String(decoding: answer.body.prefix(200), as: UTF8.self).plain
-        let words = "the collector has answered HTTP \(answer.status) \(said)"
-        guard (200...299).contains(answer.status) else {
-            note(words)
-            return Self.retriedStatuses.contains(answer.status) ? nil : 0
+        let response = try await send(JSON.bytes(SpanDocument.value(of: spans)))
+        let body = String(decoding: response.body.prefix(200), as: UTF8.self).plain
+        let message = "the collector has answered HTTP \(response.status) \(body)"
+        guard (200...299).contains(response.status) else {
+            recordFailure(message)
+            return Self.retriedStatuses.contains(response.status) ? nil : 0
         }
-        let rejected = SpanDocument.rejectedCount(in: JSON.parseIfValid(answer.body) ?? [:])
-        note(rejected > 0 ? words : nil)
+        let rejected = SpanDocument.rejectedCount(in: JSON.parseIfValid(response.body) ?? [:])
+        recordFailure(rejected > 0 ? message : nil)
         return max(0, spans.count - rejected)
     }
 
     /// Records the current error, and logs it only if it has changed.
-    private func note(_ trouble: String?) {
-        guard state.withLock({ exchange(&$0.trouble, with: trouble) }) != trouble else { return }
-        if let trouble {
-            log.warning("spans.not-sent", ["error": trouble])
+    private func recordFailure(_ failure: String?) {
+        guard state.withLock({ exchange(&$0.failure, with: failure) }) != failure else { return }
+        if let failure {
+            log.warning("spans.not-sent", ["error": failure])
         } else {
             log.info("spans.sent")
         }

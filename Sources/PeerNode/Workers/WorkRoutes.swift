@@ -16,11 +16,11 @@ internal import Workers
 
 /// The routes of `docs/reference/worker-protocol.md`, and the internal routes that support them.
 final class WorkRoutes: Sendable {
-    private let node: NodeParts
+    private let node: NodeContext
     /// A cache of the owning node of each run whose report was recently forwarded.
-    private let homes = Mutex<[RunID: NodeName]>([:])
+    private let owners = Mutex<[RunID: NodeName]>([:])
 
-    init(node: NodeParts) { self.node = node }
+    init(node: NodeContext) { self.node = node }
 
     var routes: [Route] {
         [
@@ -34,7 +34,7 @@ final class WorkRoutes: Sendable {
             Route(Endpoints.declareJobs, .worker, declare),
             Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
                 .json(
-                    await node.broker.hear(
+                    await node.broker.handle(
                         try WorkReport(passedOn: call.document()),
                         isDirect: false
                     ).0.value
@@ -64,49 +64,49 @@ final class WorkRoutes: Sendable {
         let report = try WorkReport(call.document(), tenant: call.tenant)
         try node.caller(call).requireWorkerAccess(of: report.worker.app.name)
         try await node.broker.admit(report)
-        var (answer, others) = await node.broker.hear(report, isDirect: true)
-        var parts: [NodeName: [WorkReport.Item]] = [:]
+        var (response, others) = await node.broker.handle(report, isDirect: true)
+        var itemsByOwner: [NodeName: [WorkReport.Item]] = [:]
         for item in others {
             do {
-                if let home = try await home(of: item.run, in: call.tenant) {
-                    parts[home, default: []].append(item)
+                if let owner = try await owner(of: item.run, in: call.tenant) {
+                    itemsByOwner[owner, default: []].append(item)
                 } else {
-                    answer.runs[item.run.text] = WorkAnswer.refusal
+                    response.runs[item.run.text] = WorkAnswer.refusal
                 }
             } catch { break }
         }
         await withTaskGroup { group in
-            for (home, items) in parts {
-                group.addTask { await self.pass(items, of: report, to: home) }
+            for (owner, items) in itemsByOwner {
+                group.addTask { await self.forward(items, of: report, to: owner) }
             }
-            for await part in group { answer.merge(part) }
+            for await part in group { response.merge(part) }
         }
-        return .json(answer.value)
+        return .json(response.value)
     }
 
     /// Returns the node that owns a run, or `nil` if the run is not open.
-    private func home(of id: RunID, in tenant: String) async throws(StoreError) -> NodeName? {
-        if let home = homes.withLock({ $0[id] }) { return home }
+    private func owner(of id: RunID, in tenant: String) async throws(StoreError) -> NodeName? {
+        if let owner = owners.withLock({ $0[id] }) { return owner }
         guard let run = try await node.store.anyRun(id), run.state.isOpen, run.name.tenant == tenant
         else { return nil }
-        homes.withLock {
+        owners.withLock {
             if $0.count >= 10_000 { $0 = [:] }
             $0[id] = run.node
         }
         return run.node
     }
 
-    private func pass(
+    private func forward(
         _ items: [WorkReport.Item],
         of report: WorkReport,
-        to home: NodeName
+        to owner: NodeName
     ) async -> Value? {
         var part = report
         part.items = items
-        if home == node.name { return await node.broker.hear(part, isDirect: false).0.value }
+        if owner == node.name { return await node.broker.handle(part, isDirect: false).0.value }
         // Use a short timeout, because the leases of the report's other runs are running down.
-        if let member = node.members.first(where: { $0.name == home }),
-            let answer = await ifSuccessful({
+        if let member = node.members.first(where: { $0.name == owner }),
+            let response = await ifSuccessful({
                 try await node.client.send(
                     "POST",
                     "/v1/member/work",
@@ -114,12 +114,12 @@ final class WorkRoutes: Sendable {
                     body: part.value,
                     within: .seconds(1)
                 )
-            }), answer.status == 200
+            }), response.status == 200
         {
-            return ifValid { try JSON.parse(answer.body) }
+            return ifValid { try JSON.parse(response.body) }
         }
         // Drop the cached owners, so that the store is asked whether the runs were taken over.
-        homes.withLock { for item in items { $0[item.run] = nil } }
+        owners.withLock { for item in items { $0[item.run] = nil } }
         return nil
     }
 
@@ -129,11 +129,11 @@ final class WorkRoutes: Sendable {
         let call = request.call
         let app = request.query.app
         guard AppName.isValid(app) else {
-            throw Refusals.nodes.nodeTakesOnlyCode()
+            throw Refusals.nodes.declaredJobsOnly()
         }
         guard let items = request.body.manifests else { throw .noManifests }
         let tag = AppName(app, in: call.tenant).tag
-        let living = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
+        let liveBuilds = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
         let isElsewhere = node.members.aliveNodes.contains {
             $0.name != node.name && $0.tags[tag] != nil
         }
@@ -144,7 +144,7 @@ final class WorkRoutes: Sendable {
             items,
             of: app,
             build: request.query.build,
-            newestLiveBuild: living.max() ?? 0,
+            newestLiveBuild: liveBuilds.max() ?? 0,
             isOnlyWorker: workersHere == 1 && !isElsewhere,
             timings: node.settings.member.timings,
             as: node.caller(call)
@@ -169,7 +169,7 @@ final class WorkRoutes: Sendable {
     }
 }
 
-extension NodeParts {
+extension NodeContext {
     fileprivate func caller(_ call: Call) -> Caller {
         call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
     }

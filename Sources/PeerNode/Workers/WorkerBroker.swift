@@ -10,7 +10,7 @@ internal import Workers
 /// Mediates between workers, the dispatcher and the runner, on the same loop as the latter two.
 actor WorkerBroker {
     private let loop: EventLoop
-    private let runner: RunnerLink
+    private let runner: RunnerConnection
     private let registry: AppRegistry
     private let tagsChanged: @Sendable () -> Void
     private weak var dispatcher: Dispatcher?
@@ -26,7 +26,7 @@ actor WorkerBroker {
 
     init(
         loop: EventLoop,
-        runner: RunnerLink,
+        runner: RunnerConnection,
         registry: AppRegistry,
         tagsChanged: @escaping @Sendable () -> Void
     ) {
@@ -35,7 +35,7 @@ actor WorkerBroker {
         )
     }
 
-    func tellSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
+    func reportSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
 
     /// Sets the served tenants; the workers of other tenants are redirected to other nodes.
     func serve(_ tenants: ServedTenants, as node: NodeName) {
@@ -58,8 +58,8 @@ actor WorkerBroker {
         }
         if let refusal = machine.refusal(of: poll) { throw refusal }
         pollCount += 1
-        let (offers, answer) = AsyncStream.makeStream(of: [Value].self)
-        polls[pollCount] = answer
+        let (offers, response) = AsyncStream.makeStream(of: [Value].self)
+        polls[pollCount] = response
         machine.open(poll, as: pollCount, at: SystemClock.monotonic)
         stepSoon()
         return PollBody(offers) { [number = pollCount] in
@@ -82,7 +82,7 @@ actor WorkerBroker {
         stepSoon()
     }
 
-    func ended(_ run: RunID) { machine.remove(run) }
+    func runEnded(_ run: RunID) { machine.remove(run) }
 
     /// Refuses the report of a worker that should use another node.
     func admit(_ report: WorkReport) throws(Problem) {
@@ -91,17 +91,17 @@ actor WorkerBroker {
 
     /// Handles the items of `report` for local runs, and returns the response and the remaining
     /// items.
-    func hear(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
+    func handle(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
     {
         if isDirect {
             machine.hear(report, at: SystemClock.monotonic)
             if report.isLeaving || ticks == nil { stepSoon() }
         }
-        var (own, others, answer) = (report, [WorkReport.Item](), WorkAnswer())
+        var (own, others, response) = (report, [WorkReport.Item](), WorkAnswer())
         own.items = []
         for item in report.items {
             if item.state == .started, machine.isTooLate(report.worker, for: item.run) {
-                answer.runs[item.run.text] = WorkAnswer.refusal
+                response.runs[item.run.text] = WorkAnswer.refusal
             } else if !isDirect || runner.assumeIsolated({ $0.has(item.run) }) {
                 own.items.append(item)
             } else {
@@ -109,10 +109,10 @@ actor WorkerBroker {
             }
         }
         if !own.items.isEmpty {
-            answer.merge(await runner.pass(report: own.value, of: own.items.map(\.run)))
+            response.merge(await runner.forward(report: own.value, of: own.items.map(\.run)))
         }
-        for (run, word) in answer.runs where word["go"] == true { machine.remove(RunID(run)) }
-        return (answer, others)
+        for (run, entry) in response.runs where entry["go"] == true { machine.remove(RunID(run)) }
+        return (response, others)
     }
 
     /// Refreshes the drains of `tenant`, and returns its workers.
@@ -144,7 +144,7 @@ actor WorkerBroker {
             }
         }
         let (slots, former) = (machine.slots, tags)
-        dispatcher?.assumeIsolated { $0.workers(slots) }
+        dispatcher?.assumeIsolated { $0.updateWorkers(slots) }
         tags.update(machine.builds, at: SystemClock.wall)
         if tags != former { tagsChanged() }
         if ticks == nil, !machine.isIdle { tickLater(0) }

@@ -51,9 +51,9 @@ import Vocabulary
             }
             _ = at(0, .began)
             _ = at(0, .trusted(session, until: hour))
-            _ = at(0, .heard(.members([Candidate(name: name)])))
-            _ = at(0, .heard(.put(entries)))
-            _ = at(0, .heard(.cursors([a: start, b: start])))
+            _ = at(0, .scheduler(.members([Candidate(name: name)])))
+            _ = at(0, .scheduler(.put(entries)))
+            _ = at(0, .scheduler(.cursors([a: start, b: start])))
         }
 
         /// So many seconds after the start.
@@ -71,14 +71,14 @@ import Vocabulary
 
         /// The claim that is due after a minute.
         mutating func firstClaim() throws -> RequestID {
-            let actions = at(60.1, .heard(.deadlineReached))
-            let ids = actions.compactMap { if case .define(let id, _) = $0 { id } else { nil } }
+            let actions = at(60.1, .scheduler(.deadlineReached))
+            let ids = actions.compactMap { if case .loadDefinitions(let id, _) = $0 { id } else { nil } }
             return try #require(ids.first)
         }
 
         /// The claim that is sent for both jobs after a minute; one of flows has an id of its own.
         mutating func sentClaim() throws -> RequestID {
-            let actions = at(60.1, .defined(try firstClaim(), definitions([a, b])))
+            let actions = at(60.1, .definitionsLoaded(try firstClaim(), definitions([a, b])))
             let ids = actions.compactMap { if case .claim(let id, _, _) = $0 { id } else { nil } }
             return try #require(ids.first)
         }
@@ -116,14 +116,14 @@ import Vocabulary
     @Test func `a job that cannot be read is left out of its claim`() throws {
         var node = Node()
         let id = try node.firstClaim()
-        let actions = node.at(60.1, .defined(id, node.definitions([Self.b])))
+        let actions = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.b])))
         #expect(claims(actions) == [[Self.b]])
     }
 
     @Test func `of jobs that cannot be read nothing is claimed`() throws {
         var node = Node()
         let id = try node.firstClaim()
-        #expect(claims(node.at(60.1, .defined(id, [:]))) == [])
+        #expect(claims(node.at(60.1, .definitionsLoaded(id, [:]))) == [])
     }
 
     @Test func `a store that is away before the claim counts as away`() throws {
@@ -132,37 +132,37 @@ import Vocabulary
             var node = Node(storeLoss: .skip)
             failure(&node, try node.firstClaim())
             let start = Instant(unixSeconds: 1_780_272_000)
-            var options = node.at(90, .heard(.deadlineReached))
-            options += node.at(90, .heard(.cursors([Self.a: start, Self.b: start])))
-            options += node.at(90, .heard(.deadlineReached))
-            guard case .define(let id, let uids)? = options.first(where: \.isDefine) else {
+            var options = node.at(90, .scheduler(.deadlineReached))
+            options += node.at(90, .scheduler(.cursors([Self.a: start, Self.b: start])))
+            options += node.at(90, .scheduler(.deadlineReached))
+            guard case .loadDefinitions(let id, let uids)? = options.first(where: \.isDefine) else {
                 return []
             }
-            return node.at(90, .defined(id, node.definitions(uids))).flatMap {
+            return node.at(90, .definitionsLoaded(id, node.definitions(uids))).flatMap {
                 action -> [ClaimItem.Subject] in
                 guard case .claim(_, let items, _) = action else { return [] }
                 return items.map(\.subject)
             }
         }
         let ofClaim = try subjects { node, id in
-            _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+            _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))
             _ = node.at(60.2, .failed(id, isUnknown: false))
         }
         #expect(ofClaim.count == 2 && "\(ofClaim)".contains("SkipReason.store"), "\(ofClaim)")
-        #expect(try subjects { node, id in _ = node.at(60.2, .undefined(id)) } == ofClaim)
+        #expect(try subjects { node, id in _ = node.at(60.2, .definitionsUnavailable(id)) } == ofClaim)
     }
 
     @Test func `a claim that may have been taken is sent again with the same jobs`() throws {
         var node = Node()
         let id = try node.firstClaim()
         let jobs = [Self.a, Self.b]
-        #expect(claims(node.at(60.1, .defined(id, node.definitions(jobs)))) == [jobs])
+        #expect(claims(node.at(60.1, .definitionsLoaded(id, node.definitions(jobs)))) == [jobs])
         // The second sending is refused for sure, which says nothing of the first.
         var sent = claims(node.at(60.2, .failed(id, isUnknown: true)))
-        sent += claims(node.at(65, .heard(.deadlineReached)))
+        sent += claims(node.at(65, .scheduler(.deadlineReached)))
         #expect(sent == [jobs])
         sent = claims(node.at(65.1, .failed(id, isUnknown: false)))
-        sent += claims(node.at(75, .heard(.deadlineReached)))
+        sent += claims(node.at(75, .scheduler(.deadlineReached)))
         #expect(sent == [jobs])
     }
 
@@ -197,7 +197,7 @@ import Vocabulary
             var node = Node(slots: 2) { $0.task = task }
             let id = try node.sentClaim()
             _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
-            return node.at(120.1, .heard(.deadlineReached)).contains(where: \.isDefine)
+            return node.at(120.1, .scheduler(.deadlineReached)).contains(where: \.isDefine)
         }
         #expect(try claims(of: .approval(ApprovalTask())))
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
@@ -215,13 +215,13 @@ import Vocabulary
             notBefore: time
         )
         _ = node.at(1, .runner(isOutdated: true))
-        _ = node.at(60.1, .heard(.deadlineReached))
+        _ = node.at(60.1, .scheduler(.deadlineReached))
         _ = node.at(200, .triggers([start], waiting: [Self.a: 1]))
         var claims: [[ClaimItem]] = []
-        for case .define(let id, let jobs) in node.at(201, .runner(isOutdated: false)) {
+        for case .loadDefinitions(let id, let jobs) in node.at(201, .runner(isOutdated: false)) {
             for case .claim(_, let items, _) in node.at(
                 201,
-                .defined(id, node.definitions(Array(Set(jobs))))
+                .definitionsLoaded(id, node.definitions(Array(Set(jobs))))
             ) {
                 claims.append(items.filter { $0.job == Self.a })
             }
@@ -232,7 +232,7 @@ import Vocabulary
     @Test func `nothing is claimed while the runner is outdated`() {
         var node = Node()
         _ = node.at(1, .runner(isOutdated: true))
-        #expect(node.at(60.1, .heard(.deadlineReached)).filter(\.isDefine).isEmpty)
+        #expect(node.at(60.1, .scheduler(.deadlineReached)).filter(\.isDefine).isEmpty)
         #expect(node.at(60.2, .runner(isOutdated: false)).filter(\.isDefine).count == 1)
     }
 
@@ -279,14 +279,14 @@ import Vocabulary
             job: Job(spec: JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@hourly")),
             createdAt: .epoch
         )
-        #expect(told(after: .heard(.put([entry]))) == [1_780_275_600])
+        #expect(told(after: .scheduler(.put([entry]))) == [1_780_275_600])
         // From here on it follows the other job, which is due every minute.
         entry.job.spec.schedule = nil
         entry.job.spec.flow.after = ["b": .succeeded]
         entry.job.links.after = ["b": Self.b]
         var survey = JobSurvey(
             revisions: [Self.a: entry.revision],
-            askedAt: Instant(unixSeconds: 1_780_272_061)
+            requestedAt: Instant(unixSeconds: 1_780_272_061)
         )
         survey.definitions = node.definitions([Self.b])
         survey.definitions[Self.a] = JobDefinition(
@@ -302,7 +302,7 @@ import Vocabulary
         #expect(told(after: .surveyed(survey)) == [])
         #expect(told(after: .surveyed(survey)) == [1_780_272_120])
         entry.job.spec.nodeLoss = .retry(limit: 1)
-        #expect(told(after: .heard(.put([entry]))) == [0])
+        #expect(told(after: .scheduler(.put([entry]))) == [0])
     }
 
     @Test(arguments: WantedEnd.allCases, WantedEnd.allCases)
@@ -315,7 +315,7 @@ import Vocabulary
         let id = try node.sentClaim()
         _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
         let chain = [Self.a, UID("second"), UID("third")]
-        var survey = JobSurvey(revisions: [Self.a: .zero], askedAt: .epoch)
+        var survey = JobSurvey(revisions: [Self.a: .zero], requestedAt: .epoch)
         for (index, uid) in chain.enumerated() {
             let job = try #require(node.definitions([uid])[uid])
             var (spec, links) = (job.spec, JobLinks())
@@ -340,7 +340,7 @@ import Vocabulary
     @Test func `after an outage, ends have time to reach the store before claims`() {
         var node = Node()
         _ = node.at(1, .trusted(Self.session, until: .boot + .seconds(7)))
-        _ = node.at(60.1, .heard(.deadlineReached))
+        _ = node.at(60.1, .scheduler(.deadlineReached))
         let isAtWork = [70, 70.1, 72.5].map { second in
             !node.at(second, .trusted(Self.session, until: .boot + .seconds(second + 6))).isEmpty
         }
@@ -350,7 +350,7 @@ import Vocabulary
     @Test func `what differs from the store's copy is given back, the rest starts`() throws {
         var node = Node()
         let id = try node.firstClaim()
-        _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+        _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))
         let grants = [grant(Self.a, digest: Digest(high: 1, low: 1)), grant(Self.b)]
         let actions = node.at(60.2, .claimed(id, grants.map { .won([$0]) }))
         var told: [String] = []
@@ -379,7 +379,7 @@ import Vocabulary
         let actions = node.at(60.3, .ended([RunReport(grant(Self.a), .returned, nil, ending)]))
         let ends = actions.compactMap { if case .finish(let run) = $0 { run } else { nil } }
         #expect(ends.map { $0.completion(chance: 0.5).retryDelay } == [.zero])
-        let whileFull = node.at(120.1, .heard(.deadlineReached)).filter(\.isDefine)
+        let whileFull = node.at(120.1, .scheduler(.deadlineReached)).filter(\.isDefine)
         let afterwards = node.at(120.2, .disk(isWritable: true)).filter(\.isDefine)
         #expect(whileFull.isEmpty && !afterwards.isEmpty)
     }
@@ -387,7 +387,7 @@ import Vocabulary
     @Test func `what a former session has won is not started`() throws {
         var node = Node()
         let id = try node.firstClaim()
-        _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+        _ = node.at(60.1, .definitionsLoaded(id, node.definitions([Self.a, Self.b])))
         _ = node.at(60.2, .trusted(nil, until: nil))
         let actions = node.at(60.3, .claimed(id, [.won([grant(Self.a)]), .won([grant(Self.b)])]))
         let starts = actions.filter { if case .start = $0 { true } else { false } }
@@ -397,5 +397,5 @@ import Vocabulary
 }
 
 extension DispatchMachine.Action {
-    fileprivate var isDefine: Bool { if case .define = self { true } else { false } }
+    fileprivate var isDefine: Bool { if case .loadDefinitions = self { true } else { false } }
 }

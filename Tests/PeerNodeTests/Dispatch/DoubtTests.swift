@@ -17,21 +17,21 @@ import Vocabulary
             )
         }
         let terms = Eligibility.Terms(of: JobSpec(task: .shell(ShellTask(command: "true"))))
-        func eligible(_ doubts: NodeHealth.Doubts) -> [String] {
-            let candidates = members.candidates(NodeName("b"), isDraining: false, doubts: doubts)
+        func eligible(_ doubts: NodeHealth.Conditions) -> [String] {
+            let candidates = members.candidates(NodeName("b"), isDraining: false, conditions: doubts)
             return Eligibility(of: terms, among: candidates).eligible.map(\.name.text)
         }
-        var doubts = NodeHealth.Doubts()
-        doubts.isClockOff = true
+        var doubts = NodeHealth.Conditions()
+        doubts.isClockSkewed = true
         #expect(eligible(doubts) == ["a", "c"])
         doubts.areClocksSplit = true
         #expect(eligible(doubts) == ["a", "b", "c"])
     }
 
     @Test func `a list is stale once it has been behind for the patience, until it is level`() {
-        var freshness = Freshness(patience: .seconds(2))
+        var freshness = Freshness(timeout: .seconds(2))
         func news(_ isLevel: Bool, _ seconds: Int) -> Bool? {
-            freshness.news(isLevel: isLevel, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
+            freshness.update(isCaughtUp: isLevel, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
         }
         #expect(news(false, 1) == nil && news(true, 2) == nil)
         #expect(news(false, 3) == nil && news(false, 4) == nil)

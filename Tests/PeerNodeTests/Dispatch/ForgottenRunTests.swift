@@ -35,9 +35,9 @@ import Vocabulary
             let (ours, stranger) = (try #require(store.won.first), RunID("01FORGOTTEN"))
             let open = [ours, stranger].map(HeldStore.record)
             // The claim is in the store, and nobody here knows yet that it was won.
-            let haste = await dispatcher.unknown(among: open, within: .milliseconds(100))
+            let haste = await dispatcher.unknownRuns(among: open, within: .milliseconds(100))
             #expect(haste == nil, "a guess")
-            async let unknown = dispatcher.unknown(among: open, within: .seconds(60))
+            async let unknown = dispatcher.unknownRuns(among: open, within: .seconds(60))
             store.gate.open()
             #expect(await unknown?.map(\.id) == [stranger])
             #expect(started.withLock { $0.first } == ours)
@@ -50,7 +50,7 @@ import Vocabulary
             let order = RunOrder.shell("true")
             await dispatcher.adopt([order])
             let open = [order.grant.run, RunID("01FORGOTTEN")].map(HeldStore.record)
-            let unknown = await dispatcher.unknown(among: open, within: .seconds(60))
+            let unknown = await dispatcher.unknownRuns(among: open, within: .seconds(60))
             #expect(unknown?.map(\.id) == [RunID("01FORGOTTEN")])
         }
     }

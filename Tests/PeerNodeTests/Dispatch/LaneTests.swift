@@ -60,9 +60,9 @@ import Vocabulary
         }
         _ = at(0, .began)
         _ = at(0, .trusted(SessionID(7), until: MonotonicInstant(sinceBoot: .seconds(10))))
-        _ = at(0, .heard(.members([Candidate(name: me)])))
-        _ = at(0, .heard(.put(entries)))
-        _ = at(0, .heard(.cursors(cursors)))
+        _ = at(0, .scheduler(.members([Candidate(name: me)])))
+        _ = at(0, .scheduler(.put(entries)))
+        _ = at(0, .scheduler(.cursors(cursors)))
     }
 
     private var cursors: [UID: Instant] { definitions.mapValues { _ in start } }
@@ -76,7 +76,7 @@ import Vocabulary
         )
         var claims: [Claim] = []
         for action in machine.handle(event, at: now) {
-            if case .define(let id, _) = action { claims += at(seconds, .defined(id, definitions)) }
+            if case .loadDefinitions(let id, _) = action { claims += at(seconds, .definitionsLoaded(id, definitions)) }
             if case .claim(let id, let items, _) = action {
                 claims.append(Claim(id: id, jobs: items.map(\.job.text)))
             }
@@ -114,18 +114,18 @@ import Vocabulary
 
     /// The claim of the shop, which is under way while two more of its jobs come due.
     private mutating func stallShop() throws -> Claim {
-        let first = at(1, .heard(.deadlineReached))
+        let first = at(1, .scheduler(.deadlineReached))
         try #require(first.map(\.jobs) == [["plain-1"], ["bank-1"], ["shop-1"]])
         #expect(at(1, win(first[0])) == [])
-        #expect(at(2, .heard(.deadlineReached)) == [])
-        #expect(at(3, .heard(.deadlineReached)) == [])
+        #expect(at(2, .scheduler(.deadlineReached)) == [])
+        #expect(at(3, .scheduler(.deadlineReached)) == [])
         return first[2]
     }
 
     @Test mutating func `plain jobs are claimed and started while chains wait`() throws {
         _ = try stallShop()
         #expect(started == ["plain-1"])
-        #expect(at(4, .heard(.deadlineReached)).map(\.jobs) == [["plain-4"]])
+        #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
     }
 
     @Test mutating func `what has waited in a lane goes in one claim, and is started`() throws {
@@ -147,7 +147,7 @@ import Vocabulary
     {
         let shop = try stallShop()
         #expect(at(4, .failed(shop.id, isUnknown: false)).map(\.jobs) == [["plain-4"]])
-        let again = at(5, .heard(.deadlineReached)) + at(5, .heard(.cursors(cursors)))
+        let again = at(5, .scheduler(.deadlineReached)) + at(5, .scheduler(.cursors(cursors)))
         #expect(again.flatMap(\.jobs).contains("shop-1"))
     }
 
@@ -155,8 +155,8 @@ import Vocabulary
     {
         let shop = try stallShop()
         let triggers = parts(1...20, of: "shop-1")
-        #expect(at(3, .heard(.triggers(triggers))) == [])
-        #expect(at(4, .heard(.deadlineReached)).map(\.jobs) == [["plain-4"]])
+        #expect(at(3, .scheduler(.triggers(triggers))) == [])
+        #expect(at(4, .scheduler(.deadlineReached)).map(\.jobs) == [["plain-4"]])
         var claims = [shop]
         var count = 0
         for _ in 0..<30 {
@@ -169,11 +169,11 @@ import Vocabulary
 
     @Test mutating func `a freed slot goes past what waits for a full lane`() throws {
         _ = try stallShop()
-        let filling = try #require(at(3, .heard(.triggers(parts(1...3, of: "plain-4")))).first)
+        let filling = try #require(at(3, .scheduler(.triggers(parts(1...3, of: "plain-4")))).first)
         try #require(filling.jobs.count == 3)
         #expect(at(3, win(filling)) == [])
         let waiting = parts(4...40, of: "shop-1") + parts(41...41, of: "shop-p")
-        #expect(at(3, .heard(.triggers(waiting))) == [])
+        #expect(at(3, .scheduler(.triggers(waiting))) == [])
         let end = RunReport(
             run: RunID("plain-1/0"),
             key: RunKey(job: UID("plain-1"), instant: start),
@@ -189,7 +189,7 @@ import Vocabulary
         let shop = try stallShop()
         #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
         #expect(machine.scheduling.claims == 2)
-        #expect(at(4, .heard(.deadlineReached)) == [shop])
+        #expect(at(4, .scheduler(.deadlineReached)) == [shop])
     }
 
     @Test mutating func `what has waited is not sent once the session is no longer trusted`() throws

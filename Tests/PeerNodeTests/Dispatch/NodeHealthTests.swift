@@ -25,7 +25,7 @@ import Vocabulary
 
     @Test func `is left for want of a session only after ten seconds`() {
         let time = { MonotonicInstant(sinceBoot: .seconds($0 as Int)) }
-        var doubts = NodeHealth.Doubts()
+        var doubts = NodeHealth.Conditions()
         #expect(!doubts.hasLostSession(at: time(100)))
         doubts.untrustedSince = time(100)
         #expect([109, 110].map { doubts.hasLostSession(at: time($0)) } == [false, true])
@@ -35,11 +35,11 @@ import Vocabulary
         let members = [
             member("n1"), member("n2"), member("n3", .node, .suspect), member("m1", .master),
         ]
-        var doubts = NodeHealth.Doubts()
+        var doubts = NodeHealth.Conditions()
         doubts.isStale = true
-        doubts.isClockOff = true
-        doubts.isRunnerSilent = true
-        let race = members.candidates(NodeName("n1"), isDraining: true, doubts: doubts)
+        doubts.isClockSkewed = true
+        doubts.isRunnerUnresponsive = true
+        let race = members.candidates(NodeName("n1"), isDraining: true, conditions: doubts)
         #expect(race.map(\.name.text) == ["n1", "n2"])
         #expect(race.map(\.isDraining) == [true, false])
         #expect(race.map(\.isStale) == [true, false])

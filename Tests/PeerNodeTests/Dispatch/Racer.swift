@@ -53,7 +53,7 @@ struct Racer: Sendable {
             machine: DispatchMachine(me: me, scheduler: scheduler, slots: slots),
             log: DaemonLog(name: "test", lowest: .error),
             definitions: { uids in definitions.filter { uids.contains($0.key) } },
-            tell: { if case .start(let order) = $0 { start(order) } }
+            notify: { if case .start(let order) = $0 { start(order) } }
         )
     }
 
@@ -61,8 +61,8 @@ struct Racer: Sendable {
     func race(_ work: (Dispatcher) async throws -> Void) async throws {
         let running = Task { await dispatcher.run() }
         let hour = SystemClock.monotonic.advanced(by: .seconds(3_600))
-        await dispatcher.trusted(session, until: hour)
-        await dispatcher.members([Candidate(name: me)])
+        await dispatcher.updateTrust(session, until: hour)
+        await dispatcher.updateMembers([Candidate(name: me)])
         await dispatcher.put(entries)
         try await work(dispatcher)
         running.cancel()

@@ -89,7 +89,7 @@ import Vocabulary
         var node = try TimerNode()
         node.losesAnswer = true
         try node.set(3, in: .zero)
-        try node.handle(.heard(.removed([TimerNode.uid])))
+        try node.handle(.scheduler(.removed([TimerNode.uid])))
         try node.wait(.seconds(10))
         #expect(node.started.isEmpty && node.timers(.running).isEmpty)
         try node.wait(.seconds(30))

@@ -65,9 +65,9 @@ struct TimerNode {
         machine = DispatchMachine(me: name, scheduler: scheduler, slots: slots)
         try handle(.began)
         try handle(.trusted(session, until: MonotonicInstant(sinceBoot: .seconds(3_600))))
-        try handle(.heard(.members((["n1"] + others).map { Candidate(name: NodeName($0)) })))
+        try handle(.scheduler(.members((["n1"] + others).map { Candidate(name: NodeName($0)) })))
         try handle(
-            .heard(
+            .scheduler(
                 .put([
                     JobEntry(
                         uid: Self.uid,

@@ -17,7 +17,7 @@ import Vocabulary
         _ job: UID,
         wins: Bool = false,
         heldBy obstacle: TimerOutcome.Blocker,
-        in places: TimerQueues.Places = .init(tenant: "shop", pool: "db")
+        in places: TimerQueues.CapacityScope = .init(tenant: "shop", pool: "db")
     ) {
         let draft = TimerClaim(
             by: SessionID(1),
@@ -31,7 +31,7 @@ import Vocabulary
         var outcome = TimerOutcome(obstacle, at: now.wall)
         outcome.next = later
         outcome.grants = wins ? [grant] : []
-        queues.conclude(job, outcome, in: places)
+        queues.recordOutcome(job, outcome, in: places)
     }
 
     @Test mutating func `take turns at asking first for the one start of a rate`() {

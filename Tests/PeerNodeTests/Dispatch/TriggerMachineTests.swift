@@ -34,53 +34,53 @@ import Vocabulary
     )
         -> TriggerMachine.Event
     {
-        .answered(TriggerOutlook(due: due, next: delay.map(clock.advanced), clock: clock))
+        .fetched(TriggerOutlook(due: due, next: delay.map(clock.advanced), clock: clock))
     }
 
     @Test mutating func `asks nothing more while nothing waits`() {
-        #expect(handle(.changed, at: 0) == [.ask])
-        #expect(handle(answer(), at: 5) == [.list([])])
+        #expect(handle(.changed, at: 0) == [.fetch])
+        #expect(handle(answer(), at: 5) == [.publish([])])
         #expect(handle(.deadlineReached, at: 60_000) == [])
     }
 
     @Test mutating func `asks when the next trigger is due, counted from the question`() {
-        #expect(handle(.changed, at: 100) == [.ask])
+        #expect(handle(.changed, at: 100) == [.fetch])
         #expect(
-            handle(answer(nextIn: .seconds(3)), at: 900) == [.list([]), .wake(at: time(3_100))]
+            handle(answer(nextIn: .seconds(3)), at: 900) == [.publish([]), .wake(at: time(3_100))]
         )
         #expect(handle(.deadlineReached, at: 3_099) == [])
-        #expect(handle(.deadlineReached, at: 3_100) == [.ask])
+        #expect(handle(.deadlineReached, at: 3_100) == [.fetch])
     }
 
     @Test mutating func `asks again for a trigger that came due while the answer was on its way`() {
-        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.changed, at: 0) == [.fetch])
         #expect(
-            handle(answer(nextIn: .milliseconds(2)), at: 50) == [.list([]), .wake(at: time(51))]
+            handle(answer(nextIn: .milliseconds(2)), at: 50) == [.publish([]), .wake(at: time(51))]
         )
-        #expect(handle(.deadlineReached, at: 51) == [.ask])
+        #expect(handle(.deadlineReached, at: 51) == [.fetch])
     }
 
     @Test mutating func `asks once, and after the answer, for what has changed during a question`()
     {
-        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(.changed, at: 1) == [])
         #expect(handle(.changed, at: 2) == [])
-        #expect(handle(answer(), at: 5) == [.list([]), .ask])
-        #expect(handle(answer(), at: 9) == [.list([])])
+        #expect(handle(answer(), at: 5) == [.publish([]), .fetch])
+        #expect(handle(answer(), at: 9) == [.publish([])])
     }
 
     @Test mutating func `repeats a question that has failed, although nothing changes`() {
-        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(.failed, at: 5) == [.wake(at: time(205))])
-        #expect(handle(.deadlineReached, at: 205) == [.ask])
+        #expect(handle(.deadlineReached, at: 205) == [.fetch])
     }
 
     @Test mutating func `asks every ten seconds while anything waits`() {
-        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.changed, at: 0) == [.fetch])
         #expect(handle(answer(nextIn: .seconds(3_600)), at: 1).last == .wake(at: time(10_000)))
-        #expect(handle(.deadlineReached, at: 10_000) == [.ask])
+        #expect(handle(.deadlineReached, at: 10_000) == [.fetch])
         #expect(
-            handle(answer([trigger]), at: 10_001) == [.list([trigger]), .wake(at: time(20_000))]
+            handle(answer([trigger]), at: 10_001) == [.publish([trigger]), .wake(at: time(20_000))]
         )
     }
 

@@ -41,7 +41,7 @@ import Vocabulary
             async let pulsing: Void = pulses.run(
                 under: ActivityMonitor(patience: .seconds(20), log: log)
             )
-            await triggers.run(asking: store, on: loop, log: log) { due, _ in
+            await triggers.run(polling: store, on: loop, log: log) { due, _ in
                 told.withLock { $0 += due.map(\.id) }
                 store.finish(due)
             }

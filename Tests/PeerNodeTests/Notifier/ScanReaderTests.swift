@@ -19,7 +19,7 @@ import Vocabulary
 
 @Suite(.tags(.integration)) final class ScanReaderTests: Sendable {
     private let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
-    private let node: NodeParts
+    private let node: NodeContext
     private let reader: NotifierReader
 
     init() async throws {
@@ -31,7 +31,7 @@ import Vocabulary
             keyRing: KeyRing(keyless: "test")
         )
         let log = DaemonLog(name: "test", lowest: .error)
-        node = try await NodeParts.make(
+        node = try await NodeContext.make(
             NodeSettings(member),
             server: MemberServer(member, log: log),
             log: log

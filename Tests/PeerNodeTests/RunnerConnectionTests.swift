@@ -18,7 +18,7 @@ import Vocabulary
 final class RunnerLinkTests: Sendable {
     let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     let loop = EventLoop(name: "node")
-    let told = Mutex<[RunnerLink.Update]>([])
+    let told = Mutex<[RunnerConnection.Update]>([])
 
     deinit {
         loop.stop()
@@ -29,15 +29,15 @@ final class RunnerLinkTests: Sendable {
         told.withLock { $0 }.compactMap { if case .report(let report) = $0 { report } else { nil } }
     }
 
-    private func link(patience: Duration = .seconds(5)) async -> RunnerLink {
-        let link = RunnerLink(
+    private func link(patience: Duration = .seconds(5)) async -> RunnerConnection {
+        let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
-            patience: patience,
+            timeout: patience,
             launch: { _ in nil },
-            tell: { [self] news in told.withLock { $0.append(news) } }
+            notify: { [self] news in told.withLock { $0.append(news) } }
         )
         await link.open()
         await link.rely(on: .inAnHour)
@@ -52,7 +52,7 @@ final class RunnerLinkTests: Sendable {
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(3)])
         #expect(runner.world.journal == [order.grant.run.text])
-        await link.recorded(order.grant.run)
+        await link.acknowledge(order.grant.run)
         try await requireEventually { runner.world.journal.isEmpty }
         await runner.end()
     }
@@ -138,13 +138,13 @@ final class RunnerLinkTests: Sendable {
         async throws
     {
         let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(6...7))
-        let link = RunnerLink(
+        let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
             launch: { _ in nil },
-            tell: { _ in }
+            notify: { _ in }
         )
         async let isThere = link.open()
         try await requireEventually { await link.isProtocolIncompatible }
@@ -271,13 +271,13 @@ final class RunnerLinkTests: Sendable {
         try FileStore.makeFolder(folder + "/runner")
         let listener = try Socket.listener(in: folder + "/runner", called: "door")
         let runner = MuteRunner(listener, on: loop, leavesAtOnce: true)
-        let link = RunnerLink(
+        let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
             launch: { _ in nil },
-            tell: { _ in }
+            notify: { _ in }
         )
         #expect(await link.open())
         try await requireEventually { await !link.isReady }

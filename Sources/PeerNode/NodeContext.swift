@@ -17,7 +17,7 @@ internal import Vocabulary
 internal import Operations
 
 /// Everything a node consists of.
-struct NodeParts: Sendable {
+struct NodeContext: Sendable {
     let settings: NodeSettings
     let log: DaemonLog
     let loop: EventLoop
@@ -27,7 +27,7 @@ struct NodeParts: Sendable {
     /// Copies of other nodes' logs; `nil` where all nodes keep their logs in one place.
     let copies: LogCopies?
     let copier: LogCopier?
-    var runner: RunnerLink
+    var runner: RunnerConnection
     let completions: Completions
     let spans: SpanExporter?
     let dispatcher: Dispatcher
@@ -44,11 +44,11 @@ struct NodeParts: Sendable {
     let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let storeProbe = StoreProbe<StorePulse>()
-    let mailings = Mailings()
+    let mailings = PendingSends()
     let notifierWakeUp = NotifierWakeUp()
-    let noted = SavedSession()
+    let savedSession = SavedSession()
     let triggerWatch = TriggerWatch()
-    let noteTask = CoalescingTask<SessionID>()
+    let saveSessionTask = CoalescingTask<SessionID>()
     let listTask = CoalescingTask<Void>()
 
     var store: any LeaseStore { services.store }
@@ -59,10 +59,10 @@ struct NodeParts: Sendable {
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
     /// The reader for the logs of other nodes that are available on this one.
-    var shared: any LogReader { copies?.reader ?? logs }
+    var sharedLogs: any LogReader { copies?.reader ?? logs }
 
     /// Reads any run's log from this node or another, even if all masters are down.
-    var origin: LogProxy {
+    var logProxy: LogProxy {
         LogProxy(
             store: store,
             members: { [gossip] in gossip.members },
@@ -73,19 +73,19 @@ struct NodeParts: Sendable {
     /// One readiness check.
     struct Check: Sendable {
         let name: String
-        let isGood: Bool
+        let isPassing: Bool
     }
 
     func checks() async -> [Check] {
         let trusted = await dispatcher.isTrusted
         return [
-            Check(name: "session", isGood: trusted),
-            Check(name: "clock", isGood: !health.doubts.isClockOff),
-            Check(name: "list-fresh", isGood: !health.doubts.isStale),
-            Check(name: "runner", isGood: !health.doubts.isRunnerSilent),
-            Check(name: "disk", isGood: !health.doubts.isDiskFull),
-            Check(name: "list", isGood: await replica.position().revision > .zero),
-            Check(name: "tzdata", isGood: ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),
+            Check(name: "session", isPassing: trusted),
+            Check(name: "clock", isPassing: !health.conditions.isClockSkewed),
+            Check(name: "list-fresh", isPassing: !health.conditions.isStale),
+            Check(name: "runner", isPassing: !health.conditions.isRunnerUnresponsive),
+            Check(name: "disk", isPassing: !health.conditions.isDiskFull),
+            Check(name: "list", isPassing: await replica.position().revision > .zero),
+            Check(name: "tzdata", isPassing: ZoneInfoFiles.bytes(named: "Europe/Berlin") != nil),
         ]
     }
 
@@ -117,12 +117,12 @@ final class RunCounters: Sendable {
 enum NodeEvent: Sendable {
     case gossip(GossipUpdate)
     case session(SessionManager.Update)
-    case runner(RunnerLink.Update)
+    case runner(RunnerConnection.Update)
     case dispatcher(Dispatcher.Update)
     /// The set of apps that have workers on this node has changed.
     case apps
     /// The store has failures for the notifier.
-    case post
+    case failuresPosted
     /// The store has recorded completions of a job's timers, some of which may await a retry.
     case timersEnded(UID, TimerHint?)
 }

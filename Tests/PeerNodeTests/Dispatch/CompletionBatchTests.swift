@@ -11,16 +11,16 @@ import Vocabulary
 
     @Test(arguments: [(0, 64), (63, 64), (999, 1), (999, 5)])
     func `does not wait without a backlog, or with few slots`(waiting: Int, slots: Int) {
-        var ends = EndBatch()
+        var ends = CompletionBatch()
         let waits = (1...2).map { _ in ends.add(report, waiting: waiting, slots: slots) }
         #expect(waits == [.zero, nil])
     }
 
     @Test func `waits for a third of the slots, and is taken once`() {
-        var ends = EndBatch()
+        var ends = CompletionBatch()
         for round in 0...1 {
             let waits = (1...4).map { _ in ends.add(report, waiting: 9, slots: 9) }
-            #expect(waits == [EndBatch.patience, nil, .zero, nil])
+            #expect(waits == [CompletionBatch.maxDelay, nil, .zero, nil])
             let taken = [round - 1, round, round].map { ends.take($0)?.count }
             #expect(taken == [nil, 4, nil])
         }

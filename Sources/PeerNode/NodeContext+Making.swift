@@ -17,18 +17,18 @@ internal import StoreOpening
 internal import Vocabulary
 internal import Operations
 
-extension NodeParts {
+extension NodeContext {
     /// Opens everything a node needs; nothing runs yet.
     static func make(
         _ settings: NodeSettings,
         server: MemberServer,
         log: DaemonLog
-    ) async throws -> NodeParts {
+    ) async throws -> NodeContext {
         let address = server.address
         let loop = EventLoop(name: "rota-node")
         let eventQueue = Mailbox<NodeEvent>()
         let tenants = TenantWatch(settings.host)
-        let plan = plan(settings, address: address, offering: tenants.offer)
+        let plan = plan(settings, address: address, offering: tenants.capabilities)
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             eventQueue.post(.gossip($0))
         }
@@ -39,7 +39,7 @@ extension NodeParts {
             services.keys.keys.memberToken
         }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
-        let runner = runnerLink(settings, address, tenants, loop, eventQueue, log)
+        let runner = runnerConnection(settings, address, tenants, loop, eventQueue, log)
         let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
         let completions = completions(store, runner, spans, loop, eventQueue, log)
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
@@ -47,18 +47,18 @@ extension NodeParts {
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
             eventQueue.post(.apps)
         }
-        let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
+        let dispatcher = dispatcher(settings, services, operations, loop, log) { update in
             // Completions bypass the event queue, where a stopping node would miss them.
-            if case .finish(let end) = news { return completions.assumeIsolated { $0.add(end) } }
-            guard case .start(let order) = news else { return eventQueue.post(.dispatcher(news)) }
+            if case .finish(let end) = update { return completions.assumeIsolated { $0.add(end) } }
+            guard case .start(let order) = update else { return eventQueue.post(.dispatcher(update)) }
             // These actors all run on this loop, so a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }
             broker.assumeIsolated { $0.offer(order) }
             copier?.track(order)
         }
-        await broker.tellSlots(to: dispatcher)
+        await broker.reportSlots(to: dispatcher)
         await broker.serve(tenants.served, as: settings.member.name)
-        return NodeParts(
+        return NodeContext(
             settings: settings,
             log: log,
             loop: loop,
@@ -85,7 +85,7 @@ extension NodeParts {
 
     private static func completions(
         _ store: any LeaseStore,
-        _ runner: RunnerLink,
+        _ runner: RunnerConnection,
         _ spans: SpanExporter?,
         _ loop: EventLoop,
         _ eventQueue: Mailbox<NodeEvent>,
@@ -95,46 +95,46 @@ extension NodeParts {
             loop: loop,
             store: store,
             log: log,
-            triggered: { eventQueue.post(.dispatcher(.triggered)) },
-            failed: { eventQueue.post(.post) },
-            timersEnded: { job, outcome in
+            onTriggered: { eventQueue.post(.dispatcher(.triggered)) },
+            onFailed: { eventQueue.post(.failuresPosted) },
+            onTimersEnded: { job, outcome in
                 spans?.add(outcome.spans)
                 eventQueue.post(.timersEnded(job, TimerHint(outcome.dueSoon, of: job)))
             },
-            runEnded: { spans?.add(ended: $0) },
-            recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
+            onRunEnded: { spans?.add(ended: $0) },
+            onRecorded: { run in runner.assumeIsolated { $0.acknowledge(run) } }
         )
     }
 
-    private static func runnerLink(
+    private static func runnerConnection(
         _ settings: NodeSettings,
         _ address: String,
         _ tenants: TenantWatch,
         _ loop: EventLoop,
         _ eventQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
-    ) -> RunnerLink {
+    ) -> RunnerConnection {
         var runner = RunnerSettings(
             name: settings.member.name,
             dataFolder: settings.member.dataFolder
         )
         runner.host = settings.host
         let arguments = RunnerCommand.arguments(runner, log: log)
-        var demands = RunnerLink.Demands()
+        var demands = RunnerConnection.Requirements()
         demands.ruleFile = settings.host.ruleFile
-        demands.keepsTenantsApart = { tenants.mayBeKeptApart }
+        demands.isolatesTenants = { tenants.mayRequireIsolation }
         demands.replacesOlderRelease = settings.startsRunner
-        return RunnerLink(
+        return RunnerConnection(
             loop: loop,
             dataFolder: settings.member.dataFolder,
             address: settings.member.tls == nil ? address : "https://" + address,
             log: log,
-            demands: demands,
+            requirements: demands,
             launch: { ended throws(SystemError) in
                 guard settings.startsRunner else { return nil }
                 return try DetachedProcess(arguments: arguments, on: loop, ended: ended)
             },
-            tell: { eventQueue.post(.runner($0)) }
+            notify: { eventQueue.post(.runner($0)) }
         )
     }
 
@@ -157,7 +157,7 @@ extension NodeParts {
             ),
             settings: settings.session,
             log: log,
-            tell: { eventQueue.post(.session($0)) }
+            notify: { eventQueue.post(.session($0)) }
         )
     }
 
@@ -218,13 +218,13 @@ extension NodeParts {
     private static func plan(
         _ settings: NodeSettings,
         address: String,
-        offering offer: HostOffer
+        offering capabilities: HostCapabilities
     ) -> MemberServices.Plan {
         MemberServices.Plan(
             settings.member,
             role: .node,
             httpAddress: address,
-            tags: settings.ownTags(offering: offer)
+            tags: settings.ownTags(offering: capabilities)
         )
     }
 
@@ -234,7 +234,7 @@ extension NodeParts {
         _ operations: Operations,
         _ loop: EventLoop,
         _ log: DaemonLog,
-        tell: @escaping @Sendable (Dispatcher.Update) -> Void
+        notify: @escaping @Sendable (Dispatcher.Update) -> Void
     ) -> Dispatcher {
         let me = settings.member.name
         let scheduler = SchedulerMachine(
@@ -257,7 +257,7 @@ extension NodeParts {
             log: log,
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica, log)
-                do throws(StoreError) { try await addUnheardNodes(to: &jobs, services) } catch {
+                do throws(StoreError) { try await addStoreOnlyNodes(to: &jobs, services) } catch {
                     // Jobs with `shards: nodes` are retried later, so that they do not delay the
                     // others.
                     log.warning("sessions.unavailable", ["error": "\(error)"])
@@ -266,11 +266,11 @@ extension NodeParts {
                 let completed = try await operations.apps.addingExecutors(jobs)
                 return try await operations.withSecrets(completed, renewKeys: services.keys.fetch)
             },
-            tell: tell
+            notify: notify
         )
     }
 
-    private static func addUnheardNodes(
+    private static func addStoreOnlyNodes(
         to jobs: inout [UID: JobDefinition],
         _ services: MemberServices
     ) async throws(StoreError) {
@@ -281,8 +281,8 @@ extension NodeParts {
             !$0.tags.isEmpty
         }.map { Candidate($0) }
         for (uid, job) in onAllNodes {
-            let terms = Eligibility.Terms(of: job.spec, in: job.name.tenant)
-            jobs[uid]?.unreachableNodes = Eligibility(of: terms, among: nodes).selected
+            let requirements = Eligibility.Terms(of: job.spec, in: job.name.tenant)
+            jobs[uid]?.unreachableNodes = Eligibility(of: requirements, among: nodes).selected
         }
     }
 

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let nodes = NodeRefusals()
+    package static let nodes = NodeProblems()
 }
 
 /// The refusals of a node's own routes.
-package final class NodeRefusals: Catalogue {
+package final class NodeProblems: Catalogue {
     package let deliveryInvalid = PlainRefusal(
         "delivery-invalid",
         .badRequest,
@@ -58,7 +58,7 @@ package final class NodeRefusals: Catalogue {
         "The report has {bytes} bytes; at most 1 MiB is taken.",
         hint: "Send less text at a time"
     )
-    package let nodeTakesOnlyCode = PlainRefusal(
+    package let declaredJobsOnly = PlainRefusal(
         "node-takes-only-code",
         .badRequest,
         "A node takes only the jobs of an app's code: write ?from=APP.",

@@ -3,8 +3,8 @@
 internal import Runner
 
 /// Batches completions while a node has a backlog, since a slot freed by itself costs two commits.
-struct EndBatch {
-    static let patience = Duration.milliseconds(40)
+struct CompletionBatch {
+    static let maxDelay = Duration.milliseconds(40)
 
     private var reports: [RunReport] = []
     private var isDue = false
@@ -19,7 +19,7 @@ struct EndBatch {
         reports.append(report)
         guard !isDue else { return nil }
         isDue = waiting < slots || reports.count >= slots / 3
-        return isDue ? .zero : reports.count == 1 ? Self.patience : nil
+        return isDue ? .zero : reports.count == 1 ? Self.maxDelay : nil
     }
 
     /// Removes and returns the batch `round`; `nil` if it has already been taken.

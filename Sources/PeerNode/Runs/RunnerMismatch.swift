@@ -5,13 +5,13 @@ internal import MemberAPI
 internal import Vocabulary
 
 /// Why a runner cannot be relied on to keep tenants apart as the node's host rule says.
-enum RunnerLag: Equatable, Sendable {
+enum RunnerMismatch: Equatable, Sendable {
     /// The runner is of release 0.2.0 or earlier, which does not support `tenant` and `serve`
     /// lines.
     case olderRelease
     case otherRule(path: String)
 
-    private var words: String {
+    private var text: String {
         switch self {
         case .olderRelease: "is of an older release"
         case .otherRule(let path): "still goes by \(path)"
@@ -20,12 +20,12 @@ enum RunnerLag: Equatable, Sendable {
 
     /// The message for a run that `node` returns because its rule requires tenant isolation.
     func refusal(at node: NodeName) -> String {
-        "the runner of \(node) \(words), and would not keep tenants apart as the "
+        "the runner of \(node) \(text), and would not keep tenants apart as the "
             + "host rule says. It is replaced once nothing runs: rota node drain \(node)"
     }
 
     /// The `rota doctor` finding for `node`.
-    func finding(at node: NodeName, refusesRuns: Bool) -> CheckResult {
+    func checkResult(at node: NodeName, refusesRuns: Bool) -> CheckResult {
         let fix = Reasons.checks.drain(node)
         let path: String? = if case .otherRule(let path) = self { path } else { nil }
         let lag = Reasons.checks.runnerLags(path, refusesRuns)

@@ -7,18 +7,18 @@ package import Scheduler
 package import Vocabulary
 
 /// The receiver of the job list and its changes, implemented by the dispatcher.
-package protocol ListHolder: Sendable {
+package protocol JobListConsumer: Sendable {
     /// Loads one page of a full job list; jobs that are absent after the last page no longer exist.
     func load(_ page: JobPage) async
     /// Loads the calendars of a full job list, replacing even newer ones, since the history may
     /// have been rolled back.
     func load(_ calendars: [CalendarEntry]) async
-    func calendars(_ entries: [CalendarEntry]) async
-    func calendarsRemoved(_ names: [ObjectKey]) async
+    func putCalendars(_ entries: [CalendarEntry]) async
+    func removeCalendars(_ names: [ObjectKey]) async
     /// Removes every calendar that is not in `kept`.
-    func calendarsRemoved(allBut kept: Set<ObjectKey>) async
+    func removeCalendars(allBut kept: Set<ObjectKey>) async
     func put(_ entries: [JobEntry]) async
-    func removed(_ uids: [UID]) async
+    func removeJobs(_ uids: [UID]) async
     /// Sets whether this node is draining, and so takes no new runs.
     func drain(_ isDraining: Bool) async
 }
@@ -27,30 +27,30 @@ package protocol ListHolder: Sendable {
 ///
 /// If the history at its cursor is gone, it reloads everything. Objects that are then missing were
 /// deleted meanwhile, and no change will report that.
-package struct ListFollower: Sendable {
+package struct JobListFollower: Sendable {
     private let replica: Replica
     private let feed: ChangeFeed
-    private let holder: any ListHolder
+    private let consumer: any JobListConsumer
     private let me: NodeName
     private let log: DaemonLog
 
     package init(
         replica: Replica,
         feed: ChangeFeed,
-        holder: any ListHolder,
+        consumer: any JobListConsumer,
         me: NodeName,
         log: DaemonLog
     ) {
         self.replica = replica
         self.feed = feed
-        self.holder = holder
+        self.consumer = consumer
         self.me = me
         self.log = log
     }
 
     /// Follows until the surrounding task is cancelled.
     package func run(under monitor: ActivityMonitor) async {
-        let loader = ListLoader(replica: replica, holder: holder, log: log)
+        let loader = JobListLoader(replica: replica, consumer: consumer, log: log)
         var cursor: FeedCursor?
         await monitor.loop("job-list", every: .zero) {
             // A load alone does not count as a success, or it would hide a feed that keeps failing.
@@ -106,13 +106,13 @@ package struct ListFollower: Sendable {
         }
         // Apply calendars before the jobs that refer to them.
         let gone = calendars.filter { $0.value == nil }.keys.sorted()
-        if !gone.isEmpty { await holder.calendarsRemoved(gone) }
+        if !gone.isEmpty { await consumer.removeCalendars(gone) }
         let present = calendars.values.compactMap { $0 }.sorted { $0.name < $1.name }
-        if !present.isEmpty { await holder.calendars(present) }
+        if !present.isEmpty { await consumer.putCalendars(present) }
         let removed = jobs.filter { $0.value == nil }.keys.sorted()
-        if !removed.isEmpty { await holder.removed(removed) }
+        if !removed.isEmpty { await consumer.removeJobs(removed) }
         let changed = jobs.values.compactMap { $0 }.sorted { $0.name < $1.name }
-        if !changed.isEmpty { await holder.put(changed) }
+        if !changed.isEmpty { await consumer.put(changed) }
     }
 
     /// Parses a job's record; if this release cannot, it logs that and returns `nil`, so others
@@ -134,11 +134,11 @@ package struct ListFollower: Sendable {
 
     /// Applies the drain state in `record` if it is this node's; `nil` means not draining.
     private func setDrain(_ record: ObjectRecord?) async {
-        guard let record else { return await holder.drain(false) }
+        guard let record else { return await consumer.drain(false) }
         guard record.key.name == me.text else { return }
         let isDraining = !record.isDeleted && NodeDocument.isDraining(record.body)
         log.info("node.drain", ["draining": "\(isDraining)"])
-        await holder.drain(isDraining)
+        await consumer.drain(isDraining)
     }
 }
 

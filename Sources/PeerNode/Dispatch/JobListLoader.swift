@@ -7,16 +7,16 @@ package import Scheduler
 internal import Vocabulary
 
 /// Reads all calendars and the columns of all jobs, and hands them to the holder.
-struct ListLoader: Sendable {
+struct JobListLoader: Sendable {
     private static let pageLimit = 20_000
 
     private let replica: Replica
-    private let holder: any ListHolder
+    private let consumer: any JobListConsumer
     private let log: DaemonLog
 
-    init(replica: Replica, holder: any ListHolder, log: DaemonLog) {
+    init(replica: Replica, consumer: any JobListConsumer, log: DaemonLog) {
         self.replica = replica
-        self.holder = holder
+        self.consumer = consumer
         self.log = log
     }
 
@@ -52,14 +52,14 @@ struct ListLoader: Sendable {
             key = last.key
             let entries = records.compactMap { CalendarEntry($0, log: log) }
             found.formUnion(entries.map(\.name))
-            await holder.load(entries)
+            await consumer.load(entries)
         }
-        await holder.calendarsRemoved(allBut: found)
+        await consumer.removeCalendars(allBut: found)
     }
 
     private func loadJobs() async throws(ReplicaError) -> Int {
         let counts = try await ListColumns.read(from: replica, limit: Self.pageLimit) { page in
-            await holder.load(page)
+            await consumer.load(page)
         }
         if counts.unreadable > 0 {
             log.error("jobs.unreadable", ["count": "\(counts.unreadable)"])
@@ -76,7 +76,7 @@ package enum ListColumns {
     package static func read(
         from replica: Replica,
         limit: Int,
-        _ take: (JobPage) async -> Void
+        _ consume: (JobPage) async -> Void
     ) async throws(ReplicaError) -> (read: Int, unreadable: Int) {
         var numbering = OutlineNumbering()
         var counts = (read: 0, unreadable: 0)
@@ -91,13 +91,13 @@ package enum ListColumns {
                 isFirst: isFirst,
                 isLast: rows.next == nil
             )
-            counts.unreadable += numbering.take(rows, into: &page)
+            counts.unreadable += numbering.convert(rows, into: &page)
             counts.read += page.rows.count + page.others.count
             // The next page is read while the scheduler takes this one.
             let known = numbering.known
-            async let coming = entries(of: replica, from: rows.next, limit: limit, known: known)
-            await take(page)
-            next = try await coming.get()
+            async let nextPage = entries(of: replica, from: rows.next, limit: limit, known: known)
+            await consume(page)
+            next = try await nextPage.get()
             isFirst = false
         }
         return counts
@@ -140,31 +140,31 @@ package enum ListColumns {
 
 /// Numbers outlines from 0 in the order in which they come.
 private struct OutlineNumbering {
-    private var places: [Int64: Int] = [:]
+    private var indices: [Int64: Int] = [:]
     private var count = 0
     /// The replica's numbers of all outlines seen so far, readable or not.
     private(set) var known: Set<Int64> = []
 
     /// Fills `page`, and returns the number of rows omitted because they cannot be read.
-    mutating func take(_ rows: EntryPage, into page: inout JobPage) -> Int {
+    mutating func convert(_ rows: EntryPage, into page: inout JobPage) -> Int {
         for (number, outline) in rows.outlines.sorted(by: { $0.key < $1.key }) {
             known.insert(number)
             guard case .success(let outline) = outline else { continue }
-            places[number] = count
+            indices[number] = count
             count += 1
             page.outlines.append(outline)
         }
         page.rows.reserveCapacity(rows.entries.count)
         var leftOut = 0
         for entry in rows.entries {
-            guard let number = entry.outline, let place = places[number] else {
+            guard let number = entry.outline, let index = indices[number] else {
                 leftOut += 1
                 continue
             }
             page.rows.append(
                 JobPage.Row(
                     uid: entry.uid,
-                    outline: place,
+                    outline: index,
                     revision: entry.revision,
                     createdAt: entry.createdAt
                 )

@@ -26,17 +26,17 @@ import Vocabulary
 
     /// Follows while `work` runs.
     private func following(
-        _ holder: any ListHolder,
+        _ holder: any JobListConsumer,
         pageLimit: Int = 1_000,
         _ work: () async throws -> Void
     ) async throws {
         var settings = FeedSettings()
         settings.pageLimit = pageLimit
         let feed = ChangeFeed(replica, settings: settings)
-        let follower = ListFollower(
+        let follower = JobListFollower(
             replica: replica,
             feed: feed,
-            holder: holder,
+            consumer: holder,
             me: NodeName("n1"),
             log: log
         )
@@ -148,7 +148,7 @@ import Vocabulary
             machine: DispatchMachine(me: NodeName("n1"), scheduler: scheduler, slots: 1),
             log: log,
             definitions: { _ in [:] },
-            tell: { _ in }
+            notify: { _ in }
         )
         var list = WrittenList()
         _ = try await replica.apply([list.write(["a", "b", "c"], calendars: [], isDraining: nil)])
@@ -167,10 +167,10 @@ import Vocabulary
         let feed = ChangeFeed(closed, settings: FeedSettings())
         await closed.close()
         let holder = Holder()
-        let follower = ListFollower(
+        let follower = JobListFollower(
             replica: replica,
             feed: feed,
-            holder: holder,
+            consumer: holder,
             me: NodeName("n1"),
             log: log
         )
@@ -189,7 +189,7 @@ import Vocabulary
 }
 
 /// Notes what a follower tells.
-private actor Holder: ListHolder {
+private actor Holder: JobListConsumer {
     struct Told: Equatable {
         var jobs: Set<String> = []
         var calendars: Set<String> = []
@@ -216,16 +216,16 @@ private actor Holder: ListHolder {
         loadedCalendars = calendars.map(\.name.name)
     }
 
-    func calendars(_ entries: [CalendarEntry]) {
+    func putCalendars(_ entries: [CalendarEntry]) {
         told.calendars.formUnion(entries.map(\.name.name))
     }
 
-    func calendarsRemoved(_ names: [ObjectKey]) {
+    func removeCalendars(_ names: [ObjectKey]) {
         told.calendars.subtract(names.map(\.name))
         takenBack += names.map(\.name)
     }
 
-    func calendarsRemoved(allBut kept: Set<ObjectKey>) {
+    func removeCalendars(allBut kept: Set<ObjectKey>) {
         let gone = told.calendars.subtracting(kept.map(\.name))
         told.calendars.subtract(gone)
         takenBack += gone
@@ -239,14 +239,14 @@ private actor Holder: ListHolder {
         told.jobs.formUnion(found)
         guard page.isLast else { return }
         loads += 1
-        removed(told.jobs.subtracting(found).map { UID($0) })
+        removeJobs(told.jobs.subtracting(found).map { UID($0) })
     }
 
     func put(_ entries: [JobEntry]) {
         told.jobs.formUnion(entries.map(\.uid.text))
     }
 
-    func removed(_ uids: [UID]) {
+    func removeJobs(_ uids: [UID]) {
         told.jobs.subtract(uids.map(\.text))
         takenBack += uids.map(\.text)
     }

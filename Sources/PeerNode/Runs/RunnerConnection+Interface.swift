@@ -4,7 +4,7 @@ package import Platform
 package import Runner
 package import Vocabulary
 
-extension RunnerLink {
+extension RunnerConnection {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
         /// The orders of the runs that this node's previous process started.
@@ -20,11 +20,11 @@ extension RunnerLink {
         @Sendable (@escaping @Sendable () -> Void) throws(SystemError) -> DetachedProcess?
 
     /// The requirements that the node's settings place on its runner.
-    package struct Demands: Sendable {
+    package struct Requirements: Sendable {
         /// The path of the node's host rule.
         var ruleFile = RunnerHost.standardRulePath
         /// Whether the current host rule may have `tenant` or `serve` lines.
-        var keepsTenantsApart: @Sendable () -> Bool = { false }
+        var isolatesTenants: @Sendable () -> Bool = { false }
         /// Whether to stop an idle runner of an older release; one under systemd exits by itself.
         var replacesOlderRelease = false
 

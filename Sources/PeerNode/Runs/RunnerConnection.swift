@@ -11,29 +11,29 @@ internal import Workers
 /// Sends orders to the runner and receives their reports, reconnecting as needed.
 ///
 /// An order is kept until its report arrives. After a reconnect the runner lists its runs; any
-/// other order was never started and is resent. Reports repeat until ``recorded(_:)``.
+/// other order was never started and is resent. Reports repeat until ``acknowledge(_:)``.
 ///
 /// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
 /// the loop.
-package actor RunnerLink {
+package actor RunnerConnection {
     private let loop: EventLoop
-    private let demands: Demands
+    private let requirements: Requirements
     private let encoder: SideThread
     private let dataFolder: String
     private let address: String
     private let launch: Launch
     private let log: DaemonLog
-    private let patience: Duration
-    private let tell: @Sendable (Update) -> Void
+    private let timeout: Duration
+    private let notify: @Sendable (Update) -> Void
     private var channel: LineChannel?
     private(set) var isReady = false
     /// Whether the current runner shares no protocol version with this node.
     private(set) var isProtocolIncompatible = false
     /// The newest version of ``runnerProtocolVersions`` that the runner speaks.
     private var version = runnerProtocolVersions.newest
-    private var knowsFlows: Bool { version >= 2 }
+    private var supportsFlows: Bool { version >= 2 }
     /// How the runner differs from one that this node would start now, if it does.
-    private(set) var lag: RunnerLag?
+    private(set) var mismatch: RunnerMismatch?
     private var isReplacing = false
     /// Whether an older runner was asked to stop and its replacement is not yet ready.
     private var awaitsSuccessor = false
@@ -42,12 +42,12 @@ package actor RunnerLink {
     /// The runs reported but not yet recorded, which the next runner would report again.
     private var unrecorded: Set<RunID> = []
     private var queue = OrderQueue()
-    private var pulse = RunnerPulse()
+    private var liveness = RunnerLiveness()
     private var isEncoding = false
     /// The number of the echo request whose response acknowledges the orders sent so far.
-    private var receipt: Int64?
+    private var pendingAck: Int64?
     /// The requests that must be sent after the orders of their runs.
-    private var followers: [(request: RunnerRequest, runs: [RunID])] = []
+    private var deferredRequests: [(request: RunnerRequest, runs: [RunID])] = []
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
@@ -75,43 +75,43 @@ package actor RunnerLink {
 
     /// Creates the link, which is idle until ``open()`` is called.
     ///
-    /// `address` is this node's HTTP address. `patience` is the timeout for a callback while
+    /// `address` is this node's HTTP address. `timeout` is the timeout for a callback while
     /// connected; a delivery tolerates three times as much silence. `launch` is called on the loop
-    /// when there is no runner. `tell` is called on the loop, in order.
+    /// when there is no runner. `notify` is called on the loop, in order.
     package init(
         loop: EventLoop,
         dataFolder: String,
         address: String,
         log: DaemonLog,
-        patience: Duration = .seconds(5),
-        demands: Demands = Demands(),
+        timeout: Duration = .seconds(5),
+        requirements: Requirements = Requirements(),
         launch: @escaping Launch,
-        tell: @escaping @Sendable (Update) -> Void
+        notify: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
-        self.demands = demands
+        self.requirements = requirements
         encoder = SideThread(name: "rota-orders", beside: loop)
         self.dataFolder = dataFolder
         self.address = address
         self.launch = launch
         self.log = log
-        self.patience = patience
-        self.tell = tell
+        self.timeout = timeout
+        self.notify = notify
     }
 
     // MARK: Orders
 
     package func start(_ order: RunOrder) {
         ordered[order.grant.run] = order
-        hand(order)
+        enqueue(order)
         encodeNext()
     }
 
     /// Queues `order`, or fails it if an older runner could not parse it and would drop it.
-    private func hand(_ order: RunOrder) {
+    private func enqueue(_ order: RunOrder) {
         guard isReady else { return }
-        if let lag, refusesRuns {
-            let why = RunEnding(Reasons.endings.notStarted(lag.refusal(at: order.node)))
+        if let mismatch, refusesRuns {
+            let why = RunEnding(Reasons.endings.notStarted(mismatch.refusal(at: order.node)))
             return receive(.report(RunReport(order.grant, .returned, nil, why)))
         }
         // Checked here rather than by the runner, because the connection has a size limit.
@@ -119,14 +119,14 @@ package actor RunnerLink {
             return fail(order, .relaying(why))
         }
         var order = order
-        if !knowsFlows { order.spec.mailTo = [] }
+        if !supportsFlows { order.spec.mailTo = [] }
         // An older runner ends the task sooner, which is safe.
         if order.spec.flow.outageGrace != .zero, version < 4 {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
             order.spec.flow.outageGrace = .zero
         }
         let isTooNew =
-            !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
+            !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
             || version < 4 && order.spec.hasLaterNames
         guard isTooNew else { return queue.add(order) }
@@ -140,7 +140,7 @@ package actor RunnerLink {
     }
 
     /// Whether the host's rule keeps tenants apart, and the runner would not.
-    var refusesRuns: Bool { lag != nil && demands.keepsTenantsApart() }
+    var refusesRuns: Bool { mismatch != nil && requirements.isolatesTenants() }
 
     /// Ends a run; one whose order still waits here never reaches the runner.
     package func kill(_ order: KillOrder) {
@@ -157,7 +157,7 @@ package actor RunnerLink {
         }
         let why = RunEnding(Reasons.endings.killed(order.author))
         receive(.report(RunReport(waiting.grant, .killed, nil, why)))
-        sendFollowers()
+        sendDeferredRequests()
     }
 
     /// Sets which session's runs may continue, and until when; `nil` ends every run.
@@ -179,7 +179,7 @@ package actor RunnerLink {
     }
 
     /// Notifies the runner that the store has recorded the end of `run`.
-    package func recorded(_ run: RunID) {
+    package func acknowledge(_ run: RunID) {
         if isReady { channel?.gather(RunnerRequest.recorded(run).line) }
         unrecorded.remove(run)
         replaceIfIdle()
@@ -193,12 +193,12 @@ package actor RunnerLink {
         callbackCount += 1
         let number = callbackCount
         send(.callback(number, run, token: token, outcome), after: [run])
-        let limit = SystemClock.monotonic.advanced(by: patience)
-        loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.answer(number, nil) } }
+        let limit = SystemClock.monotonic.advanced(by: timeout)
+        loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.completeCallback(number, nil) } }
         return await withCheckedContinuation { callbacks[number] = $0 }
     }
 
-    private func answer(_ number: Int64, _ isKnown: Bool?) {
+    private func completeCallback(_ number: Int64, _ isKnown: Bool?) {
         callbacks.removeValue(forKey: number)?.resume(returning: isKnown)
     }
 
@@ -210,55 +210,55 @@ package actor RunnerLink {
         }
         let now = SystemClock.monotonic
         if let lapse = delivery.expiredAttempt(at: now) { return lapse }
-        guard isReady, knowsFlows, !refusesRuns, version >= 3 || !delivery.needsVersion3 else {
+        guard isReady, supportsFlows, !refusesRuns, version >= 3 || !delivery.needsVersion3 else {
             return .hostFailure(.later, "the node's runner is away, or of an older release").heldUp
         }
         callbackCount += 1
         let number = callbackCount
         var delivery = delivery
         // A runner that recovers from a presumed hang must not send what is retried elsewhere.
-        delivery.deadline = delivery.deadline.map { min($0, now.advanced(by: patience * 3)) }
+        delivery.deadline = delivery.deadline.map { min($0, now.advanced(by: timeout * 3)) }
         send(.deliver(number, delivery))
         watchRunner(during: number)
         loop.call(at: now.advanced(by: .seconds(40))) { [weak self] in
-            self?.assumeIsolated { $0.tried(number) }
+            self?.assumeIsolated { $0.completeDelivery(number) }
         }
         return await withCheckedContinuation { deliveries[number] = $0 }
     }
 
     /// Abandons a delivery if the runner hangs; one waiting for a provider still answers probes.
     private func watchRunner(during delivery: Int64) {
-        loop.call(at: SystemClock.monotonic.advanced(by: patience)) { [weak self] in
+        loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
             self?.assumeIsolated { $0.probeRunner(during: delivery) }
         }
     }
 
     private func probeRunner(during delivery: Int64) {
         guard deliveries[delivery] != nil else { return }
-        let question = askForEcho()
-        probes[question] = delivery
-        loop.call(at: SystemClock.monotonic.advanced(by: patience * 2)) { [weak self] in
-            self?.assumeIsolated { link in
-                if link.probes.removeValue(forKey: question) != nil { link.tried(delivery) }
+        let ping = sendPing()
+        probes[ping] = delivery
+        loop.call(at: SystemClock.monotonic.advanced(by: timeout * 2)) { [weak self] in
+            self?.assumeIsolated { connection in
+                if connection.probes.removeValue(forKey: ping) != nil { connection.completeDelivery(delivery) }
             }
         }
     }
 
     /// Returns whether the runner has long been silent or unavailable; call it twice a second.
-    func look() -> Bool {
+    func checkSilence() -> Bool {
         guard stopGrace == nil else { return false }
-        if pulse.look() { _ = askForEcho() }
-        return pulse.isSilent
+        if liveness.tick() { _ = sendPing() }
+        return liveness.isSilent
     }
 
     /// Pings the runner with a callback for no run, to which every release responds in order.
-    private func askForEcho() -> Int64 {
+    private func sendPing() -> Int64 {
         callbackCount += 1
         send(.callback(callbackCount, RunID(""), token: "", CallbackOutcome(succeeded: false)))
         return callbackCount
     }
 
-    private func tried(_ number: Int64, _ attempt: Attempt? = nil) {
+    private func completeDelivery(_ number: Int64, _ attempt: Attempt? = nil) {
         deliveries.removeValue(forKey: number)?.resume(
             returning: attempt ?? .hostFailure(.unknown, "the node's runner has not answered").heldUp
         )
@@ -266,18 +266,18 @@ package actor RunnerLink {
     }
 
     /// Forwards a worker's report of `runs`; returns the runner's response, or `nil` if none.
-    func pass(report: Value, of runs: [RunID]) async -> Value? {
-        guard isReady, knowsFlows else { return nil }
+    func forward(report: Value, of runs: [RunID]) async -> Value? {
+        guard isReady, supportsFlows else { return nil }
         callbackCount += 1
         let number = callbackCount
         send(.work(number, report), after: runs)
         loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
-            self?.assumeIsolated { $0.worked(number, nil) }
+            self?.assumeIsolated { $0.completeReport(number, nil) }
         }
         return await withCheckedContinuation { reports[number] = $0 }
     }
 
-    private func worked(_ number: Int64, _ answer: Value?) {
+    private func completeReport(_ number: Int64, _ answer: Value?) {
         reports.removeValue(forKey: number)?.resume(returning: answer)
     }
 
@@ -338,7 +338,7 @@ package actor RunnerLink {
         channel?.close()
         channel = nil
         isReady = false
-        for number in deliveries.keys { tried(number) }
+        for number in deliveries.keys { completeDelivery(number) }
         stopped()
     }
 
@@ -349,31 +349,31 @@ package actor RunnerLink {
 
     private func send(_ request: RunnerRequest, after runs: [RunID]) {
         guard runs.contains(where: queue.contains) else { return send(request) }
-        followers.append((request, runs))
+        deferredRequests.append((request, runs))
     }
 
-    private func sendFollowers() {
-        for (request, runs) in exchange(&followers, with: []) { send(request, after: runs) }
+    private func sendDeferredRequests() {
+        for (request, runs) in exchange(&deferredRequests, with: []) { send(request, after: runs) }
     }
 
     // MARK: Orders that wait
 
     private func encodeNext() {
-        guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.room > 0 else { return }
+        guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
         let orders = queue.next
-        encoder.compute(isBrief: orders.allSatisfy(\.isBrief)) { [room = queue.room] in
-            OrderQueue.lines(of: orders, filling: room)
+        encoder.compute(isBrief: orders.allSatisfy(\.isBrief)) { [room = queue.capacity] in
+            OrderQueue.encode(of: orders, filling: room)
         } then: { [weak self, weak channel] lines in
-            self?.assumeIsolated { link in
-                link.isEncoding = false
-                if let channel, link.channel === channel { link.put(lines, on: channel) }
-                link.encodeNext()
+            self?.assumeIsolated { connection in
+                connection.isEncoding = false
+                if let channel, connection.channel === channel { connection.write(lines, on: channel) }
+                connection.encodeNext()
             }
         }
     }
 
-    private func put(_ lines: [OrderQueue.Line], on channel: LineChannel) {
+    private func write(_ lines: [OrderQueue.Line], on channel: LineChannel) {
         for line in lines where queue.remove(line.order) {
             guard line.bytes.count <= LineChannel.lineLimit else {
                 // The runner would hang up, and be given the same order again.
@@ -385,18 +385,18 @@ package actor RunnerLink {
                 continue
             }
             channel.gather(line.bytes)
-            queue.sent(line)
+            queue.recordSent(line)
         }
-        sendFollowers()
-        guard queue.room <= 0 else { return }
-        receipt = askForEcho()
+        sendDeferredRequests()
+        guard queue.capacity <= 0 else { return }
+        pendingAck = sendPing()
     }
 
     // MARK: A runner of an older release
 
     /// Stops an older runner once nothing would be lost; new orders wait for its replacement.
     private func replaceIfIdle() {
-        guard lag == .olderRelease, demands.replacesOlderRelease, isReady, stopGrace == nil,
+        guard mismatch == .olderRelease, requirements.replacesOlderRelease, isReady, stopGrace == nil,
             ordered.isEmpty, unrecorded.isEmpty, deliveries.isEmpty
         else { return }
         log.info("runner.replacing")
@@ -422,7 +422,7 @@ package actor RunnerLink {
         do throws(SystemError) {
             let folder = RunnerPaths.folder(in: dataFolder)
             let socket = try Socket.connected(to: RunnerPaths.socket, in: folder)
-            greet(LineChannel(socket, on: loop))
+            startHandshake(LineChannel(socket, on: loop))
         } catch {
             failures += 1
             startProcess()
@@ -453,13 +453,13 @@ package actor RunnerLink {
         }
     }
 
-    private func greet(_ channel: LineChannel) {
+    private func startHandshake(_ channel: LineChannel) {
         self.channel = channel
         known = [:]
         channel.start { [weak self, weak channel] event in
-            self?.assumeIsolated { link in
-                guard let channel, link.channel === channel else { return }
-                link.receive(event)
+            self?.assumeIsolated { connection in
+                guard let channel, connection.channel === channel else { return }
+                connection.receive(event)
             }
         }
         let hello = RunnerRequest.hello(runnerProtocolVersions, address: address)
@@ -474,10 +474,10 @@ package actor RunnerLink {
             isReady = false
             isReplacing = false
             queue = OrderQueue()
-            followers = []
-            for number in callbacks.keys { answer(number, nil) }
-            for number in deliveries.keys { tried(number) }
-            for number in reports.keys { worked(number, nil) }
+            deferredRequests = []
+            for number in callbacks.keys { completeCallback(number, nil) }
+            for number in deliveries.keys { completeDelivery(number) }
+            for number in reports.keys { completeReport(number, nil) }
             guard !isClosed else { return }
             if stopGrace != nil { return stopOnceLeasesHaveEnded() }
             guard wasReady else {
@@ -492,45 +492,45 @@ package actor RunnerLink {
                 return
             }
             receive(news)
-            if isReady { pulse.hear() }
+            if isReady { liveness.recordActivity() }
         }
     }
 
-    private func receive(_ news: RunnerEvent) {
-        switch news {
-        case .hello(let spoken):
-            isProtocolIncompatible = spoken.common(with: runnerProtocolVersions) == nil
-            version = spoken.newest
-            lag = version < 3 ? .olderRelease : nil
+    private func receive(_ event: RunnerEvent) {
+        switch event {
+        case .hello(let versions):
+            isProtocolIncompatible = versions.common(with: runnerProtocolVersions) == nil
+            version = versions.newest
+            mismatch = version < 3 ? .olderRelease : nil
             guard isProtocolIncompatible else { return }
             log.error(
                 "runner.other-version",
-                ["runner": "\(spoken)", "next": "wait until its runs have ended"]
+                ["runner": "\(versions)", "next": "wait until its runs have ended"]
             )
-        case .rule(let path): if path != demands.ruleFile { lag = lag ?? .otherRule(path: path) }
+        case .rule(let path): if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
         case .report(var report):
-            if !isReady { tellKnown(report.run) }
+            if !isReady { notifyKnown(report.run) }
             let job = (ordered[report.run] ?? known[report.run])?.spec
             if version < 4 { report.recordIgnoredInterpreter(of: job?.task) }
             if let job, !job.mailTo.isEmpty {
-                tell(.output(report, of: job))
+                notify(.output(report, of: job))
             }
             ordered[report.run] = nil
             known[report.run] = nil
-            if lag == .olderRelease { unrecorded.insert(report.run) }
-            tell(.report(report))
+            if mismatch == .olderRelease { unrecorded.insert(report.run) }
+            notify(.report(report))
         case .ready: becomeReady()
-        case .worked(let number, let answer): worked(number, answer)
-        case .tried(let number, let attempt): tried(number, attempt)
+        case .worked(let number, let answer): completeReport(number, answer)
+        case .tried(let number, let attempt): completeDelivery(number, attempt)
         case .messages(let messages):
-            if let order = ordered[messages.run] { tell(.messages(messages, of: order)) }
-        case .callback(let number, _) where number == receipt:
-            queue.confirmed()
+            if let order = ordered[messages.run] { notify(.messages(messages, of: order)) }
+        case .callback(let number, _) where number == pendingAck:
+            queue.recordConfirmation()
             encodeNext()
         case .callback(let number, let isKnown):
             if let delivery = probes.removeValue(forKey: number) { watchRunner(during: delivery) }
-            answer(number, isKnown)
+            completeCallback(number, isKnown)
         case .stopped where isReplacing:
             // The runner exits when its node disconnects.
             channel?.close()
@@ -540,22 +540,22 @@ package actor RunnerLink {
     }
 
     /// Reports the order of a previous process's run, which must precede that run's report.
-    private func tellKnown(_ run: RunID) {
+    private func notifyKnown(_ run: RunID) {
         guard ordered[run] == nil, let order = known[run] else { return }
-        tell(.known([order]))
+        notify(.known([order]))
     }
 
     private func becomeReady() {
         isReady = true
         awaitsSuccessor = false
         failures = 0
-        let strangers = known.filter { ordered[$0.key] == nil }
-        let orders = strangers.values.sorted { $0.grant.run < $1.grant.run }
-        if !orders.isEmpty { tell(.known(orders)) }
+        let inherited = known.filter { ordered[$0.key] == nil }
+        let orders = inherited.values.sorted { $0.grant.run < $1.grant.run }
+        if !orders.isEmpty { notify(.known(orders)) }
         if let holdPath { send(.hold(path: holdPath)) }
         if let trust { send(.rely(trust)) }
         for (run, order) in ordered.sorted(by: { $0.key < $1.key }) where known[run] == nil {
-            hand(order)
+            enqueue(order)
         }
         for (run, theirs) in known {
             guard let time = ordered[run]?.successorAt, time != theirs.successorAt else { continue }

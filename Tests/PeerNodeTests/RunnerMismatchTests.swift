@@ -27,18 +27,18 @@ final class RunnerLagTests: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    private func link(_ change: (inout RunnerLink.Demands) -> Void) async -> RunnerLink {
-        var demands = RunnerLink.Demands()
-        demands.keepsTenantsApart = { [self] in hasTenantLines.withLock(\.self) }
+    private func link(_ change: (inout RunnerConnection.Requirements) -> Void) async -> RunnerConnection {
+        var demands = RunnerConnection.Requirements()
+        demands.isolatesTenants = { [self] in hasTenantLines.withLock(\.self) }
         change(&demands)
-        let link = RunnerLink(
+        let link = RunnerConnection(
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
             log: DaemonLog(name: "test", lowest: .error),
-            demands: demands,
+            requirements: demands,
             launch: { _ in nil },
-            tell: { [self] news in
+            notify: { [self] news in
                 if case .report(let report) = news { reports.withLock { $0.append(report) } }
             }
         )
@@ -46,12 +46,12 @@ final class RunnerLagTests: Sendable {
         return link
     }
 
-    @Test(arguments: [RunnerLag.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil])
-    func `a runner that would not keep tenants apart gets no run`(lag: RunnerLag?) async throws {
+    @Test(arguments: [RunnerMismatch.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil])
+    func `a runner that would not keep tenants apart gets no run`(lag: RunnerMismatch?) async throws {
         let words = lag == .olderRelease ? ProtocolVersions(1...2) : runnerProtocolVersions
         let runner = try await RunnerFixture(folder: folder, words: words)
         let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }
-        #expect(await link.lag == lag)
+        #expect(await link.mismatch == lag)
         await link.start(.shell("exit 3"))
         hasTenantLines.withLock { $0 = true }
         let late = RunOrder.shell("exit 3")
@@ -93,7 +93,7 @@ final class RunnerLagTests: Sendable {
         runner.upgrade()
         runner.say(.stopped)
         try await requireEventually { runner.started == [order.grant.run] }
-        #expect(await link.lag == nil)
+        #expect(await link.mismatch == nil)
         await link.close()
     }
 
@@ -125,13 +125,13 @@ final class RunnerLagTests: Sendable {
         let order = RunOrder.shell("sleep 60")
         await runner.world.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }
-        await link.recorded(RunID("01X"))
+        await link.acknowledge(RunID("01X"))
         #expect(await link.isReady)
         await link.kill(order.kill(grace: .zero))
         try await requireEventually { reports.withLock { $0.map(\.state) } == [.killed] }
-        await link.recorded(RunID("01X"))
+        await link.acknowledge(RunID("01X"))
         #expect(await link.isReady)
-        await link.recorded(order.grant.run)
+        await link.acknowledge(order.grant.run)
         await runner.waitUntilItLeaves()
         #expect(await runner.isStopping)
         await link.close()
@@ -144,7 +144,7 @@ final class RunnerLagTests: Sendable {
         let fix = "rota node drain n1, and undrain it afterwards"
         let effect = "; it takes no new runs, since it would not keep tenants apart"
         let findings = [false, true].map {
-            RunnerLag.olderRelease.finding(at: node, refusesRuns: $0)
+            RunnerMismatch.olderRelease.checkResult(at: node, refusesRuns: $0)
         }
         #expect(findings.map(\.status) == [.warn, .fail])
         #expect(findings.map(\.detail) == [words, words + effect])
