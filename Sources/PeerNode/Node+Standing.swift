@@ -146,9 +146,9 @@ extension NodeContext {
 
     private func checkDisk() async {
         let folder = settings.member.dataFolder
-        let isScarce = DiskSpace.isScarce(
+        let isScarce = DiskSpace.isLow(
             at: folder,
-            owing: DiskSpace.owed(by: "\(folder)/logs.db")
+            pending: DiskSpace.pendingBytes(by: "\(folder)/logs.db")
         )
         if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
         let isFull = await !dispatcher.isDiskWritable || isScarce

@@ -94,7 +94,7 @@ package enum NodeCommand {
         OpenFileLimit.raise()
         let shared = try MemberOptions(invocation)
         let settings = try settings(invocation, shared)
-        let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)
+        let log = DaemonLog(name: shared.name.text, minimumLevel: shared.logLevel)
         let stopping = StopSignals()
         let node = try await Node.make(settings, log: log)
         log.info(

@@ -32,12 +32,12 @@ extension SimulatedNode {
     }
 
     func beginSelfChecks() {
-        activities = ActivityHealth(patience: Timings().failingActivity)
+        activities = ActivityHealth(threshold: Timings().failingActivity)
         checkItself()
     }
 
     private func checkItself() {
-        failedSelfChecks = activities.faults(at: monotonic).isEmpty ? 0 : failedSelfChecks + 1
+        failedSelfChecks = activities.failures(at: monotonic).isEmpty ? 0 : failedSelfChecks + 1
         world.after(Timings().selfCheck.milliseconds, on: self, "self-check") { [unowned self] in
             checkItself()
         }

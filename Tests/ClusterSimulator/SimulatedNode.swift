@@ -93,7 +93,7 @@ final class SimulatedNode {
 
     var notifier: NotifierMachine?
     var notifierWake: MonotonicInstant?
-    var activities = ActivityHealth(patience: .zero)
+    var activities = ActivityHealth(threshold: .zero)
     /// How many in a row have failed.
     var failedSelfChecks = 0
 

@@ -27,7 +27,7 @@ final class ClusterYard: Sendable {
     let master: Master
     private let running: Task<Void, Never>
     private let stop: AsyncStream<Void>.Continuation
-    private let log = DaemonLog(name: "test", lowest: .error)
+    private let log = DaemonLog(name: "test", minimumLevel: .error)
 
     /// `storeURL`: `nil` for a file in its folder.
     init(

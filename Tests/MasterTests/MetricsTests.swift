@@ -96,7 +96,7 @@ struct `A scrape` {
         let (yard, proxy) = try await farYard()
         let node = try await Node.make(
             NodeSettings(yard.settings(ofNode: "n1")),
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         let runs = try await TestRuns(yard)
         let grant = try #require(try await runs.start(try await yard.make("load")).first)

@@ -42,7 +42,7 @@ import Vocabulary
             name: NodeName("n1"),
             hosts: hosts,
             folder: folder,
-            log: DaemonLog(name: "n1", lowest: .error)
+            log: DaemonLog(name: "n1", minimumLevel: .error)
         )
     }
 

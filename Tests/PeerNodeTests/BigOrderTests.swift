@@ -41,7 +41,7 @@ final class BigOrderTests: Sendable {
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { [self] news in
                 if case .report(let report) = news { reports.withLock { $0.append(report) } }

@@ -35,7 +35,7 @@ final class `A delivery to the runner`: Sendable {
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             timeout: patience,
             launch: { _ in nil },
             notify: { _ in }
@@ -110,7 +110,7 @@ final class `The pulse of a runner`: Sendable {
             loop: loop,
             dataFolder: folder.path("data"),
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { _ in }
         )

@@ -16,7 +16,7 @@ import Vocabulary
 @Suite struct ListFollowerTests {
     private let folder: String
     private let replica: Replica
-    private let log = DaemonLog(name: "test", lowest: .error)
+    private let log = DaemonLog(name: "test", minimumLevel: .error)
 
     init() throws {
         folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
@@ -41,8 +41,8 @@ import Vocabulary
             log: log
         )
         let monitor = ActivityMonitor(
-            patience: .seconds(20),
-            log: DaemonLog(name: "test", lowest: .error)
+            threshold: .seconds(20),
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         let running = Task { await follower.run(under: monitor) }
         defer { running.cancel() }
@@ -174,10 +174,10 @@ import Vocabulary
             me: NodeName("n1"),
             log: log
         )
-        let monitor = ActivityMonitor(patience: .milliseconds(300), log: log)
+        let monitor = ActivityMonitor(threshold: .milliseconds(300), log: log)
         let running = Task { await follower.run(under: monitor) }
         await eventually("the loop is failing") {
-            guard case .failing? = monitor.faults[.loop("job-list")] else { return false }
+            guard case .failing? = monitor.failures[.loop("job-list")] else { return false }
             return true
         }
         running.cancel()

@@ -24,7 +24,7 @@ import Vocabulary
             logs: reader,
             client: MemberClient { "" },
             neighbour: { neighbour },
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
     }
 

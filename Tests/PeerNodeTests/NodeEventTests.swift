@@ -35,7 +35,7 @@ import Vocabulary
             storeURL: "sqlite://\(folder)/store.db",
             keyRing: KeyRing(keyless: "test")
         )
-        let log = DaemonLog(name: "test", lowest: .error)
+        let log = DaemonLog(name: "test", minimumLevel: .error)
         var parts = try await NodeContext.make(
             NodeSettings(member),
             server: MemberServer(member, log: log),
@@ -124,7 +124,7 @@ import Vocabulary
                 loop: loop,
                 dataFolder: folder,
                 address: "127.0.0.1:9",
-                log: DaemonLog(name: "test", lowest: .error),
+                log: DaemonLog(name: "test", minimumLevel: .error),
                 launch: { _ throws(SystemError) in
                     launches.withLock { $0 += 1 }
                     throw SystemError(code: 13, while: "start a runner")

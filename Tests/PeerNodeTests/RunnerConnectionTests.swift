@@ -34,7 +34,7 @@ final class RunnerLinkTests: Sendable {
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             timeout: patience,
             launch: { _ in nil },
             notify: { [self] news in told.withLock { $0.append(news) } }
@@ -142,7 +142,7 @@ final class RunnerLinkTests: Sendable {
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { _ in }
         )
@@ -275,7 +275,7 @@ final class RunnerLinkTests: Sendable {
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { _ in }
         )
@@ -355,7 +355,7 @@ final class RunnerFixture: Sendable {
         let door = RunnerServer(
             loop: world.loop,
             settings: settings,
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         relay.door = door
         try await door.open(world.manager)

@@ -27,7 +27,7 @@ final class RunnerHoldTests {
             loop: loop,
             dataFolder: folder.path("node"),
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             launch: { _ in nil },
             notify: { _ in }
         )

@@ -35,7 +35,7 @@ final class RunnerLagTests: Sendable {
             loop: loop,
             dataFolder: folder,
             address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             requirements: demands,
             launch: { _ in nil },
             notify: { [self] news in

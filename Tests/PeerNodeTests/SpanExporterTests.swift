@@ -15,7 +15,7 @@ private final class Surroundings: Sendable {
     let answer = Mutex<(status: Int, body: String)?>(nil)
 
     func exporter() -> SpanExporter {
-        SpanExporter(log: DaemonLog(name: "n1", lowest: .error)) { [self] id in
+        SpanExporter(log: DaemonLog(name: "n1", minimumLevel: .error)) { [self] id in
             reads.withLock { $0 += 1 }
             guard id != RunID("pruned") else { return nil }
             guard id != RunID("damaged") else { throw StoreError.corrupt("a run") }

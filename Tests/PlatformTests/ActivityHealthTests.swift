@@ -17,13 +17,13 @@ import Vocabulary
             (loop, [1, 100], 200, true), (loop, [1, 100, -110], 110, false),
         ]
         for (activity, seconds, now, isFailing) in table {
-            var health = ActivityHealth(patience: .seconds(20))
+            var health = ActivityHealth(threshold: .seconds(20))
             for second in seconds {
                 let ticket = health.begin(activity, isSlow: false, at: at(abs(second)))
                 health.end(ticket, error: second < 0 ? nil : "no", at: at(abs(second)))
             }
             #expect(
-                health.faults(at: at(now))[activity] == (isFailing ? .failing(error: "no") : nil),
+                health.failures(at: at(now))[activity] == (isFailing ? .failing(error: "no") : nil),
                 "\(seconds)"
             )
             #expect(health.failureCounts[activity] == seconds.count { $0 > 0 })
@@ -31,14 +31,14 @@ import Vocabulary
     }
 
     @Test func `sees a call that hangs beside others that succeed`() {
-        var health = ActivityHealth(patience: .seconds(20))
+        var health = ActivityHealth(threshold: .seconds(20))
         let tickets = [false, false, true].map {
             health.begin(.storeCall("a"), isSlow: $0, at: at(0))
         }
         health.end(tickets[1], error: nil, at: at(30))
-        #expect([39, 40].map { health.faults(at: at($0)).count } == [0, 1])
+        #expect([39, 40].map { health.failures(at: at($0)).count } == [0, 1])
         health.end(tickets[0], error: nil, at: at(50))
-        #expect([50, 1_200].map { health.faults(at: at($0)).count } == [0, 1])
+        #expect([50, 1_200].map { health.failures(at: at($0)).count } == [0, 1])
     }
 
     @Test func `an item that fails does not stop the others`() async {

@@ -34,7 +34,7 @@ import Testing
         let receiver = try Socket.datagrams(at: place)
         let senders = try (0..<3).map { _ in try Socket.datagrams(at: place) }
         let target = try #require(receiver.localAddress)
-        let buffer = DatagramBuffer(longest: Self.longest)
+        let buffer = DatagramBuffer(maxLength: Self.longest)
         #expect(buffer.receive(from: receiver) == .nothing)
         // More than fit one call, of all lengths; the second time shorter ones than the first.
         for round in 0..<2 {
@@ -59,7 +59,7 @@ import Testing
         let sender = try Socket.datagrams(at: place)
         let target = try #require(receiver.localAddress)
         for number in 0..<40 { #expect(sender.send([UInt8(number)], to: target) == 0) }
-        let buffer = DatagramBuffer(longest: Self.longest)
+        let buffer = DatagramBuffer(maxLength: Self.longest)
         // On loopback they have arrived when they are sent.
         #expect(buffer.receive(from: receiver) == .datagrams(32))
         #expect((0..<32).map { buffer.datagram($0)?.bytes ?? [] } == (0..<32).map { [UInt8($0)] })
@@ -75,7 +75,7 @@ import Testing
         let sender = try Socket.datagrams(at: place)
         let long = (0..<Self.longest + 50).map { UInt8($0 % 251) }
         for bytes in [long, [], [5]] { #expect(sender.send(bytes, to: target) == 0) }
-        let buffer = DatagramBuffer(longest: Self.longest)
+        let buffer = DatagramBuffer(maxLength: Self.longest)
         let all = try await collect(3, from: receiver, into: buffer)
         #expect(all.map(\.bytes) == [Array(long.prefix(Self.longest)), [], [5]])
     }
@@ -92,7 +92,7 @@ import Testing
         #expect(sender.send([4], to: targets) == 5)
         #expect(sender.send([5], to: refused) == 2)
         #expect(sender.send([6], to: []) == 0)
-        let buffer = DatagramBuffer(longest: Self.longest)
+        let buffer = DatagramBuffer(maxLength: Self.longest)
         for receiver in receivers {
             let all = try await collect(2, from: receiver, into: buffer)
             #expect(all.map(\.bytes) == [[1, 2, 3], [4]])
@@ -105,7 +105,7 @@ import Testing
     {
         let both = try Socket.datagrams(at: try #require(SocketAddress("[::]:0")))
         let port = try #require(both.localAddress).port
-        let buffer = DatagramBuffer(longest: Self.longest)
+        let buffer = DatagramBuffer(maxLength: Self.longest)
         for text in ["127.0.0.1:0", "[::1]:0"] {
             let place = try #require(SocketAddress(text))
             let peer = try Socket.datagrams(at: place)

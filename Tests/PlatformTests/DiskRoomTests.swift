@@ -5,19 +5,19 @@ import Testing
 @Suite struct DiskRoomTests {
     @Test func `a part of every disk is kept free of output`() {
         let (mega, giga): (Int64, Int64) = (1 << 20, 1 << 30)
-        #expect(DiskSpace.isScarce(free: 63 * mega, of: 100 * giga))
-        #expect(!DiskSpace.isScarce(free: 64 * mega, of: 100 * giga))
-        #expect(DiskSpace.isScarce(free: mega, of: 6 * mega))
-        #expect(!DiskSpace.isScarce(free: 2 * mega, of: 6 * mega))
-        #expect(!DiskSpace.isScarce(at: "/no/such/folder"))
+        #expect(DiskSpace.isLow(free: 63 * mega, of: 100 * giga))
+        #expect(!DiskSpace.isLow(free: 64 * mega, of: 100 * giga))
+        #expect(DiskSpace.isLow(free: mega, of: 6 * mega))
+        #expect(!DiskSpace.isLow(free: 2 * mega, of: 6 * mega))
+        #expect(!DiskSpace.isLow(at: "/no/such/folder"))
     }
 
     @Test func `what a database has written ahead takes its room once more`() throws {
         let path = NSTemporaryDirectory() + "logs-\(UUID().uuidString).db"
         defer { try? FileManager.default.removeItem(atPath: path + "-wal") }
-        #expect(DiskSpace.owed(by: path) == 0)
+        #expect(DiskSpace.pendingBytes(by: path) == 0)
         try Data(count: 300).write(to: URL(filePath: path + "-wal"))
-        #expect(DiskSpace.owed(by: path) == 300)
-        #expect(DiskSpace.isScarce(at: NSTemporaryDirectory(), owing: .max / 2))
+        #expect(DiskSpace.pendingBytes(by: path) == 300)
+        #expect(DiskSpace.isLow(at: NSTemporaryDirectory(), pending: .max / 2))
     }
 }

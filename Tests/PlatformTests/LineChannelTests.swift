@@ -14,9 +14,9 @@ import Testing
         let heard = Mutex<[[UInt8]]>([])
         await loop.run {
             receiver.start { if case .line(let line) = $0 { heard.withLock { $0.append(line) } } }
-            sender.gather([1])
+            sender.sendBatched([1])
             sender.send([2])
-            sender.gather([3])
+            sender.sendBatched([3])
             if isClosed { sender.close() }
         }
         try await requireEventually { heard.withLock { $0.count == 3 } }

@@ -6,8 +6,8 @@ import Testing
 @Suite struct ProcessTreeTests {
     /// Children of 10 whose parents are gone; 100 leads the run in question, 200 another one.
     static let reaper: Int32 = 10
-    let mark = ProcessMark("01RUN")
-    let otherMark = ProcessMark("01OTHER")
+    let mark = ProcessMarker("01RUN")
+    let otherMark = ProcessMarker("01OTHER")
 
     /// A process of this table: its start time is its number unless told otherwise.
     func entry(
@@ -27,8 +27,8 @@ import Testing
         )
     }
 
-    func look(_ entries: [ProcessEntry], marks: [Int32: ProcessMark] = [:]) -> ProcessSnapshot {
-        ProcessSnapshot(reaper: Self.reaper, mark: { marks[$0.processID] }, entries: { entries })
+    func look(_ entries: [ProcessEntry], marks: [Int32: ProcessMarker] = [:]) -> ProcessSnapshot {
+        ProcessSnapshot(reaper: Self.reaper, marker: { marks[$0.processID] }, entries: { entries })
     }
 
     func members(_ tree: inout ProcessTree, _ snapshot: ProcessSnapshot) -> [Int32] {
@@ -43,7 +43,7 @@ import Testing
             entry(201, in: 200, of: 200), entry(10, in: 10, of: 1),
         ])
         #expect(members(&tree, snapshot) == [100, 101, 102])
-        #expect(tree.everyone(in: snapshot).map(\.processID) == [100, 101, 102, 103])
+        #expect(tree.allProcesses(in: snapshot).map(\.processID) == [100, 101, 102, 103])
     }
 
     @Test func `who left the session belongs to the run as long as a parent does`() {
@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test func `an orphan belongs to the run whose mark it carries, with all its offspring`() {
-        var tree = ProcessTree(session: 100, mark: mark)
+        var tree = ProcessTree(session: 100, marker: mark)
         let snapshot = look(
             [
                 entry(100, in: 100, of: 10, isZombie: true), entry(110, in: 110, of: 10),
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test func `a mark counts only where orphans end up`() {
-        var tree = ProcessTree(session: 100, mark: mark)
+        var tree = ProcessTree(session: 100, marker: mark)
         let snapshot = look(
             [entry(100, in: 100, of: 10), entry(150, in: 150, of: 1)],
             marks: [100: mark, 150: mark]
@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test func `who was seen once is known without mark, parent and session`() {
-        var tree = ProcessTree(session: 100, mark: mark)
+        var tree = ProcessTree(session: 100, marker: mark)
         let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
         let after = look([
@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func `a number that was used again is somebody else`() {
-        var tree = ProcessTree(session: 100, mark: mark)
+        var tree = ProcessTree(session: 100, marker: mark)
         let before = look([entry(100, in: 100, of: 10), entry(110, in: 110, of: 100)])
         #expect(members(&tree, before) == [100, 110])
         let again = look([
@@ -118,7 +118,7 @@ import Testing
         }
         #expect(!snapshot.isTaken)
         for entry in entries {
-            var tree = ProcessTree(session: entry.processID, mark: mark)
+            var tree = ProcessTree(session: entry.processID, marker: mark)
             #expect(tree.members(in: snapshot) == [entry])
         }
         #expect(snapshot.isTaken && count == 1)
@@ -133,8 +133,8 @@ import Testing
     }
 
     @Test func `marks of different runs differ, those of one do not`() {
-        let marks = (0..<10_000).map { ProcessMark("01RUN\($0)") }
+        let marks = (0..<10_000).map { ProcessMarker("01RUN\($0)") }
         #expect(Set(marks).count == marks.count)
-        #expect(ProcessMark("01RUN7") == marks[7])
+        #expect(ProcessMarker("01RUN7") == marks[7])
     }
 }

@@ -121,7 +121,7 @@ final class SpawnTests: Sendable {
             let starter = EventLoop(name: "starter")
             let watch = Watch()
             var command = ChildCommand(program: "/bin/sleep", arguments: ["71"])
-            command.endsWithItsStarter = endsWithItsStarter
+            command.diesWithParentThread = endsWithItsStarter
             let order = command
             let child = try await withCheckedThrowingContinuation { continuation in
                 starter.call { [loop] in
@@ -153,9 +153,9 @@ final class SpawnTests: Sendable {
     }
 
     @Test func `offspring carries the mark, whatever it leaves behind`() async throws {
-        let mark = ProcessMark("01MARK\(getpid())")
+        let mark = ProcessMarker("01MARK\(getpid())")
         var command = ChildCommand.shell("setsid env -i sleep 72 & echo $!; wait")
-        command.mark = mark
+        command.marker = mark
         let watch = Watch()
         let child = try ChildProcess.spawn(command, on: loop) { watch.add($0) }
         try await requireEventually { watch.result.text(.out).hasSuffix("\n") }
@@ -164,9 +164,9 @@ final class SpawnTests: Sendable {
         try await requireEventually {
             ProcessTable.entry(of: offspring).map { $0.session == offspring } == true
         }
-        #expect(ProcessMark(of: offspring) == mark)
-        #expect(ProcessMark(of: child.processID) == mark)
-        #expect(ProcessMark(of: 1) != mark)
+        #expect(ProcessMarker(of: offspring) == mark)
+        #expect(ProcessMarker(of: child.processID) == mark)
+        #expect(ProcessMarker(of: 1) != mark)
         child.endTree(.kill)
         try await requireEventually { child.isTreeGone() && watch.result.exit != nil }
         child.release()

@@ -34,13 +34,13 @@ final class StrayTests: Sendable {
             let fixture = StrayTests()
             let watch = Watch()
             var command = ChildCommand.shell(StrayTests.daemon)
-            command.mark = ProcessMark("01STRAY")
+            command.marker = ProcessMarker("01STRAY")
             let child = try ChildProcess.spawn(command, on: fixture.loop) { watch.add($0) }
             try await requireEventually { watch.result.exit == .code(0) }
             try await requireEventually { watch.result.closed.count == 2 }
             let daemon = try #require(Int32(watch.result.text(.out).dropLast()))
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
-            try #require(ProcessTable.variable(ProcessMark.variable, of: daemon) == nil)
+            try #require(ProcessTable.variable(ProcessMarker.variable, of: daemon) == nil)
             try #require(!child.isTreeGone())
             child.endTree(.terminate)
             try #require(!child.isTreeGone())
@@ -63,7 +63,7 @@ final class StrayTests: Sendable {
             for (number, watch) in watches.enumerated() {
                 let script = "sh -c 'sleep 0.05 & exit 0'; exit \(number)"
                 var command = ChildCommand.shell(script)
-                command.mark = ProcessMark("01LEADER\(number)")
+                command.marker = ProcessMarker("01LEADER\(number)")
                 children.append(
                     try ChildProcess.spawn(command, on: fixture.loop) { watch.add($0) }
                 )

@@ -46,7 +46,7 @@ package final class RunFixture: Sendable {
             dataFolder: self.folder,
             takeSnapshot: snapshot,
             takeOrphanSnapshot: orphans,
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         ) { report in
             received.add(report)
             hear(report)

@@ -22,7 +22,7 @@ import Vocabulary
     ) throws {
         let world = try RunFixture(sink: FlakySink())
         try FileStore.makeFolder(RunnerPaths.folder(in: world.folder))
-        let log = DaemonLog(name: "test", lowest: .error)
+        let log = DaemonLog(name: "test", minimumLevel: .error)
         var health = LogStoreHealth(dataFolder: world.folder, log: log)
         var isReported: Bool { FileStore.exists(RunnerPaths.logFailureFile(in: world.folder)) }
         let start = SystemClock.monotonic

@@ -32,7 +32,7 @@ import Vocabulary
 
     /// Those of another life of `world`'s runner.
     private func folders(of world: RunFixture) -> RunFolders {
-        let log = DaemonLog(name: "test", lowest: .error)
+        let log = DaemonLog(name: "test", minimumLevel: .error)
         return RunFolders(in: place, dataFolder: world.folder, on: world.loop, log: log)
     }
 
@@ -227,7 +227,7 @@ import Vocabulary
         let folders = folders(of: world)
         let nobody = try #require(try HostUser.named("nobody"))
         let made = try folders.make(with: [TaskFile(name: "kept", text: "")], for: nobody)
-        try FileStore.give(made.path, to: 0, group: 0, mode: 0o777)
+        try FileStore.setOwner(made.path, to: 0, group: 0, mode: 0o777)
         if isLeftover { folders.removeLeftovers() } else { folders.remove(made) }
         try await requireEventually { !folders.isRemoving }
         #expect(FileStore.names(in: made.path) == ["kept"])

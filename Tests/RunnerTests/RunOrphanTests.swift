@@ -108,7 +108,7 @@ final class RunOrphanTests: Sendable {
             ],
             environment: ["PATH": "/bin:/usr/bin"]
         )
-        command.mark = ProcessMark(run)
+        command.marker = ProcessMarker(run)
         let child = try ChildProcess.spawn(command, on: loop) { _ in }
         let leader = try #require(ProcessTable.entry(of: child.processID))
         try await requireEventually {
@@ -138,7 +138,7 @@ final class RunOrphanTests: Sendable {
         var asked = 0
         let snapshot = ProcessSnapshot(reaper: 1, isStray: { _ in true }) { entry in
             asked += 1
-            return ProcessMark("01R\(entry.processID)")
+            return ProcessMarker("01R\(entry.processID)")
         } entries: {
             table
         }

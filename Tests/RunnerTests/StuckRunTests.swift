@@ -196,9 +196,9 @@ struct StuckRunTests {
     }
 
     func processes(of order: RunOrder) -> [ProcessEntry] {
-        let mark = ProcessMark(order.grant.run.text)
+        let mark = ProcessMarker(order.grant.run.text)
         return ProcessTable.snapshot()
-            .filter { !$0.isZombie && ProcessMark(of: $0.processID) == mark }
+            .filter { !$0.isZombie && ProcessMarker(of: $0.processID) == mark }
     }
 }
 

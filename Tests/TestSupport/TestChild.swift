@@ -167,7 +167,7 @@ package final class TestChild: Sendable {
             arguments: Array(words.dropFirst()),
             environment: ProcessInfo.processInfo.environment
         )
-        command.endsWithItsStarter = true
+        command.diesWithParentThread = true
         return command
     }
 

@@ -49,7 +49,7 @@ struct RaceAgent {
         let gossip = try GossipDriver(
             settings: settings,
             list: replica,
-            log: DaemonLog(name: name, lowest: .error),
+            log: DaemonLog(name: name, minimumLevel: .error),
             onChange: { queue.yield($0) }
         )
         replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
@@ -63,7 +63,7 @@ struct RaceAgent {
                 for await item in news { carry(item) }
             }
             if let watch = editor.storeWatch(isTailer: { isTailer(gossip) }) {
-                let monitor = ActivityMonitor(patience: Timings().failingActivity, log: editor.log)
+                let monitor = ActivityMonitor(threshold: Timings().failingActivity, log: editor.log)
                 group.addTask { await watch.run(under: monitor) }
             }
             for await order in orders.all { await editor.carryOut(order) }
@@ -71,7 +71,7 @@ struct RaceAgent {
     }
 
     private func editor(_ gossip: GossipDriver) async throws -> AgentEditor {
-        let log = DaemonLog(name: name, lowest: .error)
+        let log = DaemonLog(name: name, minimumLevel: .error)
         guard let storeURL else {
             return AgentEditor(replica: replica, gossip: gossip, store: nil, log: log)
         }

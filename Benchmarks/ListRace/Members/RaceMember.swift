@@ -84,7 +84,7 @@ struct RaceMember {
             settings: settings,
             list: list,
             store: store,
-            log: DaemonLog(name: name, lowest: .warning),
+            log: DaemonLog(name: name, minimumLevel: .warning),
             onChange: { _ in }
         )
     }

@@ -114,7 +114,7 @@ struct HostInstaller {
         try FileStore.makeFolder(plan.layout.settingsFolder)
         guard !FileStore.exists(plan.layout.dataFolder) else { return }
         try FileStore.makePrivateFolder(plan.layout.dataFolder)
-        try FileStore.give(
+        try FileStore.setOwner(
             plan.layout.dataFolder,
             to: user.userID,
             group: user.groupID,
@@ -124,7 +124,7 @@ struct HostInstaller {
 
     /// Runs `work` as the members' user, so that it fails wherever the members would.
     func asMember<Result>(_ work: () async throws -> Result) async throws -> Result {
-        try await user.act(work)
+        try await user.impersonate(work)
     }
 
     /// Writes secrets and settings.
@@ -156,7 +156,7 @@ struct HostInstaller {
 
     private func write(_ text: String, to path: String, mode: UInt32) throws {
         try FileStore.replace(path, with: Array(text.utf8))
-        try FileStore.give(path, to: HostUser.ownID, group: user.groupID, mode: mode)
+        try FileStore.setOwner(path, to: HostUser.ownID, group: user.groupID, mode: mode)
     }
 
     /// Starts the members and enables them at boot with systemd, or prints how to start them.

@@ -122,7 +122,7 @@ package enum InitCommand {
         try save(context, in: folders)
         guard let person, person.userID != 0 else { return }
         do {
-            try await person.act { try save(context, in: UserFolders([:], home: person.home)) }
+            try await person.impersonate { try save(context, in: UserFolders([:], home: person.home)) }
         } catch {
             print("! \(person.name) has got no context: \(error). Use sudo rota")
         }

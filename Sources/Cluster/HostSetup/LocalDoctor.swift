@@ -31,7 +31,7 @@ package enum LocalDoctor {
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
                 guard let user = user(of: given) else { return notSetUp(program) }
-                return try await user.act { try await examine(read(given), program) }
+                return try await user.impersonate { try await examine(read(given), program) }
             }
         } catch {
             let fix =
@@ -70,7 +70,7 @@ package enum LocalDoctor {
         let name = settings.name.text
         let manager = try CertificateManager.of(
             settings,
-            log: DaemonLog(name: name, lowest: .error)
+            log: DaemonLog(name: name, minimumLevel: .error)
         )
         let keys = GossipKeys(
             try KeyFiles.ring(given: settings.keyRing, folder: settings.dataFolder)

@@ -6,9 +6,9 @@ internal import Vocabulary
 
 /// Keeps ``RunnerPaths/logFailureFile(in:)`` in place while a kind of call fails or hangs.
 ///
-/// A failure is reported well before ``RunLog/patience`` runs out and a log is given up.
+/// A failure is reported well before ``RunLog/threshold`` runs out and a log is given up.
 struct LogStoreHealth {
-    private(set) var calls = ActivityHealth(patience: Timings().failingActivity)
+    private(set) var calls = ActivityHealth(threshold: Timings().failingActivity)
     private let file: String
     private let log: DaemonLog
     private var reported: String?
@@ -44,7 +44,7 @@ struct LogStoreHealth {
     /// Writes or removes the file, according to the calls so far.
     mutating func updateFile(at now: MonotonicInstant) {
         let failure: String? =
-            switch calls.faults(at: now).min(by: { $0.key < $1.key })?.value {
+            switch calls.failures(at: now).min(by: { $0.key < $1.key })?.value {
             case .failing(let error)?: error
             case .hanging?: "it does not answer"
             case nil: nil

@@ -21,7 +21,7 @@ struct Orphans {
 
     /// Whether `snapshot` proves that no process is left.
     func areGone(in snapshot: ProcessSnapshot) -> Bool {
-        (runs.isEmpty || snapshot.isWhole) && living(in: snapshot) == 0
+        (runs.isEmpty || snapshot.isComplete) && living(in: snapshot) == 0
     }
 
     /// The orphans of the single run `entry`.

@@ -161,11 +161,11 @@ package final class RunJournal {
     /// process that left the leader's session or outlived it is recognised by the run's mark.
     func members(of entry: Entry, in snapshot: ProcessSnapshot) -> [ProcessEntry] {
         guard isOfThisBoot(entry) else { return [] }
-        let mark = ProcessMark(entry.run.text)
+        let mark = ProcessMarker(entry.run.text)
         guard let processID = entry.processID, processID > 1, let startTime = entry.startTime,
             snapshot.entry(processID)?.startTime == startTime
         else { return snapshot.marked(mark).filter { !$0.isZombie && !$0.isOwn } }
-        var tree = ProcessTree(session: processID, mark: mark)
+        var tree = ProcessTree(session: processID, marker: mark)
         return tree.members(in: snapshot).filter { !$0.isOwn }
     }
 }

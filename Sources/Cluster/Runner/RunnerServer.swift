@@ -94,7 +94,7 @@ package actor RunnerServer {
 
     /// Sends a report if a node is connected; the next node to connect requests it again.
     func tell(_ report: RunReport) {
-        if hasGreeted { node?.gather(RunnerEvent.report(report).line) }
+        if hasGreeted { node?.sendBatched(RunnerEvent.report(report).line) }
         // This process may die together with its node, and the run would then be done again.
         if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
             holdForUnrecordedEnds()

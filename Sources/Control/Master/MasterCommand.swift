@@ -77,7 +77,7 @@ package enum MasterCommand {
     private static func serve(_ invocation: Invocation) async throws -> Int32 {
         OpenFileLimit.raise()
         let shared = try MemberOptions(invocation)
-        let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)
+        let log = DaemonLog(name: shared.name.text, minimumLevel: shared.logLevel)
         let stopping = StopSignals()
         let master = try await Master.make(
             shared.settings,

@@ -58,7 +58,7 @@ enum MoveCommand {
         if case .sqlite(let path) = try StoreURL(old) {
             // Run as the members' user, so that a store they could not open fails here.
             let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil
-            counts = try await (owner ?? .own).act {
+            counts = try await (owner ?? .own).impersonate {
                 try await move(path, to: target, startsOver: startsOver)
             }
             if let file { try save(new, in: file) }
@@ -135,7 +135,7 @@ enum MoveCommand {
         let draft = path + ".moved"
         do {
             try FileStore.replace(draft, with: Array("\(url)\n".utf8))
-            try FileStore.give(draft, to: owner.userID, group: owner.groupID, mode: mode)
+            try FileStore.setOwner(draft, to: owner.userID, group: owner.groupID, mode: mode)
             try FileStore.move(draft, over: path)
         } catch {
             FileStore.discard(draft)

@@ -264,8 +264,8 @@ package actor SQLiteLogSink: LogSink {
 
     private func requireSpace(for bytes: Int) throws(LogError) {
         // The bytes are written twice: to the write-ahead log, then to the database.
-        let owed = DiskSpace.owed(by: path) + 2 * Int64(bytes)
-        guard !DiskSpace.isScarce(at: path, owing: owed) else {
+        let owed = DiskSpace.pendingBytes(by: path) + 2 * Int64(bytes)
+        guard !DiskSpace.isLow(at: path, pending: owed) else {
             throw .full("what is left of it is kept for the list")
         }
     }

@@ -39,7 +39,7 @@ enum RunnerCommand {
     static func arguments(_ settings: RunnerSettings, log: DaemonLog) -> [String] {
         [
             "rota-node", name, "--name", settings.name.text, "--data", settings.dataFolder,
-            "--log-level", "\(log.lowest)",
+            "--log-level", "\(log.minimumLevel)",
         ] + settings.host.arguments
     }
 
@@ -56,7 +56,7 @@ enum RunnerCommand {
         if invocation.text("runner") == "service" { settings.service = try service(invocation) }
         return try await RunnerProcess.run(
             settings,
-            log: DaemonLog(name: settings.name.text, lowest: level ?? .info)
+            log: DaemonLog(name: settings.name.text, minimumLevel: level ?? .info)
         )
     }
 

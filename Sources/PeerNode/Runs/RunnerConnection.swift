@@ -180,7 +180,7 @@ package actor RunnerConnection {
 
     /// Notifies the runner that the store has recorded the end of `run`.
     package func acknowledge(_ run: RunID) {
-        if isReady { channel?.gather(RunnerRequest.recorded(run).line) }
+        if isReady { channel?.sendBatched(RunnerRequest.recorded(run).line) }
         unrecorded.remove(run)
         replaceIfIdle()
     }
@@ -384,7 +384,7 @@ package actor RunnerConnection {
                 fail(line.order, Reasons.endings.notStarted(why))
                 continue
             }
-            channel.gather(line.bytes)
+            channel.sendBatched(line.bytes)
             queue.recordSent(line)
         }
         sendDeferredRequests()

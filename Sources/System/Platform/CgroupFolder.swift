@@ -92,8 +92,8 @@ package struct CgroupFolder: Equatable, Sendable {
     static func number(of key: String, in path: String) -> Int? {
         guard let bytes = FileStore.kernelFile(path, limit: 65_536) else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
-            let words = line.split(separator: " ")
-            if words.count == 2, words[0] == key { return Int(words[1]) }
+            let fields = line.split(separator: " ")
+            if fields.count == 2, fields[0] == key { return Int(fields[1]) }
         }
         return nil
     }

@@ -30,7 +30,7 @@ package struct CgroupRoot: Equatable, Sendable {
     /// `name` is the name of the new cgroup under this process's own.
     ///
     /// - Throws: ``SystemError`` saying what is missing, in which case runs get no cgroups.
-    package init(named name: String, _ company: Occupancy = .shared) throws(SystemError) {
+    package init(named name: String, _ occupancy: Occupancy = .shared) throws(SystemError) {
         let mounts = try FileStore.read("/proc/self/mountinfo", limit: 4 << 20)
         let groups = try FileStore.read("/proc/self/cgroup", limit: 1 << 20)
         guard
@@ -43,16 +43,16 @@ package struct CgroupRoot: Equatable, Sendable {
             throw SystemError(code: EPERM, while: "use \(own), which is not delegated")
         }
         self.own = own
-        home = company == .alone ? try Self.vacate(own) : own
+        home = occupancy == .alone ? try Self.vacate(own) : own
         path = own == "/" ? "/" + name : "\(own)/\(name)"
         try Self.prepare(path, below: own)
         let bytes = FileStore.kernelFile(path + "/cgroup.subtree_control", limit: 4_096) ?? []
         let enabled = String(decoding: bytes, as: UTF8.self).split { $0.isWhitespace }
         hasMemory = enabled.contains("memory")
         hasProcesses = enabled.contains("pids")
-        let trial = try makeFolder(named: "trial-\(getpid())")
-        defer { trial.remove() }
-        try Self.startSomething(in: trial)
+        let probe = try makeFolder(named: "trial-\(getpid())")
+        defer { probe.remove() }
+        try Self.checkCanSpawn(in: probe)
     }
 
     /// Moves this process into a child cgroup of `own`, and returns that cgroup's path.
@@ -86,20 +86,20 @@ package struct CgroupRoot: Equatable, Sendable {
     private static func prepare(_ path: String, below own: String) throws(SystemError) {
         try FileStore.makeFolder(path, mode: 0o755)
         let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0
-        if !isRoot, isForThreads(path) {
+        if !isRoot, isThreaded(path) {
             // Releases up to 0.1.0 turned this on, and the group outlives them.
             bestEffort { try CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control") }
         }
         for folder in isRoot ? [own, path] : [path] { enableControllers(below: folder) }
     }
 
-    private static func isForThreads(_ path: String) -> Bool {
+    private static func isThreaded(_ path: String) -> Bool {
         let bytes = FileStore.kernelFile(path + "/cgroup.type", limit: 64) ?? []
         return String(decoding: bytes, as: UTF8.self).hasPrefix("domain invalid")
     }
 
     /// Checks that a process can be started in `group`, which write access alone does not prove.
-    private static func startSomething(in group: CgroupFolder) throws(SystemError) {
+    private static func checkCanSpawn(in group: CgroupFolder) throws(SystemError) {
         var command = ChildCommand(program: "/bin/true")
         command.cgroup = group
         do throws(SpawnError) {
@@ -120,10 +120,10 @@ package struct CgroupRoot: Equatable, Sendable {
     package init(
         named name: String,
         of folder: String,
-        _ company: Occupancy = .shared
+        _ occupancy: Occupancy = .shared
     ) throws(SystemError) {
         let path = FileStore.realPath(folder) ?? folder
-        try self.init(named: "\(name)-\(String(ProcessMark(path).number, radix: 36))", company)
+        try self.init(named: "\(name)-\(String(ProcessMarker(path).number, radix: 36))", occupancy)
     }
 
     /// Removes the parent cgroup for runs, unless a run is left in it.
@@ -169,7 +169,7 @@ package struct CgroupRoot: Equatable, Sendable {
 
     /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes
     /// `folder`.
-    package func letGo(_ folder: CgroupFolder) {
+    package func release(_ folder: CgroupFolder) {
         // Processes forked meanwhile are caught by the next iteration.
         for _ in 0..<100 {
             let members = folder.processIDs
@@ -182,7 +182,7 @@ package struct CgroupRoot: Equatable, Sendable {
     }
 
     /// Returns the limits that cgroups cannot enforce here, which must be set per process.
-    package func limitsOfProcesses(_ limits: TaskLimits) -> TaskLimits {
+    package func perProcessLimits(_ limits: TaskLimits) -> TaskLimits {
         var rest = limits
         if hasMemory { rest.memory = nil }
         if hasProcesses { rest.processes = nil }

@@ -29,12 +29,12 @@ package struct ChildCommand: Equatable, Sendable {
     /// The cgroup for the child and its descendants, which its creator must remove.
     package var cgroup: CgroupFolder?
     /// The mark that identifies the child and its descendants, even those that leave its session.
-    package var mark: ProcessMark?
+    package var marker: ProcessMarker?
     /// Whether to stop the child and its descendants from gaining privileges through setuid
     /// programs.
     package var isWithoutNewPrivileges = false
     /// Whether the child gets KILL when the thread that started it ends for any reason.
-    package var endsWithItsStarter = false
+    package var diesWithParentThread = false
 
     package init(
         program: String,
@@ -60,15 +60,15 @@ extension ChildCommand {
     /// Rejects NUL bytes, which C strings cannot hold, and invalid environment variable names.
     func checkText() throws(SpawnError) {
         for text in [program, directory ?? ""] + arguments where text.utf8.contains(0) {
-            throw .unspeakable("the command, `\(text.prefix(40))`, has a zero byte in it")
+            throw .invalidString("the command, `\(text.prefix(40))`, has a zero byte in it")
         }
         for (name, value) in environment {
             guard !name.isEmpty, !name.utf8.contains(UInt8(ascii: "=")), !name.utf8.contains(0)
             else {
-                throw .unspeakable("`\(name.prefix(40))` is no name for an environment variable")
+                throw .invalidString("`\(name.prefix(40))` is no name for an environment variable")
             }
             guard !value.utf8.contains(0) else {
-                throw .unspeakable("the environment variable `\(name)` has a zero byte in it")
+                throw .invalidString("the environment variable `\(name)` has a zero byte in it")
             }
         }
     }

@@ -54,7 +54,7 @@ package final class ChildProcess: Sendable {
         var hasExited = false
         var isReleased = false
         /// Whether the child's descendants are left running, with their output discarded.
-        var isLeft = false
+        var isDetached = false
         var tree: ProcessTree
     }
 
@@ -91,10 +91,10 @@ package final class ChildProcess: Sendable {
         self.receive = receive
         let pipes = [ChildStream.out: spawned.output, .err: spawned.errors]
         cgroup = command.cgroup
-        let tree = ProcessTree(session: spawned.processID, mark: command.mark)
+        let tree = ProcessTree(session: spawned.processID, marker: command.marker)
         state = Mutex(State(pipes: pipes, pidfd: spawned.pidfd, tree: tree))
         // The loop keeps this object alive until the pipes are closed and the child has exited.
-        loop.watch(spawned.pidfd) { self.lookForExit() }
+        loop.watch(spawned.pidfd) { self.checkForExit() }
         watch(pipes)
     }
 
@@ -171,12 +171,12 @@ package final class ChildProcess: Sendable {
     ///   with.
     package func isTreeGone(in snapshot: ProcessSnapshot = ProcessSnapshot()) -> Bool {
         if let cgroup, cgroup.isPopulated { return false }
-        let everyone = state.withLock { state in
-            cgroup == nil ? state.tree.everyone(in: snapshot) : []
+        let processes = state.withLock { state in
+            cgroup == nil ? state.tree.allProcesses(in: snapshot) : []
         }
-        guard cgroup != nil || snapshot.isWhole else { return false }
-        ChildReaper.reap(everyone.filter { $0.processID != processID })
-        return everyone.allSatisfy(\.isZombie)
+        guard cgroup != nil || snapshot.isComplete else { return false }
+        ChildReaper.reap(processes.filter { $0.processID != processID })
+        return processes.allSatisfy(\.isZombie)
     }
 
     /// The program names of the child's descendants.
@@ -191,14 +191,14 @@ package final class ChildProcess: Sendable {
     ///
     /// Their output is read and discarded for as long as this process lives, since they would
     /// otherwise be killed by SIGPIPE.
-    package func leave() {
+    package func detach() {
         resumeOutput()
-        state.withLock { $0.isLeft = true }
+        state.withLock { $0.isDetached = true }
     }
 
     /// Closes the pipes and reaps the child, at once or as soon as it has exited; no more events.
     package func release() {
-        if !state.withLock(\.isLeft) { for stream in ChildStream.allCases { close(stream) } }
+        if !state.withLock(\.isDetached) { for stream in ChildStream.allCases { close(stream) } }
         state.withLock { state in
             guard !state.isReleased else { return }
             state.isReleased = true
@@ -222,12 +222,12 @@ package final class ChildProcess: Sendable {
             count = max(0, result)
         }
         if failure == EAGAIN || failure == EINTR { return failure == EINTR }
-        let isLeft = state.withLock(\.isLeft)
+        let isDetached = state.withLock(\.isDetached)
         if bytes.isEmpty {
-            if close(stream), !isLeft { receive(.closed(stream)) }
+            if close(stream), !isDetached { receive(.closed(stream)) }
             return false
         }
-        if !isLeft { receive(.output(stream, bytes)) }
+        if !isDetached { receive(.output(stream, bytes)) }
         return true
     }
 
@@ -242,7 +242,7 @@ package final class ChildProcess: Sendable {
         }
     }
 
-    private func lookForExit() {
+    private func checkForExit() {
         let exit: ChildExit? = state.withLock { state in
             guard let pidfd = state.pidfd, !state.hasExited else { return nil }
             var code: Int32 = 0

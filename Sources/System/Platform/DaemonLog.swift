@@ -19,17 +19,17 @@ package struct DaemonLog: Sendable {
     }
 
     /// The level names, cached because reflection takes longer than formatting the rest of a line.
-    private static let words = Level.allCases.map { "\($0)" }
+    private static let levelNames = Level.allCases.map { "\($0)" }
 
-    package let lowest: Level
+    package let minimumLevel: Level
     private let name: String
 
     /// - Parameters:
     ///   - name: The name of the node or master that is logging.
-    ///   - lowest: Lines below this level are dropped.
-    package init(name: String, lowest: Level = .info) {
+    ///   - minimumLevel: Lines below this level are dropped.
+    package init(name: String, minimumLevel: Level = .info) {
         self.name = name
-        self.lowest = lowest
+        self.minimumLevel = minimumLevel
     }
 
     package func debug(_ event: String, _ fields: KeyValuePairs<String, String> = [:]) {
@@ -49,9 +49,9 @@ package struct DaemonLog: Sendable {
     }
 
     private func write(_ level: Level, _ event: String, _ fields: KeyValuePairs<String, String>) {
-        guard level.rawValue >= lowest.rawValue else { return }
+        guard level.rawValue >= minimumLevel.rawValue else { return }
         var line =
-            "ts=\(SystemClock.wall) level=\(Self.words[level.rawValue]) event=\(event) node=\(name)"
+            "ts=\(SystemClock.wall) level=\(Self.levelNames[level.rawValue]) event=\(event) node=\(name)"
         for (key, value) in fields { line += " \(key)=\(Self.quoted(value))" }
         let bytes = Array((line + "\n").utf8)
         // One write per line: lines of several threads do not interleave.

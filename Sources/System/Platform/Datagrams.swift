@@ -8,14 +8,14 @@ package final class DatagramBuffer {
     /// The maximum number of datagrams per call; receiving fewer means that no more are queued.
     package static let count = 32
 
-    private let longest: Int
+    private let maxLength: Int
     private var bytes: [UInt8]
     private var found = Array(repeating: clinux_datagram(), count: DatagramBuffer.count)
 
-    /// - Parameter longest: Longer datagrams are cut off.
-    package init(longest: Int) {
-        self.longest = longest
-        bytes = [UInt8](repeating: 0, count: longest * Self.count)
+    /// - Parameter maxLength: Longer datagrams are cut off.
+    package init(maxLength: Int) {
+        self.maxLength = maxLength
+        bytes = [UInt8](repeating: 0, count: maxLength * Self.count)
     }
 
     /// The result of a receive call.
@@ -32,7 +32,7 @@ package final class DatagramBuffer {
         let count = unsafe clinux_receive_many(
             socket.descriptor,
             &bytes,
-            longest,
+            maxLength,
             &found,
             UInt32(Self.count)
         )
@@ -40,12 +40,12 @@ package final class DatagramBuffer {
         return count == 0 || errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
     }
 
-    /// The datagram at index `place` of the last batch, or `nil` if its sender is not an IP
+    /// The datagram at index `index` of the last batch, or `nil` if its sender is not an IP
     /// address.
-    package func datagram(_ place: Int) -> (bytes: [UInt8], from: SocketAddress)? {
-        let start = place * longest
-        let end = start + min(longest, Int(found[place].length))
-        let sender = unsafe withUnsafeBytes(of: found[place].from) { raw in
+    package func datagram(_ index: Int) -> (bytes: [UInt8], from: SocketAddress)? {
+        let start = index * maxLength
+        let end = start + min(maxLength, Int(found[index].length))
+        let sender = unsafe withUnsafeBytes(of: found[index].from) { raw in
             unsafe raw.baseAddress.flatMap { unsafe SocketAddress(reading: $0) }
         }
         return sender.map { (Array(bytes[start..<end]), $0) }
@@ -55,7 +55,7 @@ package final class DatagramBuffer {
 extension Socket {
     /// Sends one datagram to each of `addresses`, and returns how many sends the kernel rejected.
     package func send(_ bytes: [UInt8], to addresses: [SocketAddress]) -> Int {
-        var forms = addresses.map(\.kernelForm)
+        var forms = addresses.map(\.sockaddrStorage)
         var done = 0
         var failures = 0
         while done < forms.count {
@@ -78,9 +78,9 @@ extension Socket {
 }
 
 extension SocketAddress {
-    fileprivate var kernelForm: sockaddr_storage {
+    fileprivate var sockaddrStorage: sockaddr_storage {
         var storage = sockaddr_storage()
-        unsafe withKernelForm { form, length in
+        unsafe withSockaddr { form, length in
             unsafe withUnsafeMutableBytes(of: &storage) {
                 unsafe $0.copyMemory(
                     from: UnsafeRawBufferPointer(start: form, count: Int(length))

@@ -62,11 +62,11 @@ package final class DetachedProcess: Sendable {
         unsafe posix_spawnattr_setsigdefault(&attributes, &signals)
         unsafe posix_spawnattr_setflags(&attributes, Int16(clinux_spawn_flags()))
         let arguments = arguments.prefix(1) + OwnProgram.leadingArguments + arguments.dropFirst()
-        let words = unsafe arguments.map { unsafe strdup($0) } + [nil]
-        defer { unsafe words.forEach { unsafe free($0) } }
+        let argv = unsafe arguments.map { unsafe strdup($0) } + [nil]
+        defer { unsafe argv.forEach { unsafe free($0) } }
         var processID: Int32 = 0
         let program = OwnProgram.path
-        let code = unsafe posix_spawn(&processID, program, &actions, &attributes, words, environ)
+        let code = unsafe posix_spawn(&processID, program, &actions, &attributes, argv, environ)
         guard code == 0 else { throw SystemError(code: code, while: "start \(program) again") }
         // Set it after the spawn: lowering our own limit first could make other threads fail to
         // open files.

@@ -12,9 +12,9 @@ package enum DiskSpace {
     ///
     /// Takes about a microsecond.
     ///
-    /// `owed` is the number of bytes already accepted but not yet written.
-    package static func isScarce(at path: String, owing owed: Int64 = 0) -> Bool {
-        bytes(at: path).map { isScarce(free: $0.free - owed, of: $0.total) } ?? false
+    /// `pendingBytes` is the number of bytes already accepted but not yet written.
+    package static func isLow(at path: String, pending pendingBytes: Int64 = 0) -> Bool {
+        bytes(at: path).map { isLow(free: $0.free - pendingBytes, of: $0.total) } ?? false
     }
 
     /// The free and total size of the disk of `path`, or `nil` if unknown.
@@ -31,12 +31,12 @@ package enum DiskSpace {
 
     /// The size of the write-ahead log that the SQLite database at `path` will later copy into
     /// itself.
-    package static func owed(by path: String) -> Int64 {
+    package static func pendingBytes(by path: String) -> Int64 {
         var status = stat()
         return unsafe stat(path + "-wal", &status) == 0 ? Int64(status.st_size) : 0
     }
 
-    package static func isScarce(free: Int64, of total: Int64) -> Bool {
+    package static func isLow(free: Int64, of total: Int64) -> Bool {
         free < min(reserve, total / 4)
     }
 }

@@ -24,7 +24,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         var isAsleep = false
 
         /// Records that work has arrived, and returns whether the thread must be woken.
-        mutating func rouse() -> Bool {
+        mutating func markAwake() -> Bool {
             defer { isAsleep = false }
             return isAsleep
         }
@@ -90,7 +90,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         wake(
             if: state.withLock { state in
                 state.jobs.append(job)
-                return state.rouse()
+                return state.markAwake()
             }
         )
     }
@@ -107,7 +107,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         wake(
             if: state.withLock { state in
                 state.calls.append(callback)
-                return state.rouse()
+                return state.markAwake()
             }
         )
     }
@@ -118,11 +118,11 @@ package final class EventLoop: SerialExecutor, Sendable {
             if: state.withLock { state in
                 state.timerCount += 1
                 let timer = Timer(due: due, number: state.timerCount, callback: callback)
-                let place = state.timers.partitioningIndex { $0.due <= due }
-                state.timers.insert(timer, at: place)
+                let index = state.timers.partitioningIndex { $0.due <= due }
+                state.timers.insert(timer, at: index)
                 // Wake the thread only for a new earliest timer; later ones fire after its alarm
                 // anyway.
-                return place == state.timers.count - 1 && state.rouse()
+                return index == state.timers.count - 1 && state.markAwake()
             }
         )
     }

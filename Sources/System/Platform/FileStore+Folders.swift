@@ -37,9 +37,9 @@ extension FileStore {
 
     /// The permission bits of the file at `path`, as in `0o600`; `nil` if there is none.
     package static func mode(of path: String) -> UInt32? {
-        var facts = stat()
-        guard unsafe stat(path, &facts) == 0 else { return nil }
-        return facts.st_mode & 0o7777
+        var status = stat()
+        guard unsafe stat(path, &status) == 0 else { return nil }
+        return status.st_mode & 0o7777
     }
 
     /// Removes the file at `path`; one that is not there is fine.
@@ -60,7 +60,7 @@ extension FileStore {
     }
 
     /// Sets a file's owner, group and exact mode, regardless of the umask.
-    package static func give(
+    package static func setOwner(
         _ path: String,
         to owner: UInt32,
         group: UInt32,

@@ -11,7 +11,7 @@ extension HostUser {
     ///
     /// - Throws: ``SystemError`` unless the process runs as root or this user, and any error from
     ///   `work`.
-    package func act<Result>(_ work: () async throws -> Result) async throws -> Result {
+    package func impersonate<Result>(_ work: () async throws -> Result) async throws -> Result {
         let (user, group) = (geteuid(), getegid())
         guard user != userID else { return try await work() }
         defer { precondition(seteuid(user) == 0 && setegid(group) == 0, "errno \(errno)") }
@@ -23,9 +23,9 @@ extension HostUser {
 
     /// The owner of the file at `path`, with numeric ids only; `nil` if the file does not exist.
     package static func owner(of path: String) -> Self? {
-        var facts = stat()
-        guard unsafe stat(path, &facts) == 0 else { return nil }
-        return Self(userID: facts.st_uid, groupID: facts.st_gid)
+        var status = stat()
+        guard unsafe stat(path, &status) == 0 else { return nil }
+        return Self(userID: status.st_uid, groupID: status.st_gid)
     }
 
     /// Creates a user from numeric ids alone, which is enough for file access.

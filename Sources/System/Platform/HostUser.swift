@@ -62,11 +62,11 @@ extension HostUser {
         return try unsafe lookUp("user \(name)") { unsafe getpwnam_r(name, $0, $1, $2, $3) }
     }
 
-    private typealias Answer = UnsafeMutablePointer<UnsafeMutablePointer<passwd>?>
+    private typealias ResultPointer = UnsafeMutablePointer<UnsafeMutablePointer<passwd>?>
 
     private static func lookUp(
         _ what: String,
-        _ ask: (UnsafeMutablePointer<passwd>, UnsafeMutablePointer<CChar>, Int, Answer) -> Int32
+        _ query: (UnsafeMutablePointer<passwd>, UnsafeMutablePointer<CChar>, Int, ResultPointer) -> Int32
     ) throws(SystemError) -> Self? {
         var size = 1_024
         while size <= 1 << 20 {
@@ -75,7 +75,7 @@ extension HostUser {
             // The strings in `entry` point into this buffer.
             let texts = UnsafeMutablePointer<CChar>.allocate(capacity: size)
             defer { unsafe texts.deallocate() }
-            let code = unsafe ask(&entry, texts, size, &found)
+            let code = unsafe query(&entry, texts, size, &found)
             if code == ERANGE {
                 size *= 4
                 continue

@@ -21,7 +21,7 @@ package final class LineChannel: Sendable {
         var unsent: [UInt8] = []
         var sent = 0
         var isBlocked = false
-        var isGathering = false
+        var isBatching = false
         var isPaused = false
         var isClosed = false
         var receive: (@Sendable (Event) -> Void)?
@@ -60,19 +60,19 @@ package final class LineChannel: Sendable {
     }
 
     /// Like ``send(_:)``, but batches the lines of one loop iteration into a single write.
-    package func gather(_ line: [UInt8]) {
+    package func sendBatched(_ line: [UInt8]) {
         let isFirst = state.withLock { state in
             guard !state.isClosed else { return false }
             state.unsent += line
             state.unsent.append(0x0A)
-            return !exchange(&state.isGathering, with: true)
+            return !exchange(&state.isBatching, with: true)
         }
-        if isFirst { loop.call { self.writeGathered() } }
+        if isFirst { loop.call { self.flushBatch() } }
     }
 
-    private func writeGathered() {
+    private func flushBatch() {
         let mayWrite = state.withLock {
-            exchange(&$0.isGathering, with: false) && !$0.isBlocked && !$0.isClosed
+            exchange(&$0.isBatching, with: false) && !$0.isBlocked && !$0.isClosed
         }
         if mayWrite { write() }
     }
@@ -99,7 +99,7 @@ package final class LineChannel: Sendable {
 
     /// Ends the connection; no event follows.
     package func close() {
-        writeGathered()
+        flushBatch()
         let (wasOpen, watch) = state.withLock { state in
             defer {
                 state.isClosed = true

@@ -66,21 +66,21 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
             await withTaskCancellationHandler {
                 // The closure runs on the actor only if it captures `isolation`.
                 _ = isolation
-                return await withCheckedContinuation { mailbox.hand(to: $0) }
+                return await withCheckedContinuation { mailbox.deliver(to: $0) }
             } onCancel: {
                 mailbox.close()
             }
         }
     }
 
-    private func hand(to reader: CheckedContinuation<Item?, Never>) {
-        let answer: Item?? = state.withLock { state in
+    private func deliver(to reader: CheckedContinuation<Item?, Never>) {
+        let result: Item?? = state.withLock { state in
             precondition(state.reader == nil, "a mailbox has one reader")
             let item = state.takeItem()
             if item != nil || state.isClosed { return .some(item) }
             state.reader = reader
             return nil
         }
-        if let answer { reader.resume(returning: answer) }
+        if let result { reader.resume(returning: result) }
     }
 }

@@ -22,12 +22,12 @@ extension OpenFolder {
     /// - Throws: ``SystemError`` for the first entry that cannot be removed; the rest is still
     ///   removed. If another user owns `name`, nothing is touched.
     package func remove(_ name: String, of owner: HostUser) throws(SystemError) {
-        var facts = stat()
-        guard unsafe fstatat(descriptor, name, &facts, AT_SYMLINK_NOFOLLOW) == 0 else {
+        var status = stat()
+        guard unsafe fstatat(descriptor, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
             if errno == ENOENT { return }
             throw .last(while: "look at \(path)/\(name)")
         }
-        guard facts.st_uid == owner.userID else {
+        guard status.st_uid == owner.userID else {
             throw SystemError(code: EPERM, while: "remove \(path)/\(name), which is another's")
         }
         try owner.withFileRights { () throws(SystemError) in
@@ -43,7 +43,7 @@ extension OpenFolder {
             if let name = levels[last].remaining.popLast() {
                 let code = here.unlink(name)
                 if code == ENOTEMPTY, let inner = here.forceOpen(name, shownAs: shown) {
-                    levels.append(Level(name: name, parent: here.facts, remaining: inner.names))
+                    levels.append(Level(name: name, parent: here.status, remaining: inner.names))
                     here = inner
                 } else {
                     failure = failure ?? code
@@ -78,7 +78,7 @@ extension OpenFolder {
     /// meanwhile.
     private func parent(expecting expected: stat?) throws(SystemError) -> OpenFolder {
         let parent = try OpenFolder(Name("..".utf8CString), in: descriptor, shownAs: path)
-        guard let found = parent.facts, found.st_ino == expected?.st_ino,
+        guard let found = parent.status, found.st_ino == expected?.st_ino,
             found.st_dev == expected?.st_dev
         else { throw SystemError(code: ESTALE, while: "remove \(path), in which things move") }
         return parent

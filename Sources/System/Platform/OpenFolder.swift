@@ -40,11 +40,11 @@ package final class OpenFolder {
     package static func removeIfEmpty(_ path: String) { unsafe rmdir(path) }
 
     /// The user id of its owner.
-    package var ownerID: UInt32? { facts?.st_uid }
+    package var ownerID: UInt32? { status?.st_uid }
 
-    var facts: stat? {
-        var facts = stat()
-        return unsafe fstat(descriptor, &facts) == 0 ? facts : nil
+    var status: stat? {
+        var status = stat()
+        return unsafe fstat(descriptor, &status) == 0 ? status : nil
     }
 
     /// Creates a subfolder that only its owner can enter; `name` must not exist yet.

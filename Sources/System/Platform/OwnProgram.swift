@@ -10,11 +10,11 @@ package enum OwnProgram {
     package static let path = "/proc/self/exe"
 
     /// The `packaging/dist` folder that the program runs from, or `nil` for any other installation.
-    package static var folder: String? { place?.folder }
+    package static var folder: String? { location?.folder }
 
     /// The loader arguments that must precede the program's own when ``path`` is executed.
     package static var leadingArguments: [String] {
-        place.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] } ?? []
+        location.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] } ?? []
     }
 
     /// Whether another release has been installed in its place.
@@ -32,7 +32,7 @@ package enum OwnProgram {
         return programs.map { "\($0)/\(name)" }.flatMap { FileStore.exists($0) ? $0 : nil }
     }
 
-    private static let place: (folder: String, name: String)? = {
+    private static let location: (folder: String, name: String)? = {
         guard let file = FileStore.realPath(path), parent(of: file).hasSuffix("/lib") else {
             return nil
         }

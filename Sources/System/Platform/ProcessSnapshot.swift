@@ -25,12 +25,12 @@ package final class ProcessSnapshot {
         }
     }
 
-    private let take: () -> [ProcessEntry]
-    private let readMark: (ProcessEntry) -> ProcessMark?
+    private let readEntries: () -> [ProcessEntry]
+    private let readMarker: (ProcessEntry) -> ProcessMarker?
     private let reaper: Int32
-    private lazy var index = Index(take())
+    private lazy var index = Index(readEntries())
     private let isStray: ((ProcessEntry) -> Bool)?
-    private lazy var strays = Dictionary(grouping: candidates, by: readMark)
+    private lazy var strays = Dictionary(grouping: candidates, by: readMarker)
     /// Whether the process table has been read.
     package private(set) var isTaken = false
 
@@ -38,8 +38,8 @@ package final class ProcessSnapshot {
     package convenience init() {
         self.init(
             reaper: getpid(),
-            mark: { ProcessMark(of: $0.processID) },
-            entries: { ProcessTable.wholeSnapshot() ?? [] }
+            marker: { ProcessMarker(of: $0.processID) },
+            entries: { ProcessTable.completeSnapshot() ?? [] }
         )
     }
 
@@ -50,8 +50,8 @@ package final class ProcessSnapshot {
         return ProcessSnapshot(
             reaper: own,
             isStray: { $0.processID != own },
-            mark: { ProcessMark(of: $0.processID) },
-            entries: { ProcessTable.wholeSnapshot() ?? [] }
+            marker: { ProcessMarker(of: $0.processID) },
+            entries: { ProcessTable.completeSnapshot() ?? [] }
         )
     }
 
@@ -60,58 +60,58 @@ package final class ProcessSnapshot {
     /// - Parameters:
     ///   - reaper: The process that takes the snapshot and adopts orphans.
     ///   - isStray: Selects the possible strays, or `nil` for the reaper's children.
-    ///   - mark: Reads a mark; called once for each possible stray.
+    ///   - marker: Reads a mark; called once for each possible stray.
     ///   - entries: Reads the table; called once, at the first query.
     package init(
         reaper: Int32,
         isStray: ((ProcessEntry) -> Bool)? = nil,
-        mark: @escaping (ProcessEntry) -> ProcessMark?,
+        marker: @escaping (ProcessEntry) -> ProcessMarker?,
         entries: @escaping () -> [ProcessEntry]
     ) {
         self.reaper = reaper
         self.isStray = isStray
-        readMark = mark
-        take = entries
+        readMarker = marker
+        readEntries = entries
     }
 
-    package func entry(_ processID: Int32) -> ProcessEntry? { asked.byID[processID] }
+    package func entry(_ processID: Int32) -> ProcessEntry? { loadedIndex.byID[processID] }
 
     /// Returns the process only if it started at `startTime`, since its pid may have been reused.
     func entry(_ processID: Int32, startTime: UInt64) -> ProcessEntry? {
         entry(processID).flatMap { $0.startTime == startTime ? $0 : nil }
     }
 
-    func session(_ session: Int32) -> [ProcessEntry] { asked.bySession[session] ?? [] }
+    func session(_ session: Int32) -> [ProcessEntry] { loadedIndex.bySession[session] ?? [] }
 
-    package func children(of parent: Int32) -> [ProcessEntry] { asked.byParent[parent] ?? [] }
+    package func children(of parent: Int32) -> [ProcessEntry] { loadedIndex.byParent[parent] ?? [] }
 
     /// Returns `entries` and all their descendants.
-    func withOffspring(of entries: [ProcessEntry]) -> [ProcessEntry] {
+    func withDescendants(of entries: [ProcessEntry]) -> [ProcessEntry] {
         var found: [Int32: ProcessEntry] = [:]
-        var unasked: [ProcessEntry] = []
-        func take(_ entries: [ProcessEntry]) {
+        var unvisited: [ProcessEntry] = []
+        func readEntries(_ entries: [ProcessEntry]) {
             for entry in entries where found.updateValue(entry, forKey: entry.processID) == nil {
-                unasked.append(entry)
+                unvisited.append(entry)
             }
         }
-        take(entries)
-        while let next = unasked.popLast() {
+        readEntries(entries)
+        while let next = unvisited.popLast() {
             // A child that seems older than its parent belongs to an earlier process with that pid.
-            take(children(of: next.processID).filter { $0.startTime >= next.startTime })
+            readEntries(children(of: next.processID).filter { $0.startTime >= next.startTime })
         }
         return found.values.sorted { $0.processID < $1.processID }
     }
 
     /// Whether the snapshot includes the reaper itself; if not, it cannot prove that any process
     /// exited.
-    package var isWhole: Bool { entry(reaper) != nil }
+    package var isComplete: Bool { entry(reaper) != nil }
 
-    /// The reaper's children that have `mark`, which are leaders or orphans.
-    package func strays(marked mark: ProcessMark) -> [ProcessEntry] { strays[mark] ?? [] }
+    /// The reaper's children that have `marker`, which are leaders or orphans.
+    package func strays(marked marker: ProcessMarker) -> [ProcessEntry] { strays[marker] ?? [] }
 
-    /// The strays that have `mark`, and all their descendants.
-    package func marked(_ mark: ProcessMark) -> [ProcessEntry] {
-        withOffspring(of: strays(marked: mark))
+    /// The strays that have `marker`, and all their descendants.
+    package func marked(_ marker: ProcessMarker) -> [ProcessEntry] {
+        withDescendants(of: strays(marked: marker))
     }
 
     /// The reaper's children that have ended, `leaders` left out.
@@ -120,10 +120,10 @@ package final class ProcessSnapshot {
     }
 
     private var candidates: [ProcessEntry] {
-        isStray.map { asked.byID.values.filter($0) } ?? children(of: reaper)
+        isStray.map { loadedIndex.byID.values.filter($0) } ?? children(of: reaper)
     }
 
-    private var asked: Index {
+    private var loadedIndex: Index {
         isTaken = true
         return index
     }

@@ -47,7 +47,7 @@ package enum ProcessTable {
     }
 
     /// Like ``snapshot()``, but `nil` if descriptors or memory run out while reading.
-    static func wholeSnapshot() -> [ProcessEntry]? {
+    static func completeSnapshot() -> [ProcessEntry]? {
         var entries: [ProcessEntry] = []
         for case let processID? in names(in: "/proc").map({ Int32($0) }) {
             errno = 0

@@ -12,38 +12,38 @@ internal import Glibc
 package struct ProcessTree: Equatable, Sendable {
     /// The process id of the session's leader, whether or not that still lives.
     package let session: Int32
-    package let mark: ProcessMark?
+    package let marker: ProcessMarker?
     /// The start times, by pid, of the live members seen in earlier snapshots.
     private var known: [Int32: UInt64] = [:]
     /// Whether the leader is alive or unreaped, so that the session id cannot have been reused.
     private var isSessionOurs = true
 
-    package init(session: Int32, mark: ProcessMark? = nil) {
+    package init(session: Int32, marker: ProcessMarker? = nil) {
         precondition(session > 1, "session \(session) is not one that we started")
         self.session = session
-        self.mark = mark
+        self.marker = marker
     }
 
     /// Returns the run's processes in `snapshot`, including zombies, and records them for later
     /// snapshots.
     ///
     /// - Complexity: O(members), once `snapshot` has been taken.
-    package mutating func everyone(in snapshot: ProcessSnapshot) -> [ProcessEntry] {
-        let all = snapshot.withOffspring(
+    package mutating func allProcesses(in snapshot: ProcessSnapshot) -> [ProcessEntry] {
+        let all = snapshot.withDescendants(
             of: (isSessionOurs ? snapshot.session(session) : [])
-                + (mark.map(snapshot.strays(marked:)) ?? [])
+                + (marker.map(snapshot.strays(marked:)) ?? [])
                 + known.compactMap { snapshot.entry($0.key, startTime: $0.value) }
         )
         // Do not forget known members because an incomplete snapshot lacks them.
-        guard snapshot.isWhole || known.isEmpty else { return all }
+        guard snapshot.isComplete || known.isEmpty else { return all }
         known = [:]
         for entry in all where !entry.isZombie { known[entry.processID] = entry.startTime }
         return all
     }
 
-    /// The processes from ``everyone(in:)`` that have not exited.
+    /// The processes from ``allProcesses(in:)`` that have not exited.
     package mutating func members(in snapshot: ProcessSnapshot) -> [ProcessEntry] {
-        everyone(in: snapshot).filter { !$0.isZombie }
+        allProcesses(in: snapshot).filter { !$0.isZombie }
     }
 
     /// Records that the leader has been reaped, so its pid may have been reused.

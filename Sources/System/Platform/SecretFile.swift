@@ -79,9 +79,9 @@ package enum SecretFile {
         var bytes = [UInt8](repeating: 0, count: byteLimit + 6)
         var count = 0
         while count < bytes.count {
-            let room = bytes.count - count
+            let remaining = bytes.count - count
             let more = unsafe bytes.withUnsafeMutableBytes { buffer in
-                unsafe Glibc.read(descriptor, buffer.baseAddress.map { unsafe $0 + count }, room)
+                unsafe Glibc.read(descriptor, buffer.baseAddress.map { unsafe $0 + count }, remaining)
             }
             if more < 0, errno == EINTR { continue }
             guard more >= 0 else { throw .unreadable(.last(while: "read \(path)")) }

@@ -6,7 +6,7 @@ internal import Glibc
 /// One socket, closed when the last reference goes; unwatch it before that.
 package final class Socket: Sendable {
     /// The result of a read.
-    package enum Reading: Equatable, Sendable {
+    package enum ReadResult: Equatable, Sendable {
         case bytes([UInt8])
         /// No data is available yet.
         case nothing
@@ -57,7 +57,7 @@ package final class Socket: Sendable {
     package static func connecting(to address: SocketAddress) throws(SystemError) -> Socket {
         let socket = try make(SOCK_STREAM, for: address)
         socket.set(Int32(IPPROTO_TCP), TCP_NODELAY, 1)
-        let code = unsafe address.withKernelForm { form, length in
+        let code = unsafe address.withSockaddr { form, length in
             unsafe connect(socket.descriptor, form, length)
         }
         guard code == 0 || errno == EINPROGRESS else { throw .last(while: "connect to \(address)") }
@@ -115,7 +115,7 @@ package final class Socket: Sendable {
 
     /// Sends one datagram, and returns 0 or the `errno`.
     package func send(_ bytes: [UInt8], to address: SocketAddress) -> Int32 {
-        let count = unsafe address.withKernelForm { form, length in
+        let count = unsafe address.withSockaddr { form, length in
             unsafe sendto(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL), form, length)
         }
         return count >= 0 ? 0 : errno
@@ -131,7 +131,7 @@ package final class Socket: Sendable {
     }
 
     /// Reads up to `limit` of the bytes that have arrived.
-    package func read(atMost limit: Int) -> Reading {
+    package func read(atMost limit: Int) -> ReadResult {
         unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: limit) { buffer in
             let count = unsafe Glibc.recv(descriptor, buffer.baseAddress, limit, 0)
             if count > 0 { return unsafe .bytes(Array(buffer.prefix(count))) }
@@ -154,7 +154,7 @@ package final class Socket: Sendable {
         _ type: __socket_type,
         for address: SocketAddress
     ) throws(SystemError) -> Socket {
-        let family = unsafe address.withKernelForm { form, _ in unsafe Int32(form.pointee.sa_family)
+        let family = unsafe address.withSockaddr { form, _ in unsafe Int32(form.pointee.sa_family)
         }
         let flags = type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue
         let descriptor = Glibc.socket(family, Int32(flags), 0)
@@ -163,7 +163,7 @@ package final class Socket: Sendable {
     }
 
     private func bind(to address: SocketAddress) throws(SystemError) {
-        let code = unsafe address.withKernelForm { form, length in
+        let code = unsafe address.withSockaddr { form, length in
             unsafe Glibc.bind(descriptor, form, length)
         }
         guard code == 0 else { throw .last(while: "bind to \(address)") }

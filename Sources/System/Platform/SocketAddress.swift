@@ -10,7 +10,7 @@ package struct SocketAddress: Hashable, Sendable {
     /// The first 8 of the address's 16 bytes; an IPv4 address is in the last four bytes of `low`.
     private let high: UInt64
     private let low: UInt64
-    private let isShort: Bool
+    private let isIPv4: Bool
     package let port: UInt16
 
     private init(host: ArraySlice<UInt8>, port: UInt16) {
@@ -20,32 +20,32 @@ package struct SocketAddress: Hashable, Sendable {
         self.init(
             high: host.count == 4 ? 0 : number(host.prefix(8)),
             low: number(host.suffix(host.count == 4 ? 4 : 8)),
-            isShort: host.count == 4,
+            isIPv4: host.count == 4,
             port: port
         )
     }
 
-    private init(high: UInt64, low: UInt64, isShort: Bool, port: UInt16) {
-        let isMapped = !isShort && high == 0 && low >> 32 == 0xFFFF
+    private init(high: UInt64, low: UInt64, isIPv4: Bool, port: UInt16) {
+        let isMapped = !isIPv4 && high == 0 && low >> 32 == 0xFFFF
         self.high = high
         self.low = isMapped ? low & 0xFFFF_FFFF : low
-        self.isShort = isShort || isMapped
+        self.isIPv4 = isIPv4 || isMapped
         self.port = port
     }
 
     /// The same host at another port.
     package func at(port: UInt16) -> Self {
-        Self(high: high, low: low, isShort: isShort, port: port)
+        Self(high: high, low: low, isIPv4: isIPv4, port: port)
     }
 
     /// Whether this is a loopback address, which only this machine can reach.
     package var isLoopback: Bool {
-        isShort ? low >> 24 == 127 : high == 0 && low == 1
+        isIPv4 ? low >> 24 == 127 : high == 0 && low == 1
     }
 
     /// Whether this is a link-local address, in 169.254.0.0/16 or fe80::/10.
     package var isLinkLocal: Bool {
-        isShort ? low >> 16 == 0xA9FE : high >> 54 == 0x3FA
+        isIPv4 ? low >> 16 == 0xA9FE : high >> 54 == 0x3FA
     }
 
     /// Whether this is the wildcard address, which can be bound but not dialled by peers.
@@ -88,10 +88,10 @@ package struct SocketAddress: Hashable, Sendable {
     }
 
     /// Calls `body` with the address as a `sockaddr` and its length.
-    func withKernelForm<Result>(
+    func withSockaddr<Result>(
         _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result
     ) -> Result {
-        if isShort {
+        if isIPv4 {
             var form = sockaddr_in()
             form.sin_family = sa_family_t(AF_INET)
             form.sin_port = port.bigEndian
@@ -125,7 +125,7 @@ package struct SocketAddress: Hashable, Sendable {
             self.init(
                 high: 0,
                 low: UInt64(UInt32(bigEndian: form.sin_addr.s_addr)),
-                isShort: true,
+                isIPv4: true,
                 port: UInt16(bigEndian: form.sin_port)
             )
         case AF_INET6:
@@ -138,7 +138,7 @@ package struct SocketAddress: Hashable, Sendable {
                     )
                 )
             }
-            self.init(high: high, low: low, isShort: false, port: UInt16(bigEndian: form.sin6_port))
+            self.init(high: high, low: low, isIPv4: false, port: UInt16(bigEndian: form.sin6_port))
         case _: return nil
         }
     }
@@ -150,16 +150,16 @@ extension SocketAddress: CustomStringConvertible {
         let all = [high, low].flatMap { half in
             (0..<8).map { UInt8(truncatingIfNeeded: half >> UInt64(56 - 8 * $0)) }
         }
-        return isShort ? Array(all.suffix(4)) : all
+        return isIPv4 ? Array(all.suffix(4)) : all
     }
 
     package var description: String {
         var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        let family = isShort ? AF_INET : AF_INET6
+        let family = isIPv4 ? AF_INET : AF_INET6
         let host = bytes
         unsafe inet_ntop(family, host, &text, socklen_t(text.count))
         let name = String(decoding: text.prefix { $0 != 0 }.map(UInt8.init), as: UTF8.self)
-        return isShort ? "\(name):\(port)" : "[\(name)]:\(port)"
+        return isIPv4 ? "\(name):\(port)" : "[\(name)]:\(port)"
     }
 
     /// Parses a numeric address with a port, or returns `nil` for a host name.

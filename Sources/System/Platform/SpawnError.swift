@@ -12,7 +12,7 @@ package enum SpawnError: Error, Equatable, Sendable {
     /// The arguments and environment exceed the kernel's limit, in total or for one string.
     case tooLarge(bytes: Int)
     /// A string contains a NUL byte, or an environment variable's name is invalid.
-    case unspeakable(String)
+    case invalidString(String)
     case outOfProcesses
     case outOfDescriptors
     case userRefused(String, SystemError)
@@ -40,7 +40,7 @@ extension SpawnError: CustomStringConvertible {
             command and environment take \(bytes) bytes, more than the kernel passes on. \
             Put long text into the task's standard input
             """
-        case .unspeakable(let what):
+        case .invalidString(let what):
             "\(what). Leave it out: the kernel cannot pass it on"
         case .outOfProcesses:
             """

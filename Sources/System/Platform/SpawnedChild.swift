@@ -49,8 +49,8 @@ struct SpawnedChild {
             unsafe plan.has_niceness = 1
             unsafe plan.niceness = Int32(niceness)
         }
-        unsafe plan.mark = command.mark?.number ?? 0
-        unsafe plan.ends_with_caller = command.endsWithItsStarter ? 1 : 0
+        unsafe plan.mark = command.marker?.number ?? 0
+        unsafe plan.ends_with_caller = command.diesWithParentThread ? 1 : 0
         unsafe plan.no_new_privileges = command.isWithoutNewPrivileges ? 1 : 0
         let limits = command.limits.kernelLimits.map(\.limit)
         let groups = command.identity?.groups ?? []

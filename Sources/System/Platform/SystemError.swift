@@ -6,21 +6,21 @@ internal import Glibc
 package struct SystemError: Error, Equatable, Sendable {
     package let code: Int32
     /// What was being done, with the path or address in it: `open /var/lib/rota/node.db`.
-    package let work: String
+    package let operation: String
 
-    package init(code: Int32, while work: String) {
+    package init(code: Int32, while operation: String) {
         self.code = code
-        self.work = work
+        self.operation = operation
     }
 
     /// The error of the call that just failed on this thread.
-    package static func last(while work: String) -> Self {
-        Self(code: errno, while: work)
+    package static func last(while operation: String) -> Self {
+        Self(code: errno, while: operation)
     }
 }
 
 extension SystemError: CustomStringConvertible {
     package var description: String {
-        unsafe "cannot \(work): \(String(cString: strerror(code))) (errno \(code))"
+        unsafe "cannot \(operation): \(String(cString: strerror(code))) (errno \(code))"
     }
 }

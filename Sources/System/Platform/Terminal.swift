@@ -57,11 +57,11 @@ package enum Terminal {
     ///
     /// The rest is read so that it does not reach the shell.
     package static func readHidden() throws(SystemError) -> [UInt8] {
-        var usual = termios()
-        guard unsafe tcgetattr(STDIN_FILENO, &usual) == 0 else {
+        var original = termios()
+        guard unsafe tcgetattr(STDIN_FILENO, &original) == 0 else {
             throw .last(while: "hide the input")
         }
-        var hidden = usual
+        var hidden = original
         hidden.c_lflag &= ~tcflag_t(ECHO)
         // After a suspension the shell would hand the terminal back with its echo on.
         let suspension = signal(SIGTSTP, SIG_IGN)
@@ -74,7 +74,7 @@ package enum Terminal {
             _exit(130)
         }
         defer {
-            _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &usual)
+            _ = unsafe tcsetattr(STDIN_FILENO, TCSAFLUSH, &original)
             _ = signal(SIGINT, former)
             _ = signal(SIGTSTP, suspension)
         }
@@ -128,12 +128,12 @@ package enum Terminal {
         _ line: String,
         arguments: [String]
     ) throws(SystemError) -> Int32 {
-        var words: [UnsafeMutablePointer<CChar>?] = unsafe (["sh", "-c", line, "sh"] + arguments)
+        var argv: [UnsafeMutablePointer<CChar>?] = unsafe (["sh", "-c", line, "sh"] + arguments)
             .map { unsafe strdup($0) }
-        unsafe words.append(nil)
-        defer { unsafe words.forEach { unsafe free($0) } }
+        unsafe argv.append(nil)
+        defer { unsafe argv.forEach { unsafe free($0) } }
         var child: pid_t = 0
-        let code = unsafe posix_spawn(&child, "/bin/sh", nil, nil, words, environ)
+        let code = unsafe posix_spawn(&child, "/bin/sh", nil, nil, argv, environ)
         guard code == 0 else { throw SystemError(code: code, while: "start \(line)") }
         var status: Int32 = 0
         while unsafe waitpid(child, &status, 0) < 0 {

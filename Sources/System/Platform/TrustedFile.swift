@@ -30,9 +30,9 @@ package struct TrustedFile: Equatable, Sendable {
     /// - Throws: ``SystemError`` if it cannot be read or is longer than `limit` bytes.
     package static func read(_ path: String, limit: Int) throws(SystemError) -> Self? {
         let irregular = SystemError(code: EINVAL, while: "read \(path), which is no regular file")
-        var facts = stat()
+        var status = stat()
         // Check first, since merely opening a device can have side effects.
-        if unsafe stat(path, &facts) == 0, facts.st_mode & S_IFMT != S_IFREG { throw irregular }
+        if unsafe stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG { throw irregular }
         // A pipe or terminal swapped in meanwhile must not block us or become our controlling
         // terminal.
         let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY, 0)
@@ -41,8 +41,8 @@ package struct TrustedFile: Equatable, Sendable {
             throw .last(while: "open \(path)")
         }
         defer { close(descriptor) }
-        guard unsafe fstat(descriptor, &facts) == 0 else { throw .last(while: "look at \(path)") }
-        guard facts.st_mode & S_IFMT == S_IFREG else { throw irregular }
+        guard unsafe fstat(descriptor, &status) == 0 else { throw .last(while: "look at \(path)") }
+        guard status.st_mode & S_IFMT == S_IFREG else { throw irregular }
         var bytes = [UInt8](repeating: 0, count: limit + 1)
         var count = 0
         while count <= limit {
@@ -57,8 +57,8 @@ package struct TrustedFile: Equatable, Sendable {
         guard count <= limit else { throw SystemError(code: EFBIG, while: "read \(path)") }
         return Self(
             bytes: Array(bytes[..<count]),
-            owner: facts.st_uid,
-            mode: UInt32(facts.st_mode & 0o7777)
+            owner: status.st_uid,
+            mode: UInt32(status.st_mode & 0o7777)
         )
     }
 }

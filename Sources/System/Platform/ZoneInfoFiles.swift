@@ -5,13 +5,13 @@ internal import Vocabulary
 
 /// Reads TZif files of the system's time zone database.
 package enum ZoneInfoFiles {
-    private static let hostsFolder = "/usr/share/zoneinfo"
+    private static let systemFolder = "/usr/share/zoneinfo"
 
     /// The host's zone folder, which its updates keep current, or Rota's bundled copy if it has
     /// none.
     private static var folder: String {
-        guard let own = OwnProgram.folder, !FileStore.exists(hostsFolder + "/Europe/Berlin") else {
-            return hostsFolder
+        guard let own = OwnProgram.folder, !FileStore.exists(systemFolder + "/Europe/Berlin") else {
+            return systemFolder
         }
         return own + "/lib/zoneinfo"
     }
@@ -47,9 +47,9 @@ package enum ZoneInfoFiles {
     package static func target(of name: String, in database: [UInt8]) -> String? {
         let wanted = Array(name.utf8)
         for line in database.split(separator: 0x0A) where line.first == UInt8(ascii: "L") {
-            let words = line.split(separator: 0x20)
-            guard words.count == 3, words[2].elementsEqual(wanted) else { continue }
-            return String(decoding: words[1], as: UTF8.self)
+            let fields = line.split(separator: 0x20)
+            guard fields.count == 3, fields[2].elementsEqual(wanted) else { continue }
+            return String(decoding: fields[1], as: UTF8.self)
         }
         return nil
     }

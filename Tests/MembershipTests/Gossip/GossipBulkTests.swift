@@ -57,7 +57,7 @@ private final class BulkYard: Sendable {
             settings: settings,
             list: replica,
             store: hasStore ? StoreTailer(store: store, list: replica) : nil,
-            log: DaemonLog(name: name, lowest: .error),
+            log: DaemonLog(name: name, minimumLevel: .error),
             onChange: { _ in }
         )
         await driver.start()

@@ -282,7 +282,7 @@ struct `Gossip on loopback` {
             try GossipDriver(
                 settings: settings,
                 list: MemoryList(),
-                log: DaemonLog(name: "a", lowest: .error),
+                log: DaemonLog(name: "a", minimumLevel: .error),
                 onChange: { _ in }
             )
         }

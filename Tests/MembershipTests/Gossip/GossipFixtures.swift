@@ -274,7 +274,7 @@ final class Yard {
         let driver = try GossipDriver(
             settings: settings,
             list: list,
-            log: DaemonLog(name: name, lowest: .error),
+            log: DaemonLog(name: name, minimumLevel: .error),
             onChange: { news.add($0) }
         )
         let peer = Peer(name: NodeName(name), driver: driver, list: list, news: news)

@@ -14,7 +14,7 @@ import Vocabulary
         let driver = try GossipDriver(
             settings: yard.settings("a", seeds: []),
             list: replica,
-            log: DaemonLog(name: "a", lowest: .error),
+            log: DaemonLog(name: "a", minimumLevel: .error),
             onChange: { _ in }
         )
         await driver.start()

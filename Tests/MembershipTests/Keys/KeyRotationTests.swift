@@ -57,7 +57,7 @@ private final class KeyYard {
         settings.keys = keys
         settings.clusterID = keys.ring.clusterID
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
-        let log = DaemonLog(name: name, lowest: .error)
+        let log = DaemonLog(name: name, minimumLevel: .error)
         let driver = try GossipDriver(settings: settings, list: replica, log: log) { _ in }
         let manager = KeyManager(
             local: KeyManager.Place(

@@ -72,7 +72,7 @@ import Vocabulary
                 return isGuess ? nil : open
             },
             finish: { item in told.withLock { $0.append(item.completion) } },
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         runs.pauses = [.zero, .zero]
         runs.interval = .milliseconds(1)
@@ -91,7 +91,7 @@ import Vocabulary
                 return open
             },
             finish: { Issue.record("\($0.completion.run) was reported") },
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         runs.pauses = [.zero]
         await runs.close(of: HeldStore.session)
@@ -104,7 +104,7 @@ import Vocabulary
             current: { SessionID(8) },
             unknown: { $0 },
             finish: { Issue.record("\($0.completion.run) was reported") },
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         )
         runs.pauses = [.zero]
         await runs.close(of: HeldStore.session)

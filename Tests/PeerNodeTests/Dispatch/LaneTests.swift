@@ -226,7 +226,7 @@ import Vocabulary
         let completions = Completions(
             loop: loop,
             store: store,
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         ) { run in
             _ = recorded.withLock { $0.insert(run.text) }
         }
@@ -252,7 +252,7 @@ import Vocabulary
         let completions = Completions(
             loop: loop,
             store: SmallStore(),
-            log: DaemonLog(name: "test", lowest: .error)
+            log: DaemonLog(name: "test", minimumLevel: .error)
         ) { _ in }
         for run in ["before", "huge", "after"] { await completions.add(item(run, .plain)) }
         let running = Task { await completions.run() }

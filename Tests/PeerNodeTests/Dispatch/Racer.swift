@@ -51,7 +51,7 @@ struct Racer: Sendable {
             loop: loop,
             store: store,
             machine: DispatchMachine(me: me, scheduler: scheduler, slots: slots),
-            log: DaemonLog(name: "test", lowest: .error),
+            log: DaemonLog(name: "test", minimumLevel: .error),
             definitions: { uids in definitions.filter { uids.contains($0.key) } },
             notify: { if case .start(let order) = $0 { start(order) } }
         )

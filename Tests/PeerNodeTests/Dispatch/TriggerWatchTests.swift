@@ -25,7 +25,7 @@ import Vocabulary
         let store = ManyTriggers(count: 251)
         let replica = try Replica(ReplicaSettings(path: folder + "/list.db"))
         let told = Mutex<[TriggerID]>([])
-        let log = DaemonLog(name: "test", lowest: .error)
+        let log = DaemonLog(name: "test", minimumLevel: .error)
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
         let triggers = TriggerWatch()
@@ -39,7 +39,7 @@ import Vocabulary
         }
         let watching = Task {
             async let pulsing: Void = pulses.run(
-                under: ActivityMonitor(patience: .seconds(20), log: log)
+                under: ActivityMonitor(threshold: .seconds(20), log: log)
             )
             await triggers.run(polling: store, on: loop, log: log) { due, _ in
                 told.withLock { $0 += due.map(\.id) }

@@ -30,7 +30,7 @@ import Vocabulary
             storeURL: "sqlite://\(folder)/store.db",
             keyRing: KeyRing(keyless: "test")
         )
-        let log = DaemonLog(name: "test", lowest: .error)
+        let log = DaemonLog(name: "test", minimumLevel: .error)
         node = try await NodeContext.make(
             NodeSettings(member),
             server: MemberServer(member, log: log),

@@ -86,7 +86,7 @@ actor DevMembers {
                 + plan.arguments(of: member),
             environment: world.environment
         )
-        command.endsWithItsStarter = true
+        command.diesWithParentThread = true
         let direct = [world.variable("no_proxy") ?? world.variable("NO_PROXY"), DevPlan.host]
         command.environment["no_proxy"] = direct.compactMap(\.self).joined(separator: ",")
         // Runs need a temporary folder for their scripts.

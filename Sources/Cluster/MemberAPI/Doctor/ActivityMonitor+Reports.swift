@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension ActivityMonitor {
     /// The findings for activities that keep failing or hang.
-    var checkResults: [CheckResult] { CheckResult.all(of: faults) }
+    var checkResults: [CheckResult] { CheckResult.all(of: failures) }
 }
 
 extension CheckResult {

@@ -46,7 +46,7 @@ extension CheckResult {
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
         let freeSpace = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
         let fix = Reasons.checks.freeDiskSpace(folder.shellQuoted)
-        if DiskSpace.isScarce(free: free, of: total) {
+        if DiskSpace.isLow(free: free, of: total) {
             return .fail(.disk, Reasons.checks.diskLow(freeSpace, folder), fix: fix)
         }
         return free < min(total / 10, 5 << 30)

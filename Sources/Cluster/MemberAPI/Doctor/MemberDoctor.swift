@@ -93,7 +93,7 @@ package struct MemberDoctor: Sendable {
         let reporter = NodeName("\(settings.name)/watch")
         var rounds = 0
         await monitor.loop("self-check-watch", every: settings.timings.selfCheck) {
-            let isBroken = monitor.faults[.loop("self-check")] != nil
+            let isBroken = monitor.failures[.loop("self-check")] != nil
             let former = exchange(&rounds, with: isBroken ? 0 : rounds)
             guard isBroken || former > 0 else { return }
             // As in the self-check, a round counts only if the store accepts its report.

@@ -108,7 +108,7 @@ package actor GossipDriver {
     private let port: UInt16
     private(set) var machine: GossipMachine
     private var cipher: PacketCipher
-    private let buffer = DatagramBuffer(longest: PacketCipher.maxLength)
+    private let buffer = DatagramBuffer(maxLength: PacketCipher.maxLength)
     private var outgoing = PacketOutbox()
     /// Counts that have not been added to `sharedState` yet.
     private var traffic = GossipCounters()

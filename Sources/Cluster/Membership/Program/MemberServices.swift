@@ -78,7 +78,7 @@ package struct MemberServices: Sendable {
     ) async throws -> MemberServices {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)
-        let monitor = ActivityMonitor(patience: plan.member.timings.failingActivity, log: log)
+        let monitor = ActivityMonitor(threshold: plan.member.timings.failingActivity, log: log)
         let store = try await openStore(plan.member.store, folder, log, monitor)
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
         let feed = ChangeFeed(replica)

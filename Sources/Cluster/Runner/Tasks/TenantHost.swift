@@ -69,7 +69,7 @@ struct TenantHost: Sendable {
         }
         task.environment = TaskVariables.given(to: task, for: order, secrets: secrets)
         var plan = try ContainerPlan(task, of: order.grant.run, as: Self.lookUp(task.user ?? own))
-        plan.processLimits = cgroups?.limitsOfProcesses(task.limits) ?? task.limits
+        plan.processLimits = cgroups?.perProcessLimits(task.limits) ?? task.limits
         plan.allowsNewPrivileges = rule.allowsNewPrivileges
         return plan
     }
@@ -106,14 +106,14 @@ struct TenantHost: Sendable {
         receive: @escaping @Sendable (ChildEvent, CgroupFolder?) -> Void
     ) throws(SpawnError) -> (child: ChildProcess, cgroup: CgroupFolder?) {
         var command = command
-        command.mark = ProcessMark(name)
+        command.marker = ProcessMarker(name)
         if let cgroups {
             do throws(SystemError) {
                 command.cgroup = try cgroups.makeFolder(named: name, limits: command.limits)
             } catch {
                 throw .cgroupRefused(cgroups.path, error)
             }
-            command.limits = cgroups.limitsOfProcesses(command.limits)
+            command.limits = cgroups.perProcessLimits(command.limits)
         }
         let cgroup = command.cgroup
         do throws(SpawnError) {
@@ -170,7 +170,7 @@ struct TenantHost: Sendable {
         command.identity = user?.userID == HostUser.ownID ? nil : user
         command.limits = rule.limits
         command.isWithoutNewPrivileges = !rule.allowsNewPrivileges
-        command.endsWithItsStarter = true
+        command.diesWithParentThread = true
         return command
     }
 

@@ -23,16 +23,16 @@ package struct ActivityHealth: Sendable {
     }
 
     /// How long a failed store call still counts as failing if it is not retried.
-    private static let memory = Duration.seconds(15)
+    private static let failureExpiry = Duration.seconds(15)
 
     package private(set) var failureCounts: [Activity: Int] = [:]
-    private let patience: Duration
+    private let threshold: Duration
     private var streaks: [Activity: Streak] = [:]
     private var running: [Int: (activity: Activity, deadline: MonotonicInstant)] = [:]
     private var tickets = 0
 
-    /// Reports an activity that keeps failing for `patience`, or takes twice as long to finish.
-    package init(patience: Duration) { self.patience = patience }
+    /// Reports an activity that keeps failing for `threshold`, or takes twice as long to finish.
+    package init(threshold: Duration) { self.threshold = threshold }
 
     /// Records the start of `activity`, and returns the ticket to pass to `end`.
     ///
@@ -40,7 +40,7 @@ package struct ActivityHealth: Sendable {
     package mutating func begin(_ activity: Activity, isSlow: Bool, at now: MonotonicInstant) -> Int
     {
         tickets += 1
-        running[tickets] = (activity, now.advanced(by: patience * (isSlow ? 60 : 2)))
+        running[tickets] = (activity, now.advanced(by: threshold * (isSlow ? 60 : 2)))
         return tickets
     }
 
@@ -58,23 +58,23 @@ package struct ActivityHealth: Sendable {
         )
     }
 
-    package func faults(at now: MonotonicInstant) -> [Activity: Fault] {
-        var faults: [Activity: Fault] = [:]
+    package func failures(at now: MonotonicInstant) -> [Activity: Fault] {
+        var failures: [Activity: Fault] = [:]
         for activity in streaks.keys {
             guard let streak = streak(of: activity, at: now),
-                streak.first.duration(to: streak.last) >= patience
+                streak.first.duration(to: streak.last) >= threshold
             else { continue }
-            faults[activity] = .failing(error: streak.error)
+            failures[activity] = .failing(error: streak.error)
         }
         for (activity, deadline) in running.values where deadline <= now {
-            faults[activity] = .hanging
+            failures[activity] = .hanging
         }
-        return faults
+        return failures
     }
 
     private func streak(of activity: Activity, at now: MonotonicInstant) -> Streak? {
         guard let streak = streaks[activity] else { return nil }
-        if case .storeCall = activity, streak.last.duration(to: now) > Self.memory { return nil }
+        if case .storeCall = activity, streak.last.duration(to: now) > Self.failureExpiry { return nil }
         return streak
     }
 }

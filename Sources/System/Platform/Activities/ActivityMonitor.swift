@@ -15,13 +15,13 @@ package final class ActivityMonitor: Sendable {
     private let health: Mutex<ActivityHealth>
     private let nextLogs = Mutex<[String: MonotonicInstant]>([:])
 
-    package init(patience: Duration, log: DaemonLog) {
-        health = Mutex(ActivityHealth(patience: patience))
+    package init(threshold: Duration, log: DaemonLog) {
+        health = Mutex(ActivityHealth(threshold: threshold))
         self.log = log
     }
 
-    package var faults: [Activity: ActivityHealth.Fault] {
-        health.withLock { $0.faults(at: SystemClock.monotonic) }
+    package var failures: [Activity: ActivityHealth.Fault] {
+        health.withLock { $0.failures(at: SystemClock.monotonic) }
     }
 
     package var failureCounts: [Activity: Int] { health.withLock(\.failureCounts) }
@@ -52,13 +52,13 @@ package final class ActivityMonitor: Sendable {
         while pause == .zero ? !Task.isCancelled : await Task.pause(for: pause) {
             let start = SystemClock.monotonic
             let hasSucceeded = await attempt(name, isSlow: isSlow, pass)
-            let rest =
+            let cooldown =
                 isSlow && interval >= .seconds(60)
                 ? start.duration(to: SystemClock.monotonic) * 20 : .zero
             pause =
                 hasSucceeded
-                ? max(interval, rest)
-                : max(Self.shortestRetry, min(interval, max(Self.retryInterval, rest)))
+                ? max(interval, cooldown)
+                : max(Self.shortestRetry, min(interval, max(Self.retryInterval, cooldown)))
         }
     }
 

@@ -58,7 +58,7 @@ final class ContainerRun: RunningTask {
     func isGone(in snapshot: ProcessSnapshot) -> Bool {
         guard state.withLock(\.isCleanedUp) else { return false }
         if let cgroup { return !cgroup.isPopulated }
-        return snapshot.isWhole && livingProcess == nil
+        return snapshot.isComplete && livingProcess == nil
     }
 
     func pauseOutput() { state.withLock(\.call)?.pauseOutput() }
@@ -107,7 +107,7 @@ final class ContainerRun: RunningTask {
             // The container sees the cgroup in which it is created; runtimes size their heaps by
             // it.
             command.cgroup = cgroup
-            command.mark = ProcessMark(plan.run.text)
+            command.marker = ProcessMarker(plan.run.text)
         }
         let forward: @Sendable (ChildStream, [UInt8]) -> Void = { [receive] stream, bytes in
             receive(.output(stream == .out ? .out : .err, bytes))
@@ -126,7 +126,7 @@ final class ContainerRun: RunningTask {
         let members = cgroup?.processIDs ?? []
         // The task's user can make podman report any pid, and the runner could kill any process.
         guard let entry = ProcessTable.entry(of: process),
-            members.contains(process) || ProcessMark(of: process) == ProcessMark(plan.run.text)
+            members.contains(process) || ProcessMarker(of: process) == ProcessMarker(plan.run.text)
         else { return "podman names process \(process), which is not of this run" }
         state.withLock { $0.firstProcess = entry }
         do throws(SystemError) {

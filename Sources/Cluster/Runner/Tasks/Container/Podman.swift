@@ -49,7 +49,7 @@ package enum Podman {
         )
         for name in inherited { command.environment[name] = ProcessVariables.value(of: name) }
         command.identity = user.userID == HostUser.ownID ? nil : user
-        command.endsWithItsStarter = true
+        command.diesWithParentThread = true
         return command
     }
 

@@ -76,9 +76,9 @@ struct Mailer: Sendable {
             }
             child.closeOutput()
             // Sendmail may have left a background process that does the delivery.
-            child.leave()
+            child.detach()
             child.release()
-            if let cgroup { host.cgroups?.letGo(cgroup) }
+            if let cgroup { host.cgroups?.release(cgroup) }
             watch(child.processID, false)
             guard case .code(let code) = exit else {
                 return done(Attempt(.unknown, "sendmail did not end by itself"))

@@ -139,8 +139,8 @@ final class ShellRun: RunningTask {
     func leftovers(in snapshot: ProcessSnapshot) -> [String] { child.members(in: snapshot) }
 
     func leave() {
-        child.leave()
-        if let cgroup { cgroups?.letGo(cgroup) }
+        child.detach()
+        if let cgroup { cgroups?.release(cgroup) }
     }
 
     func pauseOutput() { child.pauseOutput() }

@@ -7,7 +7,7 @@ internal import CLinux
 /// Processes easily drop their environment, session and parent, but always inherit hard limits. So
 /// the mark is stored in RLIMIT_RTTIME, which limits how long a real-time process may run without
 /// blocking, and which almost no program changes. As a limit, every mark exceeds 146,000 years.
-package struct ProcessMark: Hashable, Sendable {
+package struct ProcessMarker: Hashable, Sendable {
     /// The environment variable that identifies a process whose limits were reset.
     package static let variable = "ROTA_RUN_ID"
     private static let lowest: UInt64 = 1 << 62
