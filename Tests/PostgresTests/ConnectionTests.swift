@@ -130,7 +130,7 @@ private func process(of connection: Connection) throws -> Int64 {
         let error = #expect(throws: PostgresError.self) {
             try connection.run([Step("SELECT pg_sleep(3600)")], until: soon(.milliseconds(200)))
         }
-        #expect(error?.kind == .late)
+        #expect(error?.kind == .timedOut)
         #expect(!connection.isOpen && connection.descriptor == -1)
         let after = #expect(throws: PostgresError.self) {
             try connection.run([Step("SELECT 1")], until: soon())
@@ -230,7 +230,7 @@ private func process(of connection: Connection) throws -> Int64 {
         let url = try PostgresServer.url()
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         let listed = url.replacing(place, with: "127.0.0.1:1,\(place)")
-        #expect(try connect(listed).place == String(place))
+        #expect(try connect(listed).endpoint == String(place))
         let error = #expect(throws: PostgresError.self) {
             try connect(url.replacing(place, with: "127.0.0.1:1,127.0.0.1:2"))
         }
@@ -247,8 +247,8 @@ private func process(of connection: Connection) throws -> Int64 {
         let address = try ServerAddress(url.replacing(place, with: "\(silent.place),\(place)"))
         let reached: String = try await withGrowingTimeout(from: .milliseconds(300)) { timeout in
             do {
-                return try Connection(to: address, within: timeout, until: soon()).place
-            } catch let error as PostgresError where error.kind == .late {
+                return try Connection(to: address, within: timeout, until: soon()).endpoint
+            } catch let error as PostgresError where error.kind == .timedOut {
                 return nil
             }
         }
@@ -257,6 +257,6 @@ private func process(of connection: Connection) throws -> Int64 {
         let error = #expect(throws: PostgresError.self) {
             try Connection(to: alone, within: .milliseconds(300), until: soon())
         }
-        #expect(error?.kind == .late)
+        #expect(error?.kind == .timedOut)
     }
 }

@@ -17,7 +17,7 @@ struct ServerIdentity: Equatable, Sendable {
     static let markQuery = Step.once(
         """
         SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
-            \(Connection.serverMark), 'meta'::regclass::oid) FROM pg_control_system()
+            \(Connection.serverFingerprint), 'meta'::regclass::oid) FROM pg_control_system()
         """
     )
 }
@@ -99,7 +99,7 @@ struct ConnectionSetup {
 
     /// Throws if the server is too old, is a standby, or has `fsync` off.
     private func checkServer() throws(StoreError) {
-        let (place, version) = (connection.place, connection.serverVersion)
+        let (place, version) = (connection.endpoint, connection.serverVersion)
         guard version >= Self.oldestVersion else {
             throw .incompatible(
                 "\(place) is PostgreSQL \(version / 10_000); a store needs 13 or newer"

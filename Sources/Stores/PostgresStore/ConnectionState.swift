@@ -99,7 +99,7 @@ final class ConnectionState: Sendable {
             // Check the write count too: a machine restored from a live snapshot keeps its
             // identity.
             if try greeting.writes() < writes || server ?? found != found {
-                sever("another server answers at \(greeting.connection.place) than before")
+                sever("another server answers at \(greeting.connection.endpoint) than before")
             }
             state.withLock { state in
                 state.server = found
@@ -132,7 +132,7 @@ final class ConnectionState: Sendable {
             if try connection.run([query], until: deadline)[0].first == nil { return }
         } catch { throw StoreError(error, at: url, isCommitSent: false) }
         throw .unavailable(
-            "\(connection.place) has few connections left for this user. Raise its CONNECTION LIMIT"
+            "\(connection.endpoint) has few connections left for this user. Raise its CONNECTION LIMIT"
         )
     }
 

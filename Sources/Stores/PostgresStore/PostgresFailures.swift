@@ -36,10 +36,10 @@ extension StoreError {
         let said = "\(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"
         switch error.kind {
-        case .lost where isCommitSent, .late where isCommitSent:
+        case .lost where isCommitSent, .timedOut where isCommitSent:
             self = .unknown("\(address): \(said)")
             return
-        case .refused, .lost, .late, .misconfigured: break
+        case .refused, .lost, .timedOut, .misconfigured: break
         }
         switch error.code {
         case .invalidPassword, .invalidAuthorization:

@@ -125,7 +125,7 @@ final class ServerLink {
         if let notice = connection.takeNotices().first(where: \.isOfMissingStandby) {
             line.setUnconfirmed(true)
             line.sever(notice.message)
-            throw .store(.unknown("\(connection.place): \(notice.message)"))
+            throw .store(.unknown("\(connection.endpoint): \(notice.message)"))
         }
         line.setUnconfirmed(false)
         return answers

@@ -14,35 +14,35 @@ extension Connection {
         if let pooling, !isInTransaction {
             return try run(steps, through: pooling, until: deadline)
         }
-        var answers: [Rows] = []
-        try pipeline(steps, into: &answers, until: deadline)
-        return answers
+        var results: [Rows] = []
+        try pipeline(steps, into: &results, until: deadline)
+        return results
     }
 
-    /// Sends exactly `steps`, and appends the results before the first failure to `answers`.
+    /// Sends exactly `steps`, and appends the results before the first failure to `results`.
     func pipeline(
         _ steps: [Step],
-        into answers: inout [Rows],
+        into results: inout [Rows],
         until deadline: Deadline
     ) throws(PostgresError) {
         var expected: [Expected] = []
         for step in steps { try send(step, &expected) }
         let last = steps.last.map { Work.statement($0.sql) } ?? .waiting
         let open = unsafe try open(for: last)
-        guard unsafe PQpipelineSync(open) == 1 else { throw lose(last) }
+        guard unsafe PQpipelineSync(open) == 1 else { throw closeWithError(last) }
         var failure: PostgresError?
         for one in expected {
             let result = unsafe try nextResult(one.work, until: deadline)
-            try unsafe collectResult(result, of: one, &answers, &failure)
+            try unsafe collectResult(result, of: one, &results, &failure)
             // Nil ends the results of one statement.
-            while let more = unsafe try endOfResults(one.work, until: deadline) {
+            while let more = unsafe try nextResultIfAny(one.work, until: deadline) {
                 unsafe PQclear(more)
             }
         }
         let sync = unsafe try nextResult(last, until: deadline)
         let status = unsafe PQresultStatus(sync)
         unsafe PQclear(sync)
-        guard status == PGRES_PIPELINE_SYNC else { throw lose(last) }
+        guard status == PGRES_PIPELINE_SYNC else { throw closeWithError(last) }
         if let failure { throw failure }
     }
 
@@ -53,16 +53,16 @@ extension Connection {
         let work = Work.statement(script)
         let open = unsafe try open(for: work)
         guard unsafe PQexitPipelineMode(open) == 1, unsafe PQsendQuery(open, script) == 1 else {
-            throw lose(work)
+            throw closeWithError(work)
         }
         var failure: PostgresError?
-        while let result = unsafe try endOfResults(work, until: deadline) {
+        while let result = unsafe try nextResultIfAny(work, until: deadline) {
             defer { unsafe PQclear(result) }
             if unsafe PQresultStatus(result) == PGRES_FATAL_ERROR {
-                failure = try unsafe refusal(result, work)
+                failure = try unsafe serverError(result, work)
             }
         }
-        guard unsafe PQenterPipelineMode(open) == 1 else { throw lose(work) }
+        guard unsafe PQenterPipelineMode(open) == 1 else { throw closeWithError(work) }
         if let failure { throw failure }
     }
 
@@ -90,7 +90,7 @@ extension Connection {
                 prepared[step.sql] = name
                 let sql = step.sql + (pooling?.comment ?? "")
                 let code = unsafe PQsendPrepare(open, name, sql, Int32(types.count), types)
-                guard code == 1 else { throw lose(work) }
+                guard code == 1 else { throw closeWithError(work) }
                 expected.append(Expected(work: work, prepares: step.sql))
             }
         }
@@ -109,7 +109,7 @@ extension Connection {
                     1
                 )
         }
-        guard isSent == 1 else { throw lose(work) }
+        guard isSent == 1 else { throw closeWithError(work) }
         expected.append(Expected(work: work, prepares: nil))
     }
 
@@ -119,12 +119,12 @@ extension Connection {
         _ work: Work,
         until deadline: Deadline
     ) throws(PostgresError) -> OpaquePointer {
-        guard let result = unsafe try endOfResults(work, until: deadline) else { throw lose(work) }
+        guard let result = unsafe try nextResultIfAny(work, until: deadline) else { throw closeWithError(work) }
         return unsafe result
     }
 
     /// The next result, or nil where libpq says that there is none for now.
-    private func endOfResults(
+    private func nextResultIfAny(
         _ work: Work,
         until deadline: Deadline
     ) throws(PostgresError) -> OpaquePointer? {
@@ -136,33 +136,33 @@ extension Connection {
     private func collectResult(
         _ result: OpaquePointer,
         of one: Expected,
-        _ answers: inout [Rows],
+        _ results: inout [Rows],
         _ failure: inout PostgresError?
     ) throws(PostgresError) {
         switch unsafe PQresultStatus(result) {
         case PGRES_COMMAND_OK where one.prepares != nil:
             unsafe PQclear(result)
         case PGRES_COMMAND_OK, PGRES_TUPLES_OK, PGRES_EMPTY_QUERY:
-            unsafe answers.append(Rows(result))
+            unsafe results.append(Rows(result))
         case PGRES_PIPELINE_ABORTED:
             unsafe PQclear(result)
             if let sql = one.prepares { prepared[sql] = nil }
         case _:
             defer { unsafe PQclear(result) }
             if let sql = one.prepares { prepared[sql] = nil }
-            let refused = try unsafe refusal(result, one.work)
+            let refused = try unsafe serverError(result, one.work)
             failure = failure ?? refused
         }
     }
 
     /// Returns the server's error, or throws it if it also ended the connection.
-    private func refusal(
+    private func serverError(
         _ result: OpaquePointer,
         _ work: Work
     ) throws(PostgresError) -> PostgresError {
         let code = unsafe field(cpostgres_code_field(), of: result)
         let open = unsafe try open(for: work)
-        guard !code.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else { throw lose(work) }
+        guard !code.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else { throw closeWithError(work) }
         let detail = unsafe field(cpostgres_detail_field(), of: result)
         let severity = unsafe field(cpostgres_severity_field(), of: result)
         let isEnd = severity == "FATAL" || severity == "PANIC"
@@ -188,8 +188,8 @@ private struct Values {
     init(_ parameters: [Parameter]) {
         for parameter in parameters {
             let start = bytes.count
-            let isThere = parameter.encode(into: &bytes)
-            starts.append(isThere ? start : nil)
+            let isPresent = parameter.encode(into: &bytes)
+            starts.append(isPresent ? start : nil)
             lengths.append(Int32(bytes.count - start))
         }
         // An empty array has no address, and to libpq a nil address is NULL.

@@ -16,7 +16,7 @@ struct Pooling {
 
 extension Connection {
     /// SQL for a text that changes when the server restarts or the database is replaced.
-    package static let serverMark = """
+    package static let serverFingerprint = """
         concat(extract(epoch FROM pg_postmaster_start_time())::numeric, ' ',
             (SELECT oid FROM pg_database WHERE datname=current_database()))
         """
@@ -34,9 +34,9 @@ extension Connection {
         settings: [String: String],
         until deadline: Deadline
     ) throws(PostgresError) {
-        let question =
-            "SELECT pg_backend_pid()::int8, \(Self.serverMark), version() LIKE '%linux%'"
-        let server = try run([.once(question)], until: deadline)[0].first
+        let query =
+            "SELECT pg_backend_pid()::int8, \(Self.serverFingerprint), version() LIKE '%linux%'"
+        let server = try run([.once(query)], until: deadline)[0].first
         let isDirect = unsafe try server?.integer(0) == Int64(PQbackendPID(open(for: .waiting)))
         var settings = settings
         settings["search_path"] = "'\(schema)'"
@@ -57,7 +57,7 @@ extension Connection {
         }
         pooling = Pooling(
             preamble: Step(
-                "SELECT 1 / (\(Self.serverMark) = $1)::int4, \(calls)",
+                "SELECT 1 / (\(Self.serverFingerprint) = $1)::int4, \(calls)",
                 [.text(server?.text(1))]
             ),
             tracksStatements: try poolerTracksStatements(until: deadline),
@@ -89,11 +89,11 @@ extension Connection {
         let isExplicit = steps.first?.beginsTransaction == true
         var all = isExplicit ? steps : [.begin] + steps + [.commit]
         all.insert(pooling.preamble, at: 1)
-        var answers: [Rows] = []
+        var results: [Rows] = []
         do throws(PostgresError) {
-            try pipeline(all, into: &answers, until: deadline)
+            try pipeline(all, into: &results, until: deadline)
         } catch {
-            if answers.count == 1, error.code == .divisionByZero {
+            if results.count == 1, error.code == .divisionByZero {
                 close()
                 throw PostgresError(
                     kind: .lost,
@@ -104,7 +104,7 @@ extension Connection {
             if !isExplicit, isInTransaction { _ = try run([.rollback], until: deadline) }
             throw error
         }
-        answers.remove(at: 1)
-        return isExplicit ? answers : Array(answers.dropFirst().dropLast())
+        results.remove(at: 1)
+        return isExplicit ? results : Array(results.dropFirst().dropLast())
     }
 }

@@ -15,12 +15,12 @@ package final class Connection {
     package typealias Deadline = ContinuousClock.Instant
 
     /// The minimum time to try each address, however many remain.
-    private static let leastShare = Duration.milliseconds(500)
+    private static let minAttemptTime = Duration.milliseconds(500)
 
     private var handle: OpaquePointer?
     private let buffer: NoticeBuffer
     /// The connected host, for messages.
-    package let place: String
+    package let endpoint: String
     /// The names of the server's prepared statements, keyed by their SQL.
     var prepared: [String: String] = [:]
     var preparedCount = 0
@@ -34,27 +34,27 @@ package final class Connection {
     ///
     /// - Parameters:
     ///   - address: The hosts and credentials.
-    ///   - hostLimit: The timeout per host, unless `address` sets one.
+    ///   - hostTimeout: The timeout per host, unless `address` sets one.
     ///   - deadline: The deadline for all attempts.
     /// - Throws: The hosts' failures, with the code of the most informative one.
     package init(
         to address: ServerAddress,
-        within hostLimit: Duration,
+        within hostTimeout: Duration,
         until deadline: Deadline
     ) throws(PostgresError) {
         let buffer = NoticeBuffer()
         var failures: [PostgresError] = []
-        let hostLimit = address.hostLimit ?? hostLimit
+        let hostTimeout = address.hostTimeout ?? hostTimeout
         var candidates = address.hosts[...]
         while let host = candidates.popFirst() {
             let now = ContinuousClock.now
-            if let places = host.resolved(within: min(hostLimit, now.duration(to: deadline))) {
-                candidates = places + candidates
+            if let resolved = host.resolved(within: min(hostTimeout, now.duration(to: deadline))) {
+                candidates = resolved + candidates
                 continue
             }
             // Divide the remaining time among the remaining candidates.
             let share = now.duration(to: deadline) / (candidates.count + 1)
-            let limit = now.advanced(by: min(hostLimit, max(share, Self.leastShare)))
+            let limit = now.advanced(by: min(hostTimeout, max(share, Self.minAttemptTime)))
             do throws(PostgresError) {
                 let opened = unsafe try Self.open(
                     host,
@@ -64,7 +64,7 @@ package final class Connection {
                 )
                 unsafe handle = opened
                 self.buffer = buffer
-                place = host.description
+                endpoint = host.description
                 _ = buffer.removeAll()
                 return
             } catch {
@@ -130,14 +130,14 @@ package final class Connection {
     }
 
     /// Closes the connection, and returns an error with the server's fatal message if it sent one.
-    func lose(_ work: Work) -> PostgresError {
-        let words = unsafe handle.map { unsafe String(cString: PQerrorMessage($0)) } ?? ""
+    func closeWithError(_ work: Work) -> PostgresError {
+        let message = unsafe handle.map { unsafe String(cString: PQerrorMessage($0)) } ?? ""
         let last = buffer.notices.last(where: \.isFatal)
         close()
         return PostgresError(
             kind: .lost,
             code: last?.code,
-            message: last?.message ?? (words.isEmpty ? "the connection was lost" : words.onOneLine),
+            message: last?.message ?? (message.isEmpty ? "the connection was lost" : message.onOneLine),
             work: work
         )
     }
@@ -149,13 +149,13 @@ package final class Connection {
         switch unsafe PQflush(open) {
         case 0: break
         case 1: events |= Int16(POLLOUT)
-        case _: throw lose(work)
+        case _: throw closeWithError(work)
         }
         guard unsafe Self.wait(on: PQsocket(open), for: events, until: deadline) else {
             close()
-            throw PostgresError(kind: .late, message: "no answer in time", work: work)
+            throw PostgresError(kind: .timedOut, message: "no answer in time", work: work)
         }
-        guard unsafe PQconsumeInput(open) == 1 else { throw lose(work) }
+        guard unsafe PQconsumeInput(open) == 1 else { throw closeWithError(work) }
     }
 
     /// Waits for `events` on `socket`, and returns whether any occurred before the deadline.
@@ -189,8 +189,8 @@ extension Connection {
         settings["port"] = host.port
         // We enforce timeouts ourselves: see ``init(to:within:until:)``.
         settings["connect_timeout"] = nil
-        let started = unsafe withTexts(Array(settings.keys)) { keywords in
-            unsafe withTexts(Array(settings.values)) { values in
+        let started = unsafe withCStrings(Array(settings.keys)) { keywords in
+            unsafe withCStrings(Array(settings.values)) { values in
                 unsafe PQconnectStartParams(keywords, values, 0)
             }
         }
@@ -221,52 +221,52 @@ extension Connection {
         var step = PGRES_POLLING_WRITING
         while step != PGRES_POLLING_OK {
             guard step != PGRES_POLLING_FAILED, unsafe PQstatus(connection) != CONNECTION_BAD else {
-                throw refusal(unsafe String(cString: PQerrorMessage(connection)), work)
+                throw connectError(unsafe String(cString: PQerrorMessage(connection)), work)
             }
             let events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT
             guard unsafe wait(on: PQsocket(connection), for: Int16(events), until: deadline) else {
-                throw PostgresError(kind: .late, message: "no answer in time", work: work)
+                throw PostgresError(kind: .timedOut, message: "no answer in time", work: work)
             }
             step = unsafe PQconnectPoll(connection)
         }
     }
 
     /// Parses the SQLSTATE from a message such as `FATAL:  28P01: password authentication failed`.
-    private static func refusal(_ words: String, _ work: Work) -> PostgresError {
+    private static func connectError(_ message: String, _ work: Work) -> PostgresError {
         var code: SQLState?
-        for line in words.split(separator: "\n") {
+        for line in message.split(separator: "\n") {
             guard let start = line.firstRange(of: ":  ")?.upperBound else { continue }
             let rest = line[start...]
-            let mark = rest.prefix { $0.isASCII && ($0.isUppercase || $0.isNumber) }
-            guard mark.count == 5, rest.dropFirst(5).hasPrefix(": ") else { continue }
-            code = SQLState(String(mark))
+            let state = rest.prefix { $0.isASCII && ($0.isUppercase || $0.isNumber) }
+            guard state.count == 5, rest.dropFirst(5).hasPrefix(": ") else { continue }
+            code = SQLState(String(state))
         }
         // PgBouncer uses one code for all its refusals, but its messages are always in English.
         if code == SQLState("08P01") {
-            if words.contains("authentication failed") { code = .invalidPassword }
-            if words.contains(/no such database|database ".*" does not exist/) {
+            if message.contains("authentication failed") { code = .invalidPassword }
+            if message.contains(/no such database|database ".*" does not exist/) {
                 code = .invalidDatabase
             }
         }
-        return PostgresError(kind: .lost, code: code, message: words.onOneLine, work: work)
+        return PostgresError(kind: .lost, code: code, message: message.onOneLine, work: work)
     }
 
     /// Combines the failures of all hosts into one error, preferring one that has an SQLSTATE.
     private static func summary(of failures: [PostgresError], work: String) -> PostgresError {
-        let telling = failures.first { $0.code != nil } ?? failures.first
+        let best = failures.first { $0.code != nil } ?? failures.first
         guard failures.count > 1 else {
-            return telling ?? PostgresError(kind: .late, message: "no time to try", work: work)
+            return best ?? PostgresError(kind: .timedOut, message: "no time to try", work: work)
         }
         return PostgresError(
-            kind: telling?.kind ?? .late,
-            code: telling?.code,
+            kind: best?.kind ?? .timedOut,
+            code: best?.code,
             message: failures.map(\.message).joined(separator: "; "),
             work: work
         )
     }
 
     /// Calls `body` with a C array of C strings that ends in nil.
-    private static func withTexts<Result>(
+    private static func withCStrings<Result>(
         _ texts: [String],
         _ body: (UnsafePointer<UnsafePointer<CChar>?>?) -> Result
     ) -> Result {

@@ -17,7 +17,7 @@ extension ServerAddress.Host {
         let milliseconds = seconds * 1_000 + attoseconds / 1_000_000_000_000_000
         let found = unsafe cpostgres_addresses(name, Int32(clamping: milliseconds))
         defer { if unsafe found != nil { unsafe freeaddrinfo(found) } }
-        var places: [Self] = []
+        var hosts: [Self] = []
         var next = unsafe found
         while let entry = unsafe next {
             var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
@@ -31,18 +31,18 @@ extension ServerAddress.Host {
                 NI_NUMERICHOST
             )
             if code == 0 {
-                var place = self
-                place.address = String(
+                var host = self
+                host.address = String(
                     decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)),
                     as: UTF8.self
                 )
-                if !places.contains(place) { places.append(place) }
+                if !hosts.contains(host) { hosts.append(host) }
             }
             unsafe next = entry.pointee.ai_next
         }
-        guard places.isEmpty else { return places }
-        var place = self
-        place.isLookedUp = true
-        return [place]
+        guard hosts.isEmpty else { return hosts }
+        var host = self
+        host.isLookedUp = true
+        return [host]
     }
 }

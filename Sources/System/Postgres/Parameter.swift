@@ -136,12 +136,12 @@ extension [UInt8] {
 
     /// Appends a length-prefixed value, or the length -1 for NULL.
     private mutating func appendCounted(_ encode: (inout Self) -> Bool) {
-        let place = count
+        let offset = count
         append(bigEndian: UInt32.max)
         guard encode(&self) else { return }
-        let length = UInt32(count - place - 4).bigEndian
+        let length = UInt32(count - offset - 4).bigEndian
         unsafe withUnsafeMutableBytes { buffer in
-            unsafe buffer.storeBytes(of: length, toByteOffset: place, as: UInt32.self)
+            unsafe buffer.storeBytes(of: length, toByteOffset: offset, as: UInt32.self)
         }
     }
 

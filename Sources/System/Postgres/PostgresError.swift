@@ -9,7 +9,7 @@ package struct PostgresError: Error, Equatable, Sendable {
         case lost
         /// The deadline passed and the connection was closed; work in progress may still be
         /// applied.
-        case late
+        case timedOut
         /// The connection string is invalid; nothing was attempted.
         case misconfigured
     }

@@ -47,12 +47,12 @@ package final class Rows {
         or other: UInt32 = 0,
         read: (UnsafeRawBufferPointer) -> Result?
     ) -> Result? {
-        let (row, place) = (Int32(row), Int32(column))
+        let (row, field) = (Int32(row), Int32(column))
         guard types.indices.contains(column), types[column] == type || types[column] == other,
-            unsafe PQgetisnull(handle, row, place) == 0,
-            let start = unsafe PQgetvalue(handle, row, place)
+            unsafe PQgetisnull(handle, row, field) == 0,
+            let start = unsafe PQgetvalue(handle, row, field)
         else { return nil }
-        let length = unsafe Int(PQgetlength(handle, row, place))
+        let length = unsafe Int(PQgetlength(handle, row, field))
         return unsafe read(UnsafeRawBufferPointer(start: start, count: length))
     }
 

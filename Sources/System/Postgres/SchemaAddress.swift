@@ -16,13 +16,13 @@ package struct SchemaAddress: Sendable {
     ///
     /// - Parameters:
     ///   - text: The URL as configured.
-    ///   - usual: The default schema.
+    ///   - defaultSchema: The default schema.
     ///   - application: The `application_name` that the server shows for our connections.
     /// - Throws: ``PostgresError/Kind/misconfigured`` with a suggested fix, and without any part of
     ///   `text` that may be secret.
     package init(
         _ text: String,
-        schema usual: String,
+        schema defaultSchema: String,
         application: String
     ) throws(PostgresError) {
         self.application = application
@@ -34,13 +34,13 @@ package struct SchemaAddress: Sendable {
         }
         if let text = take("connections=") {
             guard let count = Int(text), (1...16).contains(count) else {
-                throw Self.fault("?connections= in the URL must be a number from 1 to 16")
+                throw Self.invalid("?connections= in the URL must be a number from 1 to 16")
             }
             connections = count
         }
-        let schema = take("schema=") ?? usual
+        let schema = take("schema=") ?? defaultSchema
         guard Self.isValid(schema) else {
-            throw Self.fault(
+            throw Self.invalid(
                 """
                 the schema "\(schema)" is no name of one. Write ?schema= with up to 40 of a-z, \
                 0-9 and _, not a digit or pg_ first
@@ -53,10 +53,10 @@ package struct SchemaAddress: Sendable {
         do throws(PostgresError) {
             address = try ServerAddress((parts.first ?? "") + query, defaults: defaults)
         } catch {
-            throw Self.fault(
+            throw Self.invalid(
                 """
                 \(error.message) in the postgres:// URL. Write it as in \
-                postgres://user@host:5432/database?schema=\(usual), %xx for other characters
+                postgres://user@host:5432/database?schema=\(defaultSchema), %xx for other characters
                 """
             )
         }
@@ -85,7 +85,7 @@ package struct SchemaAddress: Sendable {
         "tcp_user_timeout": "5000",
     ]
 
-    private static func fault(_ message: String) -> PostgresError {
+    private static func invalid(_ message: String) -> PostgresError {
         PostgresError(kind: .misconfigured, message: message, work: "reading the setting")
     }
 

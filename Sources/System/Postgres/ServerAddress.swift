@@ -32,8 +32,8 @@ package struct ServerAddress: Equatable, Sendable {
         let addresses = Self.list(given.removeValue(forKey: "hostaddr"))
         let ports = Self.list(given.removeValue(forKey: "port"))
         let count = max(1, names.count, addresses.count)
-        let isWhole = [names, addresses].allSatisfy { $0.isEmpty || $0.count == count }
-        guard isWhole, ports.count <= 1 || ports.count == count else {
+        let isConsistent = [names, addresses].allSatisfy { $0.isEmpty || $0.count == count }
+        guard isConsistent, ports.count <= 1 || ports.count == count else {
             throw PostgresError(
                 kind: .misconfigured,
                 message: "it lists \(count) hosts and \(ports.count) ports. Write a port for each",
@@ -54,7 +54,7 @@ package struct ServerAddress: Equatable, Sendable {
     package var database: String? { settings["dbname"] ?? settings["user"] }
 
     /// The per-host `connect_timeout`; `nil` if it is unset or 0, which libpq treats as unlimited.
-    var hostLimit: Duration? {
+    var hostTimeout: Duration? {
         settings["connect_timeout"].flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds($0) : nil }
     }
 
@@ -65,20 +65,20 @@ package struct ServerAddress: Equatable, Sendable {
     }
 
     private static func parse(_ text: String) throws(PostgresError) -> [String: String] {
-        var complaint: UnsafeMutablePointer<CChar>?
-        let found = unsafe PQconninfoParse(text, &complaint)
+        var errorText: UnsafeMutablePointer<CChar>?
+        let found = unsafe PQconninfoParse(text, &errorText)
         defer {
-            unsafe PQfreemem(complaint)
+            unsafe PQfreemem(errorText)
             unsafe PQconninfoFree(found)
         }
         guard var option = unsafe found else {
             // libpq may quote the string with its password, so keep its message only if it does
             // not.
-            let words = unsafe complaint.map { unsafe String(cString: $0) } ?? "out of memory"
-            let isSafe = !["://", "percent-encoded", "@", text].contains { words.contains($0) }
+            let message = unsafe errorText.map { unsafe String(cString: $0) } ?? "out of memory"
+            let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
             throw PostgresError(
                 kind: .misconfigured,
-                message: isSafe ? words.onOneLine : "it cannot be read",
+                message: isSafe ? message.onOneLine : "it cannot be read",
                 work: "reading the connection string"
             )
         }
@@ -95,8 +95,8 @@ package struct ServerAddress: Equatable, Sendable {
 
 extension ServerAddress: CustomStringConvertible {
     package var description: String {
-        let places = hosts.map { "\($0)" }.joined(separator: ",")
-        return "\(places)/\(database ?? "")"
+        let endpoints = hosts.map { "\($0)" }.joined(separator: ",")
+        return "\(endpoints)/\(database ?? "")"
     }
 }
 
