@@ -46,12 +46,12 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
         case .postgres:
             let url = try PostgresServer.freshURL()
             var settings = PostgresStoreSettings()
-            settings.callLimit = .deadline
-            settings.connectLimit = .deadline
-            settings.lockLimit = .deadline
-            settings.idleLimit = .deadline
+            settings.callTimeout = .deadline
+            settings.connectTimeout = .deadline
+            settings.lockTimeout = .deadline
+            settings.idleTimeout = .deadline
             settings.clock = { clock.now }
-            settings.requestMemory = requestMemory
+            settings.requestRetention = requestMemory
             return StorePair(
                 store: try PostgresLeaseStore(url: url, settings: settings),
                 other: try PostgresLeaseStore(url: url, settings: settings)

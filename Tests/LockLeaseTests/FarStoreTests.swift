@@ -33,8 +33,8 @@ import Vocabulary
             let url = near.replacing(place, with: relay.place)
             var settings = PostgresStoreSettings()
             settings.clock = { clock.now }
-            settings.callLimit = .seconds(60)
-            settings.lockLimit = .seconds(60)
+            settings.callTimeout = .seconds(60)
+            settings.lockTimeout = .seconds(60)
             return StorePair(
                 store: try PostgresLeaseStore(url: url, settings: settings),
                 other: try PostgresLeaseStore(url: url, settings: settings),

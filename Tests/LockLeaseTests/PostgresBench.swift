@@ -28,7 +28,7 @@ struct PostgresBench {
         let clock = clock
         var settings = PostgresStoreSettings()
         settings.clock = { clock.now }
-        settings.retryLimits = (.milliseconds(1), .milliseconds(20))
+        settings.reconnectBackoff = (.milliseconds(1), .milliseconds(20))
         adjust(&settings)
         store = try PostgresLeaseStore(
             url: url.replacing(place, with: proxy.place),

@@ -22,7 +22,7 @@ import Vocabulary
         role = String(try #require(fresh.split(separator: "=").last))
         url = "postgres://\(role):first@\(try #require(fresh.split(separator: "@").last))"
         admin = try PostgresBench.connection(to: fresh)
-        settings.callLimit = .deadline
+        settings.callTimeout = .deadline
         try execute("CREATE ROLE \(role) LOGIN PASSWORD 'first'")
         try execute("CREATE SCHEMA AUTHORIZATION \(role)")
     }

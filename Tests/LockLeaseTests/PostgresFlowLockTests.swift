@@ -17,8 +17,8 @@ struct PostgresFlowLockTests {
 
     init() async throws {
         let postgres = try PostgresBench {
-            $0.lockLimit = .seconds(60)
-            $0.callLimit = .seconds(60)
+            $0.lockTimeout = .seconds(60)
+            $0.callTimeout = .seconds(60)
         }
         var settings = await postgres.other.settings
         let bench = try Bench { clock in

@@ -15,7 +15,7 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `are told who stopped in the middle of a transaction, and then go on`() async throws {
-        let bench = try PostgresBench { $0.lockLimit = .milliseconds(300) }
+        let bench = try PostgresBench { $0.lockTimeout = .milliseconds(300) }
         let job = try await bench.put()
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
@@ -70,8 +70,8 @@ import Vocabulary
     @Test(.tags(.integration))
     func `try again after a deadlock, which nobody hears of`() async throws {
         let bench = try PostgresBench {
-            $0.lockLimit = .deadline
-            $0.callLimit = .deadline
+            $0.lockTimeout = .deadline
+            $0.callTimeout = .deadline
         }
         let jobs = [try await bench.put("a"), try await bench.put("b")]
         let other = try bench.connection()

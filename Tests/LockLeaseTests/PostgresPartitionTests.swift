@@ -39,7 +39,7 @@ import Vocabulary
 
     @Test func `are merged without a loss, and without waiting for a dump`() async throws {
         // Upkeep that waited for a lock would hang.
-        let bench = try PostgresBench { $0.lockLimit = .seconds(86_400) }
+        let bench = try PostgresBench { $0.lockTimeout = .seconds(86_400) }
         let admin = try bench.connection()
         try await fillPartitions(of: bench, by: admin)
         var filter = RunFilter()

@@ -25,8 +25,8 @@ import Vocabulary
         // A call that waited for its limit would hang.
         let bench = try PostgresBench(on: url) {
             // A pooler makes its clients wait for a server.
-            $0.callLimit = PostgresServer.isPooled ? $0.callLimit : .forever
-            $0.connectLimit = .forever
+            $0.callTimeout = PostgresServer.isPooled ? $0.callTimeout : .forever
+            $0.connectTimeout = .forever
         }
         let job = try await bench.put()
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
@@ -128,7 +128,7 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `waits for a standby in vain has not answered yet`() async throws {
-        let bench = try PostgresBench(on: url) { $0.callLimit = .deadline }
+        let bench = try PostgresBench(on: url) { $0.callTimeout = .deadline }
         let job = try await bench.put()
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
@@ -150,7 +150,7 @@ import Vocabulary
             timeout -> PostgresLeaseStore? in
             var settings = PostgresStoreSettings()
             settings.clock = { [clock = bench.clock] in clock.now }
-            settings.callLimit = timeout
+            settings.callTimeout = timeout
             let impatient = try PostgresLeaseStore(url: url, settings: settings)
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: RequestID("1"), items: [item])

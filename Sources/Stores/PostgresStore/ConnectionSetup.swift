@@ -8,13 +8,13 @@ internal import Vocabulary
 struct ServerIdentity: Equatable, Sendable {
     /// A fingerprint that changes on a restart, a promotion, or a restore of the server, database
     /// or tables.
-    let mark: String
+    let fingerprint: String
     /// The first half of this store's advisory lock keys: the schema's OID.
     let lockSpace: Int64
     let types: RowTypes
     let isPooled: Bool
 
-    static let markQuery = Step.once(
+    static let fingerprintQuery = Step.once(
         """
         SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
             \(Connection.serverFingerprint), 'meta'::regclass::oid) FROM pg_control_system()
@@ -45,8 +45,8 @@ struct ConnectionSetup {
         self.settings = settings
         self.deadline = deadline
         let values = [
-            "lock_timeout": "'\(settings.lockLimit.milliseconds)ms'",
-            "idle_in_transaction_session_timeout": "'\(settings.idleLimit.milliseconds)ms'",
+            "lock_timeout": "'\(settings.lockTimeout.milliseconds)ms'",
+            "idle_in_transaction_session_timeout": "'\(settings.idleTimeout.milliseconds)ms'",
             "statement_timeout": "'0'",
             "jit": "'off'",
             "enable_seqscan": "'off'",
@@ -59,7 +59,7 @@ struct ConnectionSetup {
         do throws(PostgresError) {
             connection = try Connection(
                 to: url.currentAddress(),
-                within: settings.connectLimit,
+                within: settings.connectTimeout,
                 until: deadline
             )
             try connection.configure(schema: url.schema, settings: values, until: deadline)
@@ -71,21 +71,21 @@ struct ConnectionSetup {
         try checkServer()
         let lockSpace = try StoreTables(server: self).prepare()
         return ServerIdentity(
-            mark: try ask(ServerIdentity.markQuery).first?.text(0) ?? "",
+            fingerprint: try query(ServerIdentity.fingerprintQuery).first?.text(0) ?? "",
             lockSpace: lockSpace,
-            types: try RowTypes(ask(.once(RowTypes.query, [.text(url.schema)]))),
+            types: try RowTypes(query(.once(RowTypes.query, [.text(url.schema)]))),
             isPooled: connection.isPooled
         )
     }
 
     /// How many writes the store has counted.
     func writes() throws(StoreError) -> Int64 {
-        try ask(.once("SELECT \(PostgresLeaseStore.total("writes")) FROM meta")).first?.integer(0)
+        try query(.once("SELECT \(PostgresLeaseStore.total("writes")) FROM meta")).first?.integer(0)
             ?? 0
     }
 
     @discardableResult
-    func ask(_ step: Step) throws(StoreError) -> Rows {
+    func query(_ step: Step) throws(StoreError) -> Rows {
         do { return try connection.run([step], until: deadline)[0] } catch {
             throw StoreError(error, at: url, isCommitSent: false)
         }
@@ -99,21 +99,21 @@ struct ConnectionSetup {
 
     /// Throws if the server is too old, is a standby, or has `fsync` off.
     private func checkServer() throws(StoreError) {
-        let (place, version) = (connection.endpoint, connection.serverVersion)
+        let (endpoint, version) = (connection.endpoint, connection.serverVersion)
         guard version >= Self.oldestVersion else {
             throw .incompatible(
-                "\(place) is PostgreSQL \(version / 10_000); a store needs 13 or newer"
+                "\(endpoint) is PostgreSQL \(version / 10_000); a store needs 13 or newer"
             )
         }
-        let state = try ask(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
+        let state = try query(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
             .first
         guard state?.flag(0) == false else {
-            throw .unavailable("\(place) is a standby: name the primary in the URL as well")
+            throw .unavailable("\(endpoint) is a standby: name the primary in the URL as well")
         }
         guard state?.flag(1) == true else {
             throw .incompatible(
                 """
-                \(place) runs with fsync = off: after a power loss it would have forgotten runs, \
+                \(endpoint) runs with fsync = off: after a power loss it would have forgotten runs, \
                 and they would start again. Set fsync = on in postgresql.conf
                 """
             )

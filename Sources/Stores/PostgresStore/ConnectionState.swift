@@ -11,7 +11,7 @@ internal import Synchronization
 /// identified.
 final class ConnectionState: Sendable {
     private struct State {
-        var severedBy: String?
+        var suspendReason: String?
         var server: ServerIdentity?
         /// The number of connection losses; data read before a loss is not valid after it.
         var generation = 0
@@ -40,7 +40,7 @@ final class ConnectionState: Sendable {
     var generation: Int { state.withLock { $0.generation } }
 
     /// Why the last attempt to connect has failed, if that was within the last minutes.
-    var recentRefusal: StoreError? {
+    var recentConnectError: StoreError? {
         state.withLock {
             $0.lastFailure.flatMap { .now < $0.retryAt + .seconds(120) ? $0.error : nil }
         }
@@ -49,15 +49,15 @@ final class ConnectionState: Sendable {
     /// Throws unless the store may be used by a call that began in `generation`.
     func check(_ generation: Int) throws(StoreError) {
         let reason = state.withLock {
-            $0.severedBy ?? ($0.generation == generation ? nil : "the connection was lost")
+            $0.suspendReason ?? ($0.generation == generation ? nil : "the connection was lost")
         }
         if let reason { throw .unavailable(reason) }
     }
 
     /// Blocks all lanes from using the store until it has been identified again.
-    func sever(_ reason: String) {
+    func suspend(_ reason: String) {
         state.withLock { state in
-            state.severedBy = reason
+            state.suspendReason = reason
             state.generation += 1
             // From here on, `HistoryWitness` detects lost writes.
             state.writes = 0
@@ -67,7 +67,7 @@ final class ConnectionState: Sendable {
 
     /// Lets the lanes use the store again.
     func resume() {
-        state.withLock { $0.severedBy = nil }
+        state.withLock { $0.suspendReason = nil }
     }
 
     /// Whether an earlier commit may not have reached every standby that it was meant to.
@@ -77,7 +77,7 @@ final class ConnectionState: Sendable {
         state.withLock { $0.isUnconfirmed = flag }
     }
 
-    func saw(writes: Int64) {
+    func record(writes: Int64) {
         state.withLock { $0.writes = writes }
     }
 
@@ -93,20 +93,20 @@ final class ConnectionState: Sendable {
         do throws(StoreError) {
             let writes = state.withLock { $0.writes }
             var settings = settings
-            if server != nil { settings.makesStore = false }
-            let greeting = try ConnectionSetup(url, settings, until: deadline)
-            let found = try greeting.identify()
+            if server != nil { settings.createsStore = false }
+            let setup = try ConnectionSetup(url, settings, until: deadline)
+            let found = try setup.identify()
             // Check the write count too: a machine restored from a live snapshot keeps its
             // identity.
-            if try greeting.writes() < writes || server ?? found != found {
-                sever("another server answers at \(greeting.connection.endpoint) than before")
+            if try setup.writes() < writes || server ?? found != found {
+                suspend("another server answers at \(setup.connection.endpoint) than before")
             }
             state.withLock { state in
                 state.server = found
                 state.failures = 0
                 state.lastFailure = nil
             }
-            return greeting.connection
+            return setup.connection
         } catch {
             backOff(after: error)
             throw error
@@ -117,7 +117,7 @@ final class ConnectionState: Sendable {
     ///
     /// Three connections are reserved for processes that have none: a master, a runner, and a log
     /// reader.
-    func requireRoomForOthers(
+    func requireSpareConnections(
         beside connection: Connection,
         until deadline: Connection.Deadline
     ) throws(StoreError) {
@@ -138,7 +138,7 @@ final class ConnectionState: Sendable {
 
     /// Backs off with full jitter, so that nodes that lost a server do not all reconnect at once.
     private func backOff(after failure: StoreError) {
-        let (first, longest) = settings.retryLimits
+        let (first, longest) = settings.reconnectBackoff
         state.withLock { state in
             let most = min(longest, first * (1 << min(state.failures, 12)))
             state.failures += 1

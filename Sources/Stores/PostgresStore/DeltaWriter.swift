@@ -192,7 +192,7 @@ struct DeltaWriter {
         """,
         one: """
         INSERT INTO open_run(\(StoredRun.openColumns.names()))
-        VALUES(\(StoredRun.openColumns.marks))
+        VALUES(\(StoredRun.openColumns.placeholders))
         """
     )
     private static let killRun = """
@@ -321,10 +321,10 @@ struct DeltaWriter {
 
     private mutating func putRequests(_ items: [ClaimItem], at now: Instant) {
         for request in delta.requests where !request.outcome.isRecoverableFromRuns {
-            let memory = PackedBytes(request.outcome, of: items)
+            let packed = PackedBytes(request.outcome, of: items)
             add(
                 "INSERT INTO request(id, at, outcome) VALUES($1, $2, $3)",
-                [.text(request.id.text), .instant(now), .bytes(memory.bytes)]
+                [.text(request.id.text), .instant(now), .bytes(packed.bytes)]
             )
         }
     }

@@ -24,24 +24,24 @@ final class FlowLanes<Lane: Sendable>: Sendable {
     /// Returns the lane for a call of `tenant`, and its index to pass to ``leave(_:for:)``.
     func enter(for tenant: String, making make: () -> Lane) -> (place: Int, lane: Lane) {
         entries.withLock { entries in
-            var place =
+            var laneIndex =
                 entries.firstIndex { $0.tenants.contains(tenant) }
                 ?? entries.firstIndex(where: \.tenants.isEmpty) ?? entries.count
-            if place == limit {
-                place =
+            if laneIndex == limit {
+                laneIndex =
                     entries.indices.min { entries[$0].tenants.count < entries[$1].tenants.count }
                     ?? 0
             }
-            if place == entries.count { entries.append(Entry(lane: make())) }
-            entries[place].tenants.append(tenant)
-            return (place, entries[place].lane)
+            if laneIndex == entries.count { entries.append(Entry(lane: make())) }
+            entries[laneIndex].tenants.append(tenant)
+            return (laneIndex, entries[laneIndex].lane)
         }
     }
 
-    func leave(_ place: Int, for tenant: String) {
+    func leave(_ laneIndex: Int, for tenant: String) {
         entries.withLock { entries in
-            guard let index = entries[place].tenants.firstIndex(of: tenant) else { return }
-            entries[place].tenants.remove(at: index)
+            guard let index = entries[laneIndex].tenants.firstIndex(of: tenant) else { return }
+            entries[laneIndex].tenants.remove(at: index)
         }
     }
 }

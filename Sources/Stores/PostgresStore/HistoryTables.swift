@@ -10,8 +10,8 @@ internal import Vocabulary
 /// rows. The partitions inherit from it, so every statement of every release still sees their rows.
 /// Then rows move up a batch at a time, and each partition is dropped when it is empty.
 struct HistoryTables {
-    /// SQL for the states in ``RunState/troubles``.
-    static let troubles = RunState.troubles.map { "'\($0.rawValue)'" }.sorted().joined(
+    /// SQL for the states in ``RunState/failureStates``.
+    static let failureStates = RunState.troubles.map { "'\($0.rawValue)'" }.sorted().joined(
         separator: ", "
     )
     /// SQL for whether no run is left in a partition.
@@ -22,31 +22,31 @@ struct HistoryTables {
     /// The time limit for moving rows in one round of maintenance.
     private static let roundLimit = Duration.seconds(20)
 
-    let link: ServerLink
+    let client: LaneClient
 
     /// Continues the merge, leaving locked tables, as during a dump, to a later round.
     func merge() throws(StoreError) {
-        let end = link.deadline(Self.roundLimit)
-        let kind = try link.read(
+        let end = client.deadline(Self.roundLimit)
+        let kind = try client.read(
             "SELECT relkind='p' FROM pg_class WHERE oid='closed_run'::regclass"
         )
-        if kind.first?.flag(0) == true, try link.sweepUnlessLocked([.once(Self.conversion)]) == nil
+        if kind.first?.flag(0) == true, try client.sweepUnlessLocked([.once(Self.conversion)]) == nil
         {
             return
         }
         // The conversion drops empty partitions, so they are listed after it.
-        let partitions = try link.read(
+        let partitions = try client.read(
             """
             SELECT inhrelid::regclass::text, inhparent='skip'::regclass FROM pg_inherits
             WHERE inhparent IN ('closed_run'::regclass, 'skip'::regclass) ORDER BY 1 DESC
             """
         )
-        for (name, isOfSkips) in try partitions.all("a table", { ($0.text(), $0.flag()) }) {
-            let move = Step.once(isOfSkips ? Self.moveSkips(from: name) : Self.moveRuns(from: name))
+        for (name, isSkipTable) in try partitions.all("a table", { ($0.text(), $0.flag()) }) {
+            let move = Step.once(isSkipTable ? Self.moveSkips(from: name) : Self.moveRuns(from: name))
             repeat {
                 guard ContinuousClock.now < end, !Task.isCancelled else { return }
-            } while try link.sweep([move])[0].changed > 0
-            _ = try link.sweepUnlessLocked([.once(Self.dropIfEmpty(name))])
+            } while try client.sweep([move])[0].changed > 0
+            _ = try client.sweepUnlessLocked([.once(Self.dropIfEmpty(name))])
         }
     }
 
@@ -94,7 +94,7 @@ struct HistoryTables {
         IF (SELECT relkind<>'p' FROM pg_class WHERE oid='closed_run'::regclass) THEN RETURN; END IF;
         -- The restore of an older dump leaves it behind.
         DROP TABLE IF EXISTS failure;
-        rights := ARRAY(\(rightsToCopy));
+        rights := ARRAY(\(grantsToCopy));
         FOREACH parent IN ARRAY ARRAY['closed_run', 'skip'] LOOP
             EXECUTE format('ALTER TABLE %I RENAME TO former', parent);
             EXECUTE format('CREATE TABLE %I(LIKE former INCLUDING DEFAULTS) WITH (
@@ -130,13 +130,13 @@ struct HistoryTables {
             RETURN NULL;
         END $body$;
         CREATE TRIGGER note_failure AFTER INSERT ON closed_run FOR EACH ROW
-            WHEN (NEW.state IN (\(troubles))) EXECUTE FUNCTION note_failure();
+            WHEN (NEW.state IN (\(failureStates))) EXECUTE FUNCTION note_failure();
         FOREACH command IN ARRAY rights LOOP EXECUTE command; END LOOP;
         END $$
         """
 
     /// Statements that give the new tables the owner and the grants of those that they replace.
-    private static let rightsToCopy = """
+    private static let grantsToCopy = """
         SELECT statement FROM (VALUES ('closed_run', 'closed_run'), ('closed_run', 'failure'),
             ('skip', 'skip')) AS pair(source, target)
         JOIN pg_class ON oid=to_regclass(source), LATERAL (

@@ -6,28 +6,28 @@ internal import Vocabulary
 
 /// Reads the columns of one row from left to right.
 ///
-/// A missing or wrongly typed value clears `isSound`, which the caller checks once at the end.
+/// A missing or wrongly typed value clears `isValid`, which the caller checks once at the end.
 struct RowReader {
     private let row: Row
     private var next = 0
-    private(set) var isSound = true
+    private(set) var isValid = true
 
     init(_ row: Row) {
         self.row = row
     }
 
-    mutating func integer() -> Int64 { sound(row.integer(place()), or: 0) }
-    mutating func text() -> String { sound(row.text(place()), or: "") }
-    mutating func flag() -> Bool { sound(row.flag(place()), or: false) }
-    mutating func bytes() -> [UInt8] { sound(row.bytes(place()), or: []) }
-    mutating func optionalInteger() -> Int64? { row.integer(place()) }
-    mutating func optionalText() -> String? { row.text(place()) }
-    mutating func optionalBytes() -> [UInt8]? { row.bytes(place()) }
+    mutating func integer() -> Int64 { require(row.integer(nextIndex()), or: 0) }
+    mutating func text() -> String { require(row.text(nextIndex()), or: "") }
+    mutating func flag() -> Bool { require(row.flag(nextIndex()), or: false) }
+    mutating func bytes() -> [UInt8] { require(row.bytes(nextIndex()), or: []) }
+    mutating func optionalInteger() -> Int64? { row.integer(nextIndex()) }
+    mutating func optionalText() -> String? { row.text(nextIndex()) }
+    mutating func optionalBytes() -> [UInt8]? { row.bytes(nextIndex()) }
     mutating func instant() -> Instant { Instant(unixMilliseconds: integer()) }
 
     mutating func digest() -> Digest {
         var reader = PackedReader(bytes())
-        return sound(reader.digest(), or: .zero)
+        return require(reader.digest(), or: .zero)
     }
 
     mutating func revision() -> Revision {
@@ -36,12 +36,12 @@ struct RowReader {
     }
 
     /// Returns `value`, or marks the row as invalid and returns `other` if it is `nil`.
-    private mutating func sound<Value>(_ value: Value?, or other: Value) -> Value {
-        if value == nil { isSound = false }
+    private mutating func require<Value>(_ value: Value?, or other: Value) -> Value {
+        if value == nil { isValid = false }
         return value ?? other
     }
 
-    private mutating func place() -> Int {
+    private mutating func nextIndex() -> Int {
         defer { next += 1 }
         return next
     }
@@ -55,7 +55,7 @@ extension Rows {
     ) throws(StoreError) -> [Value] {
         try map { (row) throws(StoreError) in
             var reader = RowReader(row)
-            guard let value = read(&reader), reader.isSound else {
+            guard let value = read(&reader), reader.isValid else {
                 throw .corrupt("the row of \(what) makes no sense")
             }
             return value
@@ -69,7 +69,7 @@ extension Rows {
     ) throws(StoreError) -> Value? {
         guard let row = first else { return nil }
         var reader = RowReader(row)
-        guard let value = read(&reader), reader.isSound else {
+        guard let value = read(&reader), reader.isValid else {
             throw .corrupt("the row of \(what) makes no sense")
         }
         return value

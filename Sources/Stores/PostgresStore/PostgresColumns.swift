@@ -51,7 +51,7 @@ struct ColumnList {
     }
 
     /// A placeholder for each column's value: `$1, $2, …`.
-    var marks: String {
+    var placeholders: String {
         columns.indices.map { "$\($0 + 1)" }.joined(separator: ", ")
     }
 

@@ -5,7 +5,7 @@ internal import Postgres
 
 extension PostgresError {
     /// Whether this transaction was rolled back because of a conflict with another.
-    var isCollision: Bool {
+    var isConflict: Bool {
         guard kind == .refused else { return false }
         switch code {
         case .deadlock, .serializationFailure, .uniqueViolation: return true
@@ -16,7 +16,7 @@ extension PostgresError {
     }
 
     /// Whether the server is not, or no longer, one that can be written to.
-    var isOfAnotherServer: Bool {
+    var indicatesServerChange: Bool {
         switch code {
         case .readOnlyTransaction, .undefinedTable, .undefinedColumn: true
         case _: false
@@ -33,11 +33,11 @@ extension StoreError {
     ///   - isCommitSent: Whether the transaction in progress may have committed.
     init(_ error: PostgresError, at url: SchemaAddress, isCommitSent: Bool) {
         let address = "\(url.address)"
-        let said = "\(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
+        let detail = "\(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"
         switch error.kind {
         case .lost where isCommitSent, .timedOut where isCommitSent:
-            self = .unknown("\(address): \(said)")
+            self = .unknown("\(address): \(detail)")
             return
         case .refused, .lost, .timedOut, .misconfigured: break
         }
@@ -45,25 +45,25 @@ extension StoreError {
         case .invalidPassword, .invalidAuthorization:
             self = .incompatible(
                 """
-                \(address) does not let \(user) in: \(said). \
+                \(address) does not let \(user) in: \(detail). \
                 Correct the password in the URL or in PGPASSFILE, or pg_hba.conf on the server
                 """
             )
         case .invalidDatabase:
             self = .incompatible(
-                "\(address): \(said). Make it with CREATE DATABASE, or name another in the URL"
+                "\(address): \(detail). Make it with CREATE DATABASE, or name another in the URL"
             )
         case .insufficientPrivilege:
             self = .incompatible(
                 """
-                \(address): \(said). \(user) must own the schema \(url.schema), or be allowed \
+                \(address): \(detail). \(user) must own the schema \(url.schema), or be allowed \
                 to make it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO it
                 """
             )
         case .notInThisState where error.message.contains("WAL control functions"):
             self = .incompatible(
                 """
-                \(address) does not say where its log is: \(said). On Amazon Aurora set \
+                \(address) does not say where its log is: \(detail). On Amazon Aurora set \
                 rds.logical_replication to 1, and restart it
                 """
             )
@@ -74,12 +74,12 @@ extension StoreError {
                 LIMIT of \(user) or of the database
                 """
             )
-        case .diskFull: self = .full("\(address): \(said)")
-        case .dataCorrupted, .indexCorrupted: self = .corrupt("\(address): \(said)")
+        case .diskFull: self = .full("\(address): \(detail)")
+        case .dataCorrupted, .indexCorrupted: self = .corrupt("\(address): \(detail)")
         case .readOnlyTransaction:
-            self = .unavailable("\(address) takes no writes: \(said)")
-        case _ where error.kind == .misconfigured: self = .incompatible("store: \(said)")
-        case _: self = .unavailable("\(address): \(said)")
+            self = .unavailable("\(address) takes no writes: \(detail)")
+        case _ where error.kind == .misconfigured: self = .incompatible("store: \(detail)")
+        case _: self = .unavailable("\(address): \(detail)")
         }
     }
 }

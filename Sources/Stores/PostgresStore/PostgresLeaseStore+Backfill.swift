@@ -12,11 +12,11 @@ extension PostgresLeaseStore {
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.backfill(order, id: id, author: author, at: now)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             try loadBackfill(order, id, deadline)
         }
     }
@@ -25,7 +25,7 @@ extension PostgresLeaseStore {
         _ order: BackfillOrder,
         _ id: RequestID,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         let job = order.job
         let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
         let named = "(SELECT uid FROM object WHERE tenant=$1 AND kind=$2 AND name=$3)"
@@ -34,10 +34,10 @@ extension PostgresLeaseStore {
         ]
         let within = "uid=\(named) AND instant BETWEEN $4 AND $5"
         // Read open runs first, so that a run that ends in between is seen twice instead of missed.
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [
                 Step.begin,
-                Step(SliceQuery.shareList, [lockSpace]),
+                Step(SliceQuery.lockListShared, [lockSpace]),
                 Step(
                     """
                     SELECT \(SliceQuery.clock(2)), (SELECT outcome FROM request WHERE id=$1)
@@ -70,16 +70,16 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        return try link.decoding { () throws(StoreError) in
+        return try client.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
-            slice.setClock(answers[2])
-            try slice.addObjects(answers[3])
-            try slice.addJobs(answers[4])
-            for rows in answers[5...6] { try slice.addRuns(rows) }
-            try slice.addTriggers(answers[7])
-            try slice.addSkips(answers[8])
-            guard let memory = answers[2].first?.bytes(1) else { return slice }
-            var reader = PackedReader(memory)
+            slice.setClock(results[2])
+            try slice.addObjects(results[3])
+            try slice.addJobs(results[4])
+            for rows in results[5...6] { try slice.addRuns(rows) }
+            try slice.addTriggers(results[7])
+            try slice.addSkips(results[8])
+            guard let packed = results[2].first?.bytes(1) else { return slice }
+            var reader = PackedReader(packed)
             guard let kept = reader.backfill(of: order) else {
                 throw .unavailable("request \(id) was used for something else before")
             }

@@ -23,44 +23,44 @@ extension PostgresLeaseStore {
         _ items: [ClaimItem],
         inFlowsOf tenants: Set<String>
     ) throws(StoreError) -> [ClaimOutcome] {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(
             counter: .liveSession(session),
-            first: .looking,
+            initial: .optimistic,
             items: items,
             tenants: tenants
         ) { model, now throws(StoreError) in
             try model.claim(session, id: id, items: items, at: now)
         }
-        if let slice = try recall(session, items, deadline) {
-            let outcomes = try write(call, until: deadline, remembered: slice) {
+        if let slice = try cachedSlice(session, items, deadline) {
+            let outcomes = try write(call, until: deadline, cached: slice) {
                 $0.allSatisfy(\.isWon)
             }
             if let outcomes { return outcomes }
         }
-        return try write(call, until: deadline) { holding throws(LinkFailure) in
-            try loadClaim(session, id, items, holding, deadline)
+        return try write(call, until: deadline) { lockMode throws(QueryFailure) in
+            try loadClaim(session, id, items, lockMode, deadline)
         }
     }
 
     /// Returns the slice needed to decide `items` from the cache, if it is all there.
-    private func recall(
+    private func cachedSlice(
         _ session: SessionID,
         _ items: [ClaimItem],
         _ deadline: Connection.Deadline
     ) throws(StoreError) -> Slice? {
-        guard !items.isEmpty, !link.line.isUnconfirmed else { return nil }
-        do throws(LinkFailure) {
-            try link.prepare(until: deadline)
+        guard !items.isEmpty, !client.shared.isUnconfirmed else { return nil }
+        do throws(QueryFailure) {
+            try client.prepare(until: deadline)
         } catch {
-            throw link.inStoreWords(error)
+            throw client.storeError(error)
         }
-        memory.join(link.generation)
-        return memory.slice(for: session, items, settings)
+        cache.enterGeneration(client.generation)
+        return cache.slice(for: session, items, settings)
     }
 
     /// SQL for the clock, a request's recorded outcome, and a session; always returns one row.
-    private static let claimant = """
+    private static let claimantQuery = """
         SELECT \(SliceQuery.clock(3)), r.outcome, s.id, s.node, s.boot_id, s.pid, s.address,
         s.beat + t.beats, s.term_ms, s.live, 0::int8 FROM (SELECT 1) AS one
         LEFT JOIN request AS r ON r.id=$2 LEFT JOIN session AS s ON s.id=$1
@@ -71,14 +71,14 @@ extension PostgresLeaseStore {
         _ session: SessionID,
         _ id: RequestID,
         _ items: [ClaimItem],
-        _ holding: Holding,
+        _ lockMode: SliceLockMode,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         var steps: [Step] = []
-        if holding == .locking {
+        if lockMode == .locking {
             steps.append(Step.begin)
             if items.contains(where: { !$0.calendars.isEmpty }) {
-                steps.append(Step(SliceQuery.shareList, [lockSpace]))
+                steps.append(Step(SliceQuery.lockListShared, [lockSpace]))
             }
         }
         let first = steps.count
@@ -86,31 +86,31 @@ extension PostgresLeaseStore {
         // moved them, its outcome is then visible too.
         steps.append(
             Step(
-                SliceQuery.cursors(where: "uid=ANY($1)", holding),
+                SliceQuery.cursors(where: "uid=ANY($1)", lockMode),
                 [.texts(Set(items.map(\.job)))]
             )
         )
-        steps.append(Step(Self.claimant, [.integer(session), .text(id.text), clock]))
+        steps.append(Step(Self.claimantQuery, [.integer(session), .text(id.text), clock]))
         let triggers = items.compactMap(\.trigger).map(\.rawValue)
         if !triggers.isEmpty {
             steps.append(Step(SliceQuery.triggers(where: "id=ANY($1)"), [.integers(triggers)]))
         }
         steps.append(Step(Self.limitedTenants, [.texts(items.map(\.job))]))
-        let answers = try link.round(steps, until: deadline)
-        var slice = try link.decoding { () throws(StoreError) in
+        let results = try client.roundTrip(steps, until: deadline)
+        var slice = try client.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
-            try slice.addJobs(answers[first])
-            try slice.addClaimant(answers[first + 1])
-            if !triggers.isEmpty { try slice.addTriggers(answers[first + 2]) }
+            try slice.addJobs(results[first])
+            try slice.addClaimant(results[first + 1])
+            if !triggers.isEmpty { try slice.addTriggers(results[first + 2]) }
             return slice
         }
-        if let view = slice.model.sessions[session]?.view { memory.remember(view) }
-        let memory = answers[first + 1].first?.bytes(1)
+        if let view = slice.model.sessions[session]?.view { cache.remember(view) }
+        let packed = results[first + 1].first?.bytes(1)
         let isInPlace = items.allSatisfy { slice.model.isStillClaimable($0) }
-        if memory != nil || !isInPlace { try recall(memory, session, id, items, &slice, deadline) }
+        if packed != nil || !isInPlace { try recoverOutcomes(packed, session, id, items, &slice, deadline) }
         if !slice.isRepeated {
-            try addQuotas(answers[steps.count - 1], holding, &slice, deadline)
-            try addWhatOverlaps(items, &slice, deadline)
+            try addQuotas(results[steps.count - 1], lockMode, &slice, deadline)
+            try loadOverlapState(items, &slice, deadline)
             try addCalendars(items, &slice, deadline)
         }
         return slice
@@ -119,27 +119,27 @@ extension PostgresLeaseStore {
     /// Locks and loads the tenants' quotas, forcing a retry with locks if this attempt holds none.
     private func addQuotas(
         _ tenants: Rows,
-        _ holding: Holding,
+        _ lockMode: SliceLockMode,
         _ slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
-        let limited = try link.decoding { () throws(StoreError) in
+    ) throws(QueryFailure) {
+        let limited = try client.decoding { () throws(StoreError) in
             try tenants.all("a tenant") { $0.text() }
         }
-        memory.limitedTenants = memory.limitedTenants.subtracting(slice.model.tenants).union(
+        cache.limitedTenants = cache.limitedTenants.subtracting(slice.model.tenants).union(
             limited
         )
         guard !limited.isEmpty else { return }
-        guard holding == .locking else { throw .collision(.overtaken) }
+        guard lockMode == .locking else { throw .conflict(.concurrentCommit) }
         try lockQuotas(of: limited, &slice, deadline)
     }
 
     /// Loads the waiting triggers and open runs that the jobs' overlap policies depend on.
-    private func addWhatOverlaps(
+    private func loadOverlapState(
         _ items: [ClaimItem],
         _ slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         var (waiting, running): ([UID], [UID]) = ([], [])
         for case let job? in Set(items.map(\.job)).map({ slice.model.jobs[$0]?.cursor }) {
             switch job.gate.overlap {
@@ -151,17 +151,17 @@ extension PostgresLeaseStore {
             }
         }
         guard !waiting.isEmpty else { return }
-        let isInTheWay = "uid=ANY($1) AND cause IN ('queued', 'replacement')"
-        let answers = try link.round(
+        let isBlocking = "uid=ANY($1) AND cause IN ('queued', 'replacement')"
+        let results = try client.roundTrip(
             [
-                Step(SliceQuery.triggers(where: isInTheWay), [.texts(waiting)]),
+                Step(SliceQuery.triggers(where: isBlocking), [.texts(waiting)]),
                 Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(running)]),
             ],
             until: deadline
         )
-        try link.decoding { () throws(StoreError) in
-            try slice.addTriggers(answers[0])
-            try slice.addRuns(answers[1])
+        try client.decoding { () throws(StoreError) in
+            try slice.addTriggers(results[0])
+            try slice.addRuns(results[1])
         }
     }
 
@@ -173,12 +173,12 @@ extension PostgresLeaseStore {
         _ items: [ClaimItem],
         _ slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         var keys: Set<ObjectKey> = []
         for item in items {
             guard let job = slice.model.jobs[item.job]?.cursor else { continue }
-            for mark in item.calendars {
-                keys.insert(ObjectKey(tenant: job.name.tenant, kind: .calendar, name: mark.name))
+            for calendar in item.calendars {
+                keys.insert(ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name))
             }
         }
         guard !keys.isEmpty else { return }
@@ -189,14 +189,14 @@ extension PostgresLeaseStore {
             WHERE kind='calendar'
             """
         let keyed = keys.sorted()
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [Step(sql, [.texts(keyed.map(\.tenant)), .texts(keyed.map(\.name))])],
             until: deadline
         )
-        try link.decoding { () throws(StoreError) in try slice.addObjects(answers[0]) }
+        try client.decoding { () throws(StoreError) in try slice.addObjects(results[0]) }
         let found = keyed.compactMap { slice.model.objects[$0] }
         slice.guards = [
-            Step(SliceQuery.shareList, [lockSpace]),
+            Step(SliceQuery.lockListShared, [lockSpace]),
             Step(
                 Self.checkCalendars,
                 [
@@ -218,25 +218,25 @@ extension PostgresLeaseStore {
         """
 
     /// Restores this request's outcomes if it was already applied.
-    private func recall(
-        _ memory: [UInt8]?,
+    private func recoverOutcomes(
+        _ packed: [UInt8]?,
         _ session: SessionID,
         _ id: RequestID,
         _ items: [ClaimItem],
         _ slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         let ids = Parameter.texts(items.flatMap(\.runIDs))
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [
                 Step(SliceQuery.openRuns(where: "id=ANY($1)"), [ids]),
                 Step(SliceQuery.closedRuns, [ids]),
             ],
             until: deadline
         )
-        let runs = try link.decoding { () throws(StoreError) in
+        let runs = try client.decoding { () throws(StoreError) in
             var runs: [RunID: RunRecord] = [:]
-            for rows in answers {
+            for rows in results {
                 for run in try rows.all("a run", { StoredRun(&$0) }) {
                     runs[run.record.id] = run.record
                 }
@@ -244,8 +244,8 @@ extension PostgresLeaseStore {
             return runs
         }
         let outcomes: [ClaimOutcome]?
-        if let memory {
-            var reader = PackedReader(memory)
+        if let packed {
+            var reader = PackedReader(packed)
             outcomes = reader.outcomes(of: items, runs: runs)
             guard outcomes != nil else {
                 throw .store(.unavailable("request \(id) was sent before with other items"))
@@ -267,7 +267,7 @@ extension PostgresLeaseStore {
         of runs: [RunID: RunRecord],
         _ model: StoreModel,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> [RunID: Digest] {
+    ) throws(QueryFailure) -> [RunID: Digest] {
         var digests = runs.compactMapValues { model.digest(of: $0) }
         let older = runs.values.filter { digests[$0.id] == nil }
         guard !older.isEmpty else { return digests }
@@ -276,7 +276,7 @@ extension PostgresLeaseStore {
             JOIN unnest($1::text[], $2::int8[], $3::text[]) AS v(id, sequence, uid)
             USING (sequence, uid) ORDER BY v.id, ordinal DESC
             """
-        let rows = try link.round(
+        let rows = try client.roundTrip(
             [
                 Step(
                     sql,
@@ -289,7 +289,7 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        let found = try link.decoding { () throws(StoreError) in
+        let found = try client.decoding { () throws(StoreError) in
             try rows[0].all("a change") { (RunID($0.text()), $0.digest()) }
         }
         for (run, digest) in found { digests[run] = digest }
@@ -297,7 +297,7 @@ extension PostgresLeaseStore {
     }
 
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
-        let rows = try link.read(
+        let rows = try client.read(
             "SELECT uid, at FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL",
             [.texts(jobs)]
         )

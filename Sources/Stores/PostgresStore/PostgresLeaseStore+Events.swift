@@ -23,15 +23,15 @@ extension PostgresLeaseStore {
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]? {
         guard let end = try await settledEvents() else {
-            guard let (writer, since) = eventHoldUp,
-                since.duration(to: SystemClock.monotonic) >= settings.callLimit * 2
+            guard let (writer, since) = eventBlocker,
+                since.duration(to: SystemClock.monotonic) >= settings.callTimeout * 2
             else { return [] }
             throw .unavailable(
                 "events wait for the open transaction of server process \(writer.process)"
             )
         }
         guard end.epoch == position.epoch else { return nil }
-        let answers = try link.read([
+        let results = try client.read([
             Step("SELECT min(number) FROM event"),
             Step(
                 """
@@ -41,10 +41,10 @@ extension PostgresLeaseStore {
                 [.integer(position.commit), .integer(end.commit), .integer(bounded(limit))]
             ),
         ])
-        guard let oldest = answers[0].first?.integer(0), oldest <= position.commit else {
+        guard let oldest = results[0].first?.integer(0), oldest <= position.commit else {
             return nil
         }
-        return try answers[1].all("an event") { columns in
+        return try results[1].all("an event") { columns in
             let number = columns.integer()
             let at = columns.instant()
             guard let events = ifValid({ try [RunEvent](columns.bytes()) }) else { return nil }
@@ -68,8 +68,8 @@ extension PostgresLeaseStore {
             do { try await Task.sleep(for: .milliseconds(pause)) } catch { return nil }
             writers.formIntersection(try eventWriters())
         }
-        if eventHoldUp.map({ writers.contains($0.writer) }) != true {
-            eventHoldUp = writers.first.map { ($0, SystemClock.monotonic) }
+        if eventBlocker.map({ writers.contains($0.writer) }) != true {
+            eventBlocker = writers.first.map { ($0, SystemClock.monotonic) }
         }
         return writers.isEmpty ? newest : nil
     }
@@ -81,18 +81,18 @@ extension PostgresLeaseStore {
             AND database=(SELECT oid FROM pg_database WHERE datname=current_database())
             """
         return Set(
-            try link.read(sql).all("a lock") {
+            try client.read(sql).all("a lock") {
                 EventWriter(transaction: $0.text(), process: $0.integer())
             }
         )
     }
 
     private func position(of sql: String) throws(StoreError) -> EventPosition {
-        let found = try link.read(sql).first("the store") { columns in
+        let found = try client.read(sql).first("the store") { columns in
             EventPosition(epoch: UInt32(clamping: columns.integer()), commit: columns.integer())
         }
         guard let found else {
-            throw .corrupt("\(link.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address) has lost the store's own row")
         }
         return found
     }

@@ -6,27 +6,27 @@ package import Vocabulary
 
 extension PostgresLeaseStore {
     /// The number of jobs that one statement examines.
-    private static let jobsAtOnce = 1_000
+    private static let jobBatchSize = 1_000
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
         let candidates = try hasFailureTable() ? "failure" : "cursor"
         var found: [RunRecord] = []
         var last = ""
         while true {
-            let jobs = try link.read(
+            let jobs = try client.read(
                 """
                 SELECT DISTINCT uid FROM \(candidates) WHERE tenant=$1 AND uid>$2
-                ORDER BY uid LIMIT \(Self.jobsAtOnce)
+                ORDER BY uid LIMIT \(Self.jobBatchSize)
                 """,
                 [.text(tenant), .text(last)]
             ).all("a job") { UID($0.text()) }
             guard let next = jobs.last else { break }
-            found += try link.read(
+            found += try client.read(
                 "SELECT \(StoredRun.postgresColumns.names()) \(Self.lastFailure)",
                 [.texts(jobs)]
             )
             .all("a run") { StoredRun(&$0)?.record }
-            guard jobs.count == Self.jobsAtOnce else { break }
+            guard jobs.count == Self.jobBatchSize else { break }
             last = next.text
             await Task.yield()
         }
@@ -34,31 +34,31 @@ extension PostgresLeaseStore {
     }
 
     /// Removes the failures that a newer run has followed, or that are no longer kept.
-    func forgetPastFailures() throws(StoreError) {
+    func prunePastFailures() throws(StoreError) {
         guard try hasFailureTable() else { return }
         let sql = """
             DELETE FROM failure WHERE id IS DISTINCT FROM (SELECT id FROM closed_run
                 WHERE \(Self.newestRuns(of: "failure.uid")) LIMIT 1)
             """
-        try link.sweep([Step(sql)])
+        try client.sweep([Step(sql)])
     }
 
     /// Records older failures that pruning has left as the newest run of any of `jobs`.
-    func noteFailures(of jobs: [String]) throws(StoreError) {
+    func recordFailures(of jobs: [String]) throws(StoreError) {
         guard try hasFailureTable() else { return }
         let sql =
             "INSERT INTO failure SELECT tenant, uid, id \(Self.lastFailure) ON CONFLICT DO NOTHING"
-        try link.sweep([Step(sql, [.texts(jobs)])])
+        try client.sweep([Step(sql, [.texts(jobs)])])
     }
 
     /// Whether `failure` is complete, as it is once ``HistoryTables`` has merged all partitions.
     private func hasFailureTable() throws(StoreError) -> Bool {
-        try link.read("SELECT \(HistoryTables.isMerged)").first?.flag(0) == true
+        try client.read("SELECT \(HistoryTables.isMerged)").first?.flag(0) == true
     }
 
     private static let lastFailure = """
         FROM (SELECT uid FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL) AS job(wanted),
         LATERAL (SELECT * FROM closed_run WHERE \(newestRuns(of: "wanted")) LIMIT 1) AS run
-        WHERE state IN (\(HistoryTables.troubles))
+        WHERE state IN (\(HistoryTables.failureStates))
         """
 }

@@ -32,14 +32,14 @@ extension PostgresLeaseStore {
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now in
             model.steer(order, at: now)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             var slice = Slice(settings: settings)
             slice.setClock(
-                try link.round(
+                try client.roundTrip(
                     [Step.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
                     until: deadline
                 )[1]
@@ -54,12 +54,12 @@ extension PostgresLeaseStore {
         _ facts: Set<StoreFact>,
         into slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
-        let answers = try link.round(
+    ) throws(QueryFailure) {
+        let results = try client.roundTrip(
             [
-                Step(Self.values, [.texts(facts.ledgerKeys)]),
+                Step(Self.ledgerQuery, [.texts(facts.ledgerKeys)]),
                 Step(
-                    SliceQuery.cursors(where: "uid=ANY($1)", .looking),
+                    SliceQuery.cursors(where: "uid=ANY($1)", .optimistic),
                     [.texts(facts.jobs(besides: slice.model))]
                 ),
                 Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
@@ -67,11 +67,11 @@ extension PostgresLeaseStore {
             ] + facts.historyKeys.map { Step(Self.pastRuns, [.text($0.job), .instant($0.instant)]) },
             until: deadline
         )
-        try link.decoding { () throws(StoreError) in
-            slice.model.ledger.merge(try answers[0].ledger()) { $1 }
-            try slice.addJobs(answers[1])
-            try slice.addTriggers(answers[2])
-            for rows in answers[3...] { try slice.addRuns(rows) }
+        try client.decoding { () throws(StoreError) in
+            slice.model.ledger.merge(try results[0].ledger()) { $1 }
+            try slice.addJobs(results[1])
+            try slice.addTriggers(results[2])
+            for rows in results[3...] { try slice.addRuns(rows) }
         }
         slice.model.facts?.add(facts)
     }

@@ -8,34 +8,34 @@ extension PostgresLeaseStore {
     /// Reports conditions that degrade or will stop the server, as far as the database user can
     /// see.
     package func examine() async throws(StoreError) -> [Reason] {
-        let rows = try link.read([
-            Step(Self.longTransactions), Step(Self.forgotten), Step(Self.standbys), Step(Self.age),
+        let rows = try client.read([
+            Step(Self.longTransactions), Step(Self.abandonedResources), Step(Self.standbys), Step(Self.wraparoundPercent),
         ])
-        let words = Reasons.store
+        let reasons = Reasons.store
         var warnings = rows[0].map { row in
             let minutes = Int(row.integer(2) ?? 0) / 60
-            return words.longTransaction(row.text(0) ?? "", Int(row.integer(1) ?? 0), minutes)
+            return reasons.longTransaction(row.text(0) ?? "", Int(row.integer(1) ?? 0), minutes)
         }
         warnings += rows[1].map { row in
-            (row.flag(1) == true ? words.preparedTransaction : words.unusedSlot)(row.text(0) ?? "")
+            (row.flag(1) == true ? reasons.preparedTransaction : reasons.unusedSlot)(row.text(0) ?? "")
         }
-        if rows[2].first?.flag(0) == true { warnings.append(words.noStandby()) }
-        if let share = rows[3].first?.integer(0), share >= 50 {
-            warnings.append(words.wraparound(Int(share)))
+        if rows[2].first?.flag(0) == true { warnings.append(reasons.noStandby()) }
+        if let percent = rows[3].first?.integer(0), percent >= 50 {
+            warnings.append(reasons.wraparound(Int(percent)))
         }
-        if let refusal = link.line.recentRefusal {
-            warnings.append(words.connectionRefused("\(refusal)"))
+        if let refusal = client.shared.recentConnectError {
+            warnings.append(reasons.connectionRefused("\(refusal)"))
         }
         return warnings
     }
 
     package func connectionBudget() async throws(StoreError) -> ConnectionBudget? {
-        try link.read(Self.connections).first("the server's limits") { columns in
-            link.line.server?.isPooled == true
+        try client.read(Self.connections).first("the server's limits") { columns in
+            client.shared.server?.isPooled == true
                 ? .pooled
                 : .direct(
                     available: Int(columns.integer()),
-                    perMember: link.line.connectionLimit,
+                    perMember: client.shared.connectionLimit,
                     hasLogs: columns.flag()
                 )
         }
@@ -59,7 +59,7 @@ extension PostgresLeaseStore {
         AND backend_type = 'client backend' AND xact_start < now() - interval '10 minutes'
         ORDER BY xact_start LIMIT 5
         """
-    private static let forgotten = """
+    private static let abandonedResources = """
         SELECT gid, true FROM pg_prepared_xacts
         WHERE prepared < now() - interval '10 minutes'
         UNION ALL SELECT slot_name::text, false FROM pg_replication_slots
@@ -73,7 +73,7 @@ extension PostgresLeaseStore {
         AND NOT EXISTS (SELECT FROM pg_stat_replication
             WHERE sync_state IS NULL OR sync_state IN ('sync', 'quorum'))
         """
-    private static let age = """
+    private static let wraparoundPercent = """
         SELECT max(age(datfrozenxid))::int8 * 100 / 2000000000 FROM pg_database
         """
 }

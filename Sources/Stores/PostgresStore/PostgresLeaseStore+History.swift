@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension PostgresLeaseStore {
     package func identify() throws(StoreError) -> StoreIdentity {
-        try link.identify(until: link.deadline())
+        try client.identify(until: client.deadline())
         return try identity()
     }
 
@@ -24,7 +24,7 @@ extension PostgresLeaseStore {
             SELECT store_id, head_epoch, sequence, digest, \(Self.total("writes")),
             \(SliceQuery.clock(1)) FROM meta
             """
-        let identity = try link.read(sql, [clock]).first("the store") { columns in
+        let identity = try client.read(sql, [clock]).first("the store") { columns in
             let id = columns.text()
             let revision = columns.revision()
             return StoreIdentity(
@@ -36,18 +36,18 @@ extension PostgresLeaseStore {
             )
         }
         guard let identity else {
-            throw .corrupt("\(link.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address) has lost the store's own row")
         }
-        link.line.saw(writes: identity.writes)
+        client.shared.record(writes: identity.writes)
         return identity
     }
 
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
-        let deadline = link.deadline(settings.sweepLimit)
+        let deadline = client.deadline(settings.sweepTimeout)
         do throws(LinkFailure) {
-            try link.prepare(until: deadline)
+            try client.prepare(until: deadline)
             // Lock the tables too, to block calls that do not take the job list lock.
-            let rows = try link.round(
+            let rows = try client.roundTrip(
                 [
                     Step.begin,
                     Step(SliceQuery.lockList, [lockSpace]),
@@ -58,15 +58,15 @@ extension PostgresLeaseStore {
             )
             let now = Instant(unixMilliseconds: rows[3].first?.integer(0) ?? 0)
             let beginning = Step(Self.beginEpoch, [.integer(Int64(past))])
-            let begun = try link.round([beginning], until: deadline)
+            let begun = try client.roundTrip([beginning], until: deadline)
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
-            let note = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
-            let noting = Step(DeltaWriter.putLedger, [.texts([HistoryAcceptance.key]), .blobs([note])])
-            _ = try link.commit(Self.acceptance(at: now, numbers) + [noting], until: deadline)
+            let record = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
+            let putRecord = Step(DeltaWriter.putLedger, [.texts([HistoryAcceptance.key]), .blobs([record])])
+            _ = try client.commit(Self.acceptance(at: now, numbers) + [putRecord], until: deadline)
         } catch {
-            link.rollBack()
-            throw link.inStoreWords(error)
+            client.rollBack()
+            throw client.storeError(error)
         }
         pulses.hint()
         return try identity()
@@ -85,7 +85,7 @@ extension PostgresLeaseStore {
         let reason = Parameter.text(SkipReason.history.rawValue)
         let causes = [Cause.schedule, .catchUp, .queued, .replacement].filter(\.isOfSchedule)
         let putSkip = "INSERT INTO skip(uid, through, since, count, reason, at)"
-        let again = """
+        let onConflict = """
             ON CONFLICT (uid, through) DO UPDATE SET since=excluded.since, count=excluded.count,
             reason=excluded.reason, at=excluded.at
             """
@@ -100,7 +100,7 @@ extension PostgresLeaseStore {
             Step(
                 """
                 \(putSkip) SELECT DISTINCT ON (uid, instant) uid, instant, instant-1, 1, $1, $2
-                FROM pending WHERE cause=ANY($3) \(again)
+                FROM pending WHERE cause=ANY($3) \(onConflict)
                 """,
                 [reason, .instant(now), .texts(causes.map(\.word))]
             ),
@@ -111,7 +111,7 @@ extension PostgresLeaseStore {
             Step(
                 """
                 \(putSkip) SELECT uid, $2, at, 0, $1, $2 FROM cursor
-                WHERE deleted_at IS NULL AND at<$2 \(again)
+                WHERE deleted_at IS NULL AND at<$2 \(onConflict)
                 """,
                 [reason, .instant(now)]
             ),

@@ -11,11 +11,11 @@ extension PostgresLeaseStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.commit(edits, id: id, author: author, at: now)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             try loadCommit(edits, id, deadline)
         }
     }
@@ -37,13 +37,13 @@ extension PostgresLeaseStore {
         _ edits: [ObjectEdit],
         _ id: RequestID,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         let named = Set(edits.flatMap(\.keys)).sorted()
         let keys: [Parameter] = [
             .texts(named.map(\.tenant)), .texts(named.map(\.kind.rawValue)),
             .texts(named.map(\.name)),
         ]
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [
                 Step.begin,
                 Step(SliceQuery.lockList, [lockSpace]),
@@ -54,20 +54,20 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        var slice = try link.decoding { () throws(StoreError) in
-            guard var slice = try answers[2].first("the store", { self.slice(&$0) }) else {
-                throw .corrupt("\(link.url.address) has lost the store's own row")
+        var slice = try client.decoding { () throws(StoreError) in
+            guard var slice = try results[2].first("the store", { self.slice(&$0) }) else {
+                throw .corrupt("\(client.url.address) has lost the store's own row")
             }
-            try slice.addObjects(answers[3])
-            try slice.addJobs(answers[4])
-            try slice.addTriggers(answers[5])
+            try slice.addObjects(results[3])
+            try slice.addJobs(results[4])
+            try slice.addTriggers(results[5])
             return slice
         }
-        guard let memory = answers[2].first?.bytes(1) else { return slice }
-        var reader = PackedReader(memory)
+        guard let packed = results[2].first?.bytes(1) else { return slice }
+        var reader = PackedReader(packed)
         let sequence = reader.number() ?? -1
-        let rows = try link.round(Self.batches(after: sequence - 1, limit: 1), until: deadline)
-        slice.model.batches = try link.decoding { () throws(StoreError) in
+        let rows = try client.roundTrip(Self.batches(after: sequence - 1, limit: 1), until: deadline)
+        slice.model.batches = try client.decoding { () throws(StoreError) in
             try Self.batches(rows[0], rows[1])
         }
         slice.model.requests[id] = .commit(UInt64(clamping: sequence))
@@ -93,7 +93,7 @@ extension PostgresLeaseStore {
             SELECT \(ObjectRecord.postgresColumns.names()) FROM object
             WHERE tenant=$1 AND kind=$2 AND name=$3
             """
-        return try link.read(sql, [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)])
+        return try client.read(sql, [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)])
             .first("\(key)") { ObjectRecord(&$0) }
     }
 
@@ -102,16 +102,16 @@ extension PostgresLeaseStore {
         limit: Int
     ) throws(StoreError) -> [ChangeBatch] {
         let sequence = Int64(clamping: revision.sequence)
-        let answers = try link.read(
+        let results = try client.read(
             [Step("SELECT epoch, floor FROM meta")]
                 + Self.batches(after: sequence, limit: bounded(limit))
         )
-        let floor = try answers[0].first("the store") { $0.revision() } ?? .zero
-        let isOfThisHistory = revision == .zero || revision.epoch == floor.epoch
-        guard isOfThisHistory, revision.sequence >= floor.sequence else {
+        let floor = try results[0].first("the store") { $0.revision() } ?? .zero
+        let isSameHistory = revision == .zero || revision.epoch == floor.epoch
+        guard isSameHistory, revision.sequence >= floor.sequence else {
             throw .compacted(oldest: floor)
         }
-        return try Self.batches(answers[1], answers[2])
+        return try Self.batches(results[1], results[2])
     }
 
     private static func batches(after sequence: Int64, limit: Int64) -> [Step] {
@@ -164,7 +164,7 @@ extension PostgresLeaseStore {
             SELECT \(ObjectRecord.postgresColumns.names()) FROM object
             WHERE (tenant, kind, name) > ($1, $2, $3) ORDER BY tenant, kind, name LIMIT $4
             """
-        let answers = try link.read([
+        let results = try client.read([
             Step(
                 page,
                 [
@@ -174,11 +174,11 @@ extension PostgresLeaseStore {
             ),
             Step("SELECT head_epoch, sequence, digest FROM meta"),
         ])
-        let position = try answers[1].first("the store") { columns in
+        let position = try results[1].first("the store") { columns in
             let revision = columns.revision()
             return Position(revision: revision, digest: columns.digest())
         }
-        return (try answers[0].all("an object") { ObjectRecord(&$0) }, position ?? .start)
+        return (try results[0].all("an object") { ObjectRecord(&$0) }, position ?? .start)
     }
 
     /// Clamps `limit` between 0 and ``PostgresStoreSettings/rowLimit``.

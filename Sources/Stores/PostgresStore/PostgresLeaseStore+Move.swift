@@ -8,7 +8,7 @@ extension PostgresLeaseStore: MoveTarget {
     package func beginMove(_ header: MoveHeader, replacing id: String) throws(StoreError) {
         let (revision, counters) = (header.head.revision, header.counters)
         let steps: [Step] = [
-            .once("TRUNCATE \(Self.tablesOfRecords)"),
+            .once("TRUNCATE \(Self.dataTables)"),
             .once("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
             .once(
                 """
@@ -34,25 +34,25 @@ extension PostgresLeaseStore: MoveTarget {
     }
 
     package func insert(moved items: [MovedItem], for ticket: MoveTicket) throws(StoreError) {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let jobs = Set(items.compactMap(\.neededJob)).sorted()
         let call = WriteCall<Void>(counter: .store) { model, _ throws(StoreError) in
             try model.insert(moved: items)
         }
-        try write(call, until: deadline) { _ throws(LinkFailure) in
+        try write(call, until: deadline) { _ throws(QueryFailure) in
             try begin(ifStoreIs: ticket.text, until: deadline)
-            let answers = try link.round(
+            let results = try client.roundTrip(
                 [
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),
                     Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [.texts(jobs)]),
                 ],
                 until: deadline
             )
-            return try link.decoding { () throws(StoreError) in
+            return try client.decoding { () throws(StoreError) in
                 var slice = Slice(settings: settings)
-                slice.setClock(answers[0])
+                slice.setClock(results[0])
                 if case .events(let batch) = items.first { slice.now = batch.at }
-                try slice.addJobs(answers[1])
+                try slice.addJobs(results[1])
                 return slice
             }
         }
@@ -71,7 +71,7 @@ extension PostgresLeaseStore: MoveTarget {
             case .requests: ["request"]
             }
         let sum = tables.map { "(SELECT count(*) FROM \($0))" }.joined(separator: " + ")
-        return Int(try link.read("SELECT \(sum)").first?.integer(0) ?? 0)
+        return Int(try client.read("SELECT \(sum)").first?.integer(0) ?? 0)
     }
 
     package func activate(_ ticket: MoveTicket) throws(StoreError) {
@@ -84,7 +84,7 @@ extension PostgresLeaseStore: MoveTarget {
     )
 
     /// The store's data tables, listed explicitly because the schema may hold unrelated tables.
-    private static let tablesOfRecords = """
+    private static let dataTables = """
         object, change, batch, cursor, session, tally, open_run, closed_run, pending, skip,
         request, event, ledger, timer, timer_count
         """
@@ -109,21 +109,21 @@ extension PostgresLeaseStore: MoveTarget {
     private func begin(
         ifStoreIs id: String,
         until deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         let lock = Step("SELECT store_id FROM meta FOR UPDATE")
-        let answers = try link.round([Step.begin, lock], until: deadline)
-        guard answers[1].first?.text(0) == id else { throw .store(.overtakenMove) }
+        let results = try client.roundTrip([Step.begin, lock], until: deadline)
+        guard results[1].first?.text(0) == id else { throw .store(.overtakenMove) }
     }
 
     private func commit(_ steps: [Step], ifStoreIs id: String) throws(StoreError) {
-        let deadline = link.deadline()
-        do throws(LinkFailure) {
-            try link.prepare(until: deadline)
+        let deadline = client.deadline()
+        do throws(QueryFailure) {
+            try client.prepare(until: deadline)
             try begin(ifStoreIs: id, until: deadline)
-            _ = try link.commit(steps, until: deadline)
+            _ = try client.commit(steps, until: deadline)
         } catch {
-            link.rollBack()
-            throw link.inStoreWords(error)
+            client.rollBack()
+            throw client.storeError(error)
         }
     }
 }

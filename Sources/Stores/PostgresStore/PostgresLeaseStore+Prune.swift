@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension PostgresLeaseStore {
     package func prune(_ retention: StoreRetention) throws(StoreError) -> Int {
-        let reading = try link.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
+        let reading = try client.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
         let now = Instant(unixMilliseconds: reading ?? 0)
         func ago(_ age: Duration) -> Instant { now.advanced(by: .zero - age) }
         var failure: (any Error)?
@@ -17,25 +17,25 @@ extension PostgresLeaseStore {
                 return 0
             }
         }
-        do { try HistoryTables(link: link).merge() } catch { failure = error }
+        do { try HistoryTables(client: client).merge() } catch { failure = error }
         var count = attempt(try pruneRuns(at: now))
         let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
         count += attempt(try sweepAll(oldSkips, from: "skip", before: ago(retention.skips)))
         count += attempt(try pruneSessions(ago(deadSessionRetention)))
         count += attempt(try pruneTombstones(ago(retention.tombstones)))
         count += attempt(try pruneBatches(keeping: retention.batches))
-        attempt(try sweep([Self.forgetEvents(before: ago(retention.events))]))
+        attempt(try sweep([Self.deleteEvents(before: ago(retention.events))]))
         attempt(
-            try sweep([Self.forgetRequests(before: ago(settings.requestMemory), limit: 100_000)])
+            try sweep([Self.deleteRequests(before: ago(settings.requestRetention), limit: 100_000)])
         )
         if count > 0 { attempt(try sweep([Step("UPDATE meta SET writes=writes+1")])) }
-        try forgetPastFailures()
+        try prunePastFailures()
         if let failure { throw failure as? StoreError ?? .unavailable("\(failure)") }
         return count
     }
 
     /// A statement that deletes up to `limit` old request records, skipping locked ones.
-    static func forgetRequests(before oldest: Instant, limit: Int) -> Step {
+    static func deleteRequests(before oldest: Instant, limit: Int) -> Step {
         Step(
             """
             DELETE FROM request WHERE id IN (SELECT id FROM request WHERE at<$1
@@ -46,7 +46,7 @@ extension PostgresLeaseStore {
     }
 
     /// A statement that deletes the events before `oldest`, except the newest of them.
-    private static func forgetEvents(before oldest: Instant) -> Step {
+    private static func deleteEvents(before oldest: Instant) -> Step {
         Step(
             """
             DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<(
@@ -58,7 +58,7 @@ extension PostgresLeaseStore {
 
     /// Runs `steps` in one transaction, and returns how many rows the last one changed.
     private func sweep(_ steps: [Step]) throws(StoreError) -> Int {
-        try link.sweep(steps)[steps.count - 1].changed
+        try client.sweep(steps)[steps.count - 1].changed
     }
 
     /// Deletes rows in batches; `condition` gets `oldest` as `$1` and the size of a batch as `$2`.
@@ -79,14 +79,14 @@ extension PostgresLeaseStore {
     /// Deletes closed runs past their job's retention, a batch of jobs at a time.
     private func pruneRuns(at now: Instant) throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
-        let active = try link.sweep([
+        let active = try client.sweep([
             .planByValues,
             Step(
                 "SELECT DISTINCT uid FROM closed_run WHERE id>=$1",
                 [.text(RunID.first(at: since))]
             ),
         ])[1].all("a job") { $0.text() }
-        let slice = try link.read(
+        let slice = try client.read(
             "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunPruneSchedule.slice)",
             [.text(runUpkeep.last)]
         ).all("a job") { $0.text() }
@@ -102,7 +102,7 @@ extension PostgresLeaseStore {
             """
         var count = 0
         for jobs in runUpkeep.advance(over: slice, active: active) {
-            let ids = try link.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
+            let ids = try client.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
                 .all("a run") { $0.text() }
             for start in stride(from: 0, to: ids.count, by: RunPruneSchedule.pageSize) {
                 let some = Array(ids[start..<min(start + RunPruneSchedule.pageSize, ids.count)])
@@ -110,7 +110,7 @@ extension PostgresLeaseStore {
                     Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
                 ])
             }
-            if !ids.isEmpty { try noteFailures(of: Array(jobs)) }
+            if !ids.isEmpty { try recordFailures(of: Array(jobs)) }
         }
         return count
     }
@@ -129,7 +129,7 @@ extension PostgresLeaseStore {
             UPDATE meta SET \(sum("writes")), \(sum("triggers")), \(sum("kills"))
             WHERE EXISTS (SELECT FROM gone) RETURNING (SELECT count(*) FROM gone)
             """
-        return Int(try link.sweep([Step(sql, [.instant(oldest)])])[0].first?.integer(0) ?? 0)
+        return Int(try client.sweep([Step(sql, [.instant(oldest)])])[0].first?.integer(0) ?? 0)
     }
 
     /// Removes what is left of jobs and objects that were deleted long ago.
@@ -141,7 +141,7 @@ extension PostgresLeaseStore {
         let values: [Parameter] = [.instant(oldest)]
         let isDue =
             "SELECT EXISTS \(old) OR EXISTS (SELECT FROM object WHERE deleted AND updated_at<$1)"
-        guard try link.read(isDue, values).first?.flag(0) == true else { return 0 }
+        guard try client.read(isDue, values).first?.flag(0) == true else { return 0 }
         // Delete the runs first, so that the locks below are held only briefly.
         _ = try sweepAll(
             "id=ANY(ARRAY(SELECT id FROM closed_run WHERE uid IN \(old) LIMIT $2))",
@@ -149,7 +149,7 @@ extension PostgresLeaseStore {
             before: oldest
         )
         return try sweep([
-            Step(SliceQuery.shareList, [lockSpace]),
+            Step(SliceQuery.lockListShared, [lockSpace]),
             Step(SliceQuery.cursors(where: "deleted_at<$1 AND open=0", .locking), values),
             Step(
                 """

@@ -8,7 +8,7 @@ package import Vocabulary
 extension PostgresLeaseStore {
     package func run(_ id: RunID) throws(StoreError) -> RunRecord? {
         let columns = StoredRun.postgresColumns.names()
-        return try link.read(
+        return try client.read(
             """
             SELECT \(columns) FROM open_run WHERE id=$1
             UNION ALL SELECT \(columns) FROM closed_run WHERE id=$1 LIMIT 1
@@ -35,7 +35,7 @@ extension PostgresLeaseStore {
         require("id>=", filter.lowestID.map { .text($0) })
         let columns = StoredRun.postgresColumns.names()
         // No index matches `id || ''`, which makes the planner search by scheduled time instead.
-        let order = filter.isOfDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
+        let order = filter.isDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
         let parts = Self.sources(of: filter.states).map { table, state in
             let wanted = (conditions + [state]).joined(separator: " AND ")
             return
@@ -45,7 +45,7 @@ extension PostgresLeaseStore {
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run
             ORDER BY id DESC LIMIT $1
             """
-        return try link.read([.planByValues, .once(sql, values)])[1].all("a run") {
+        return try client.read([.planByValues, .once(sql, values)])[1].all("a run") {
             StoredRun(&$0)?.record
         }
     }
@@ -75,14 +75,14 @@ extension PostgresLeaseStore {
 
     /// Reads each job's open runs and newest `count` closed runs in one round trip.
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
-        let answers = try link.read([
+        let results = try client.read([
             Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(jobs)]),
             Step(Self.newestClosed, [.texts(jobs), .integer(count)]),
             Step(SliceQuery.sessions(where: "session.live")),
         ])
         var found: [RunRecord] = []
-        for rows in answers[...1] { found += try rows.all("a run") { StoredRun(&$0)?.record } }
-        return RecentRuns(found, sessions: try answers[2].all("a session") { SessionView(&$0) })
+        for rows in results[...1] { found += try rows.all("a run") { StoredRun(&$0)?.record } }
+        return RecentRuns(found, sessions: try results[2].all("a session") { SessionView(&$0) })
     }
 
     package func skips(
@@ -91,7 +91,7 @@ extension PostgresLeaseStore {
         through: Instant,
         limit: Int
     ) throws(StoreError) -> [SkipRange] {
-        try link.read(
+        try client.read(
             """
             SELECT DISTINCT ON (through) since, through, count, reason FROM skip
             WHERE uid=$1 AND through>=$2 AND since<$3 ORDER BY through, at DESC LIMIT $4
@@ -108,7 +108,7 @@ extension Step {
 
 extension RunFilter {
     /// Whether the period is shorter than the time since it ended, so searching by time reads less.
-    fileprivate func isOfDistantPeriod(at now: Instant) -> Bool {
+    fileprivate func isDistantPeriod(at now: Instant) -> Bool {
         guard job == nil, let from, let through else { return false }
         return from.duration(to: through) < through.duration(to: now)
     }

@@ -6,12 +6,12 @@ internal import Vocabulary
 
 extension PostgresLeaseStore {
     package func restore(past: [RunEvent]) throws(StoreError) {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall<Void>(counter: .store) { model, now throws(StoreError) in
             model.restore(past: past, at: now)
         }
-        try write(call, until: deadline) { _ throws(LinkFailure) in
-            let answers = try link.round(
+        try write(call, until: deadline) { _ throws(QueryFailure) in
+            let results = try client.roundTrip(
                 [
                     Step.begin,
                     // Lock the job list: a missing job has no row to lock, and must not be created
@@ -23,11 +23,11 @@ extension PostgresLeaseStore {
                 ],
                 until: deadline
             )
-            return try link.decoding { () throws(StoreError) in
+            return try client.decoding { () throws(StoreError) in
                 var slice = Slice(settings: settings)
-                slice.setClock(answers[2])
-                try slice.addJobs(answers[3])
-                try slice.addRuns(answers[4])
+                slice.setClock(results[2])
+                try slice.addJobs(results[3])
+                try slice.addRuns(results[4])
                 return slice
             }
         }

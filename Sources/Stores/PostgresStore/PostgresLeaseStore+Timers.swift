@@ -16,16 +16,16 @@ extension PostgresLeaseStore {
             case .change, .kill, .purge, .restore: "changes"
             }
         return try await inTimerLane(for: kind) { lane throws(StoreError) in
-            try await lane.carryOut(order, posting: writes)
+            try await lane.execute(order, posting: writes)
         }
     }
 
     package func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
-        try link.read([TimerStatements.step(for: query)])[0].timers()
+        try client.read([TimerStatements.step(for: query)])[0].timers()
     }
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
-        let rows = try link.read(TimerStatements.summary, [clock])
+        let rows = try client.read(TimerStatements.summary, [clock])
         var summary = TimerSummary(at: Instant(unixMilliseconds: rows.first?.integer(0) ?? 0))
         _ = rows.map { row in
             guard let job = row.text(1), let state = row.integer(2).flatMap(TimerState.init) else {
@@ -44,11 +44,11 @@ extension PostgresLeaseStore {
         return summary
     }
 
-    private func carryOut(
+    private func execute(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
         var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
             try model.execute(order, at: now)
@@ -58,7 +58,7 @@ extension PostgresLeaseStore {
         case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             try load(for: order, deadline)
         }
     }
@@ -67,13 +67,13 @@ extension PostgresLeaseStore {
     private func load(
         for order: TimerOrder,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         let jobs = Parameter.texts([order.job])
         var steps = [
             Step.begin,
-            Step(SliceQuery.shareList, [lockSpace]),
-            Step(SliceQuery.cursors(where: "uid=ANY($1)", .looking), [jobs]),
-            Step(Self.values, [.texts([HistoryAcceptance.key])]),
+            Step(SliceQuery.lockListShared, [lockSpace]),
+            Step(SliceQuery.cursors(where: "uid=ANY($1)", .optimistic), [jobs]),
+            Step(Self.ledgerQuery, [.texts([HistoryAcceptance.key])]),
             Step(Self.limitedTenants, [jobs]),
             TimerStatements.lock(for: order, clock: clock),
             Step("SELECT \(SliceQuery.clock(1))", [clock]),
@@ -85,19 +85,19 @@ extension PostgresLeaseStore {
             ]
             steps += TimerStatements.probes(of: claim, order.job, clock: clock)
         }
-        let answers = try link.round(steps, until: deadline)
+        let results = try client.roundTrip(steps, until: deadline)
         var slice = Slice(settings: settings)
-        let limited = try link.decoding { () throws(StoreError) in
-            try slice.addJobs(answers[2])
-            slice.model.ledger = try answers[3].ledger()
-            for timer in try answers[5].timers() { slice.model.add(timer) }
-            slice.setClock(answers[6])
+        let limited = try client.decoding { () throws(StoreError) in
+            try slice.addJobs(results[2])
+            slice.model.ledger = try results[3].ledger()
+            for timer in try results[5].timers() { slice.model.add(timer) }
+            slice.setClock(results[6])
             if order.claim != nil {
-                try slice.addSessions(answers[7])
-                slice.model.timerFacts.number = answers[8].first?.integer(0)
-                for rows in answers[9...] { slice.model.timerFacts.ahead += try rows.timerPlaces() }
+                try slice.addSessions(results[7])
+                slice.model.timerFacts.number = results[8].first?.integer(0)
+                for rows in results[9...] { slice.model.timerFacts.ahead += try rows.timerPositions() }
             }
-            return try answers[4].all("a tenant") { $0.text() }
+            return try results[4].all("a tenant") { $0.text() }
         }
         let job = slice.model.jobs[order.job]?.cursor
         limitedTimers[order.job] =
@@ -116,7 +116,7 @@ extension Rows {
         }
     }
 
-    fileprivate func timerPlaces() throws(StoreError) -> [TimerPlace] {
+    fileprivate func timerPositions() throws(StoreError) -> [TimerPlace] {
         try all("a timer") { TimerPlace(at: $0.instant(), mark: TimerHash($0.integer())) }
     }
 }

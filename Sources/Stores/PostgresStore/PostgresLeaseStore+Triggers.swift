@@ -12,11 +12,11 @@ extension PostgresLeaseStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             try loadTrigger(job, id, author, deadline)
         }
     }
@@ -28,7 +28,7 @@ extension PostgresLeaseStore {
         _ id: RequestID,
         _ author: String,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
         // Past runs cannot collide. The margin of some seconds allows for the clock being read
         // twice.
@@ -36,10 +36,10 @@ extension PostgresLeaseStore {
             SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=\(Self.named)
             AND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)
             """
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [
                 Step.begin,
-                Step(SliceQuery.shareList, [lockSpace]),
+                Step(SliceQuery.lockListShared, [lockSpace]),
                 Step(
                     """
                     SELECT \(SliceQuery.clock(2)), (SELECT outcome FROM request WHERE id=$1)
@@ -60,15 +60,15 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        return try link.decoding { () throws(StoreError) in
+        return try client.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
-            slice.setClock(answers[2])
-            try slice.addObjects(answers[3])
-            try slice.addJobs(answers[4])
-            for rows in answers[5...6] { try slice.addRuns(rows) }
-            try slice.addTriggers(answers[7])
-            guard let memory = answers[2].first?.bytes(1) else { return slice }
-            var reader = PackedReader(memory)
+            slice.setClock(results[2])
+            try slice.addObjects(results[3])
+            try slice.addJobs(results[4])
+            for rows in results[5...6] { try slice.addRuns(rows) }
+            try slice.addTriggers(results[7])
+            guard let packed = results[2].first?.bytes(1) else { return slice }
+            var reader = PackedReader(packed)
             guard let kept = reader.trigger(author: author) else {
                 throw .unavailable("request \(id) was used for something else before")
             }
@@ -109,20 +109,20 @@ extension PostgresLeaseStore {
             """
         let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
         let now = clock
-        let answers = try link.read([
+        let results = try client.read([
             Step(sql, [now, .integer(bounded(limit))]), Step(times, [now]), Step(counting, []),
         ])
-        let counts = answers[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
+        let counts = results[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
         return TriggerOutlook(
-            due: try answers[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
-            next: answers[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
-            clock: Instant(unixMilliseconds: answers[1].first?.integer(0) ?? 0),
+            due: try results[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
+            next: results[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
+            clock: Instant(unixMilliseconds: results[1].first?.integer(0) ?? 0),
             waiting: Dictionary(counts, uniquingKeysWith: +)
         )
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
-        try link.read(
+        try client.read(
             SliceQuery.triggers(where: "uid=$1 ORDER BY instant, id LIMIT $2"),
             [.text(job), .integer(Int64(settings.rowLimit))]
         ).all("a trigger") { PendingTrigger(&$0)?.trigger }
@@ -133,7 +133,7 @@ extension PostgresLeaseStore {
         limit: Int
     ) throws(StoreError) -> [Trigger] {
         let condition = tenant == nil ? "true" : "tenant=$2"
-        return try link.read(
+        return try client.read(
             SliceQuery.triggers(where: "\(condition) ORDER BY not_before, id LIMIT $1"),
             [.integer(bounded(limit))] + (tenant.map { [.text($0)] } ?? [])
         ).all("a trigger") { PendingTrigger(&$0)?.trigger }
@@ -144,12 +144,12 @@ extension PostgresLeaseStore {
         of job: UID,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             model.cancel(trigger, of: job, at: now)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
-            let answers = try link.round(
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
+            let results = try client.roundTrip(
                 [
                     Step.begin,
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),
@@ -161,11 +161,11 @@ extension PostgresLeaseStore {
                 ],
                 until: deadline
             )
-            return try link.decoding { () throws(StoreError) in
+            return try client.decoding { () throws(StoreError) in
                 var slice = Slice(settings: settings)
-                slice.setClock(answers[1])
-                try slice.addJobs(answers[2])
-                try slice.addTriggers(answers[3])
+                slice.setClock(results[1])
+                try slice.addJobs(results[2])
+                try slice.addTriggers(results[3])
                 return slice
             }
         }
@@ -175,11 +175,11 @@ extension PostgresLeaseStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> RunRecord? {
-        let deadline = link.deadline()
+        let deadline = client.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, _ throws(StoreError) in
             model.kill(order)
         }
-        return try write(call, until: deadline) { _ throws(LinkFailure) in
+        return try write(call, until: deadline) { _ throws(QueryFailure) in
             try loadKill(order.run, deadline)
         }
     }
@@ -187,13 +187,13 @@ extension PostgresLeaseStore {
     private func loadKill(
         _ run: RunID,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Slice {
+    ) throws(QueryFailure) -> Slice {
         let job = """
             (SELECT uid FROM open_run WHERE id=$1 UNION ALL SELECT uid FROM closed_run WHERE id=$1)
             """
         let values: [Parameter] = [.text(run.text)]
         let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual')"
-        let answers = try link.round(
+        let results = try client.roundTrip(
             [
                 Step.begin,
                 Step(SliceQuery.cursors(where: "uid IN \(job)", .locking), values),
@@ -203,11 +203,11 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        return try link.decoding { () throws(StoreError) in
+        return try client.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
-            try slice.addJobs(answers[1])
-            for rows in answers[2...3] { try slice.addRuns(rows) }
-            try slice.addTriggers(answers[4])
+            try slice.addJobs(results[1])
+            for rows in results[2...3] { try slice.addRuns(rows) }
+            try slice.addTriggers(results[4])
             // If the kill is already recorded, the result depends on an earlier commit.
             slice.isRepeated = slice.model.runs[run]?.record.kill != nil
             return slice

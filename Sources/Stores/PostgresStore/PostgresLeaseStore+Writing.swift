@@ -5,11 +5,11 @@ internal import Postgres
 internal import Vocabulary
 
 /// A call that may change something.
-struct WriteCall<Answer> {
+struct WriteCall<Output> {
     /// The row in which the write is counted.
     var counter: WriteCounter
     /// Whether the first attempt locks the rows it reads; later attempts always do.
-    var first = Holding.locking
+    var initial = SliceLockMode.locking
     /// The claim's items, if the call is a claim.
     var items: [ClaimItem] = []
     /// The tenants whose flows the call involves, as far as the caller knows.
@@ -17,17 +17,17 @@ struct WriteCall<Answer> {
     /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
     /// Applies the call to a slice's model.
-    let decide: (inout StoreModel, Instant) throws(StoreError) -> Answer
+    let decide: (inout StoreModel, Instant) throws(StoreError) -> Output
 }
 
 /// The result of applying a call to a slice.
-private struct Decision<Answer> {
-    let answer: Answer
+private struct Decision<Output> {
+    let result: Output
     let delta: StoreDelta
     let after: StoreModel
 
-    var lacking: Set<StoreFact> { after.facts?.missing ?? [] }
-    var isInFlow: Bool { !lacking.isEmpty || after.facts?.loaded.isEmpty == false }
+    var missing: Set<StoreFact> { after.facts?.missing ?? [] }
+    var isInFlow: Bool { !missing.isEmpty || after.facts?.loaded.isEmpty == false }
 }
 
 extension PostgresLeaseStore {
@@ -42,37 +42,37 @@ extension PostgresLeaseStore {
     func write<Answer>(
         _ call: WriteCall<Answer>,
         until deadline: Connection.Deadline,
-        load: (Holding) throws(LinkFailure) -> Slice
+        load: (SliceLockMode) throws(QueryFailure) -> Slice
     ) throws(StoreError) -> Answer {
         var locked = call.tenants
-        var holding = locked.isEmpty ? call.first : .locking
+        var lockMode = locked.isEmpty ? call.initial : .locking
         var attempt = 0
         while true {
-            do throws(LinkFailure) {
-                try link.prepare(until: deadline)
-                link.opening = flowLocks(of: locked)
-                var slice = try load(holding)
+            do throws(QueryFailure) {
+                try client.prepare(until: deadline)
+                client.afterBegin = flowLocks(of: locked)
+                var slice = try load(lockMode)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice, deadline) }
                 var decision = try Self.decide(call, slice)
-                while !decision.lacking.isEmpty, slice.model.tenants.isSubset(of: locked) {
-                    try self.load(decision.lacking, into: &slice, deadline)
+                while !decision.missing.isEmpty, slice.model.tenants.isSubset(of: locked) {
+                    try self.load(decision.missing, into: &slice, deadline)
                     decision = try Self.decide(call, slice)
                 }
                 if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
-                    return try settle(decision, call, slice, holding, deadline)
+                    return try settle(decision, call, slice, lockMode, deadline)
                 }
                 // Retry, taking these tenants' flow locks before any other lock.
-                link.rollBack()
+                client.rollBack()
                 locked.formUnion(slice.model.tenants)
-                holding = .locking
+                lockMode = .locking
             } catch {
-                if !error.isBeforeAnything { link.rollBack() }
-                guard case .collision = error, attempt < Self.attemptLimit,
+                if !error.needsNoRollback { client.rollBack() }
+                guard case .conflict = error, attempt < Self.attemptLimit,
                     ContinuousClock.now < deadline
-                else { throw link.inStoreWords(error) }
-                if holding == .locking { link.pause(Int64.random(in: 1...(2 << attempt))) }
+                else { throw client.storeError(error) }
+                if lockMode == .locking { client.pause(Int64.random(in: 1...(2 << attempt))) }
                 attempt += 1
-                holding = .locking
+                lockMode = .locking
             }
         }
     }
@@ -86,43 +86,43 @@ extension PostgresLeaseStore {
     func write<Answer>(
         _ call: WriteCall<Answer>,
         until deadline: Connection.Deadline,
-        remembered slice: Slice,
+        cached slice: Slice,
         isWon: (Answer) -> Bool
     ) throws(StoreError) -> Answer? {
-        do throws(LinkFailure) {
+        do throws(QueryFailure) {
             let decision = try Self.decide(call, slice)
-            guard isWon(decision.answer), decision.delta.needsNoIDs else { return nil }
+            guard isWon(decision.result), decision.delta.needsNoIDs else { return nil }
             try commit(decision, call, slice, deadline)
-            return decision.answer
+            return decision.result
         } catch {
-            link.rollBack()
-            memory.forget(slice)
-            guard case .collision = error else { throw link.inStoreWords(error) }
+            client.rollBack()
+            cache.forget(slice)
+            guard case .conflict = error else { throw client.storeError(error) }
             return nil
         }
     }
 
     private func settle<Answer>(
-        _ first: Decision<Answer>,
+        _ initial: Decision<Answer>,
         _ call: WriteCall<Answer>,
         _ loaded: Slice,
-        _ holding: Holding,
+        _ lockMode: SliceLockMode,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) -> Answer {
-        var (slice, decision) = (loaded, first)
+    ) throws(QueryFailure) -> Answer {
+        var (slice, decision) = (loaded, initial)
         if !decision.delta.needsNoIDs {
             // Deciding again gives the same result, but with ids allocated by the store.
-            try number(decision.delta.newIDs, &slice, deadline)
+            try allocateIDs(decision.delta.newIDs, &slice, deadline)
             decision = try Self.decide(call, slice)
         }
         if !decision.delta.isEmpty {
             try commit(decision, call, slice, deadline)
-        } else if slice.isRepeated || link.line.isUnconfirmed {
-            _ = try link.commit([Self.touch], until: deadline)
-        } else if holding == .locking {
-            link.rollBack()
+        } else if slice.isRepeated || client.shared.isUnconfirmed {
+            _ = try client.commit([Self.touch], until: deadline)
+        } else if lockMode == .locking {
+            client.rollBack()
         }
-        return decision.answer
+        return decision.result
     }
 
     private static let touch = Step("UPDATE meta SET touched=touched+1")
@@ -130,14 +130,14 @@ extension PostgresLeaseStore {
     private static func decide<Answer>(
         _ call: WriteCall<Answer>,
         _ slice: Slice
-    ) throws(LinkFailure) -> Decision<Answer> {
+    ) throws(QueryFailure) -> Decision<Answer> {
         var after = slice.model
         do throws(StoreError) {
-            let answer = try after.posting(call.writes, at: slice.now) { model throws(StoreError) in
+            let result = try after.posting(call.writes, at: slice.now) { model throws(StoreError) in
                 try call.decide(&model, slice.now)
             }
             let delta = StoreDelta(from: slice.model, to: after)
-            return Decision(answer: answer, delta: delta, after: after)
+            return Decision(result: result, delta: delta, after: after)
         } catch {
             throw .store(error)
         }
@@ -148,26 +148,26 @@ extension PostgresLeaseStore {
         _ call: WriteCall<Answer>,
         _ slice: Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         var steps = DeltaWriter.steps(
             for: decision.delta,
             from: slice,
             counter: call.counter,
             items: call.items,
-            types: link.types
+            types: client.types
         )
-        if memory.isSweepDue(requests: decision.delta.requests.count) {
-            let oldest = slice.now.advanced(by: .zero - settings.requestMemory)
-            steps.insert(Self.forgetRequests(before: oldest, limit: 1_000), at: 0)
+        if cache.isSweepDue(requests: decision.delta.requests.count) {
+            let oldest = slice.now.advanced(by: .zero - settings.requestRetention)
+            steps.insert(Self.deleteRequests(before: oldest, limit: 1_000), at: 0)
         }
-        memory.forget(slice)
-        let answers = try link.commit(steps, until: deadline)
+        cache.forget(slice)
+        let results = try client.commit(steps, until: deadline)
         if decision.delta.batches.isEmpty {
-            memory.remember(decision.delta.cursors.put.map(\.value), slice)
+            cache.remember(decision.delta.cursors.put.map(\.value), slice)
         }
         // The last statement, which updates the session's or the store's row, may return the clock.
-        if let reading = answers.last?.first?.integer(0) {
-            memory.read(Instant(unixMilliseconds: reading))
+        if let reading = results.last?.first?.integer(0) {
+            cache.recordClock(Instant(unixMilliseconds: reading))
         }
         if decision.delta.movesPulse { pulses.hint() }
     }
@@ -176,13 +176,13 @@ extension PostgresLeaseStore {
     ///
     /// A sequence is used because a row would stay locked until the commit. The advisory lock keeps
     /// the ids consecutive, and the rollback releases it without undoing the sequence.
-    private func number(
+    private func allocateIDs(
         _ new: (triggers: Int64, sessions: Int64),
         _ slice: inout Slice,
         _ deadline: Connection.Deadline
-    ) throws(LinkFailure) {
+    ) throws(QueryFailure) {
         if new.triggers > 0 {
-            let take = [
+            let allocate = [
                 Step("SELECT pg_advisory_xact_lock($1::int4, -1)", [lockSpace]),
                 Step(
                     "SELECT setval('trigger_id', nextval('trigger_id') + $1 - 1)",
@@ -190,15 +190,15 @@ extension PostgresLeaseStore {
                 ),
             ]
             let steps: [Step] =
-                link.isInTransaction
-                ? [Step("SAVEPOINT ids")] + take + [Step("ROLLBACK TO ids"), Step("RELEASE ids")]
-                : [.begin] + take + [.rollback]
-            let rows = try link.round(steps, until: deadline)
+                client.isInTransaction
+                ? [Step("SAVEPOINT ids")] + allocate + [Step("ROLLBACK TO ids"), Step("RELEASE ids")]
+                : [.begin] + allocate + [.rollback]
+            let rows = try client.roundTrip(steps, until: deadline)
             slice.model.counters.triggers = (rows[2].first?.integer(0) ?? 0) - new.triggers
         }
         if new.sessions > 0 {
             let next = Step("SELECT nextval('session_id')")
-            let rows = try link.round([next], until: deadline)
+            let rows = try client.roundTrip([next], until: deadline)
             slice.model.counters.sessions = (rows[0].first?.integer(0) ?? 0) - new.sessions
         }
     }

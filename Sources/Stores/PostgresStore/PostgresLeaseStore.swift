@@ -26,16 +26,16 @@ package import Vocabulary
 /// each of the ``FlowLanes``. They share a small connection pool. Nothing suspends between BEGIN
 /// and COMMIT. The first call connects to the server.
 package actor PostgresLeaseStore: LeaseStore {
-    let link: ServerLink
+    let client: LaneClient
     let settings: PostgresStoreSettings
     let pulses: PulseLane
-    var memory = JobMemory()
+    var cache = ClaimCache()
     var runUpkeep = RunPruneSchedule()
     /// The transaction that the feed of events is waiting for.
-    var eventHoldUp: (writer: EventWriter, since: MonotonicInstant)?
+    var eventBlocker: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
-    private let line: ConnectionState
+    private let shared: ConnectionState
     private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
     private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
     private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
@@ -54,20 +54,20 @@ package actor PostgresLeaseStore: LeaseStore {
     ) throws(StoreError) {
         var url = try SchemaAddress(store: text)
         url.reread = reread
-        let line = ConnectionState(url, settings)
-        self.line = line
+        let shared = ConnectionState(url, settings)
+        self.shared = shared
         self.settings = settings
-        link = ServerLink(line, priority: .normal)
-        renewals = PostgresRenewalLane(ServerLink(line, priority: .urgent))
-        pulses = PulseLane(line)
+        client = LaneClient(shared, priority: .normal)
+        renewals = PostgresRenewalLane(LaneClient(shared, priority: .urgent))
+        pulses = PulseLane(shared)
         loop = EventLoop(name: "store")
     }
 
     /// Creates another lane of `other`, with its own thread but the same connections and settings.
     private init(beside other: PostgresLeaseStore) {
-        line = other.line
+        shared = other.shared
         settings = other.settings
-        link = ServerLink(other.line, priority: .background)
+        client = LaneClient(other.shared, priority: .background)
         renewals = other.renewals
         pulses = other.pulses
         loop = EventLoop(name: "store-flows")
@@ -83,12 +83,12 @@ package actor PostgresLeaseStore: LeaseStore {
 
     /// Closes the connections, as the end of the process would; the next call opens them again.
     package func disconnect() async {
-        line.pool.closeAll()
+        shared.pool.closeAll()
     }
 
     /// The time that overrides the server's clock, or NULL if there is no override.
     var clock: Parameter { .instant(settings.clock?()) }
-    var lockSpace: Parameter { .integer(link.lockSpace) }
+    var lockSpace: Parameter { .integer(client.lockSpace) }
 
     // MARK: What has a thread of its own
 
@@ -99,8 +99,8 @@ package actor PostgresLeaseStore: LeaseStore {
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         guard let tenant = tenants.min() else { return try await call(self) }
-        let (place, lane) = flowLanes.enter(for: tenant) { PostgresLeaseStore(beside: self) }
-        defer { flowLanes.leave(place, for: tenant) }
+        let (index, lane) = flowLanes.enter(for: tenant) { PostgresLeaseStore(beside: self) }
+        defer { flowLanes.leave(index, for: tenant) }
         return try await call(lane)
     }
 
@@ -109,8 +109,8 @@ package actor PostgresLeaseStore: LeaseStore {
         for kind: String,
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        let (place, lane) = timerLanes.enter(for: kind) { PostgresLeaseStore(beside: self) }
-        defer { timerLanes.leave(place, for: kind) }
+        let (index, lane) = timerLanes.enter(for: kind) { PostgresLeaseStore(beside: self) }
+        defer { timerLanes.leave(index, for: kind) }
         return try await call(lane)
     }
 

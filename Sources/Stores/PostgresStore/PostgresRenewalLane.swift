@@ -10,11 +10,11 @@ internal import Vocabulary
 /// A renewal is one round trip and locks only the session's row, so a claim that waits for another
 /// node's lock does not delay the heartbeat.
 actor PostgresRenewalLane {
-    private let link: ServerLink
+    private let client: LaneClient
     private let loop: EventLoop
 
-    init(_ link: sending ServerLink) {
-        self.link = link
+    init(_ client: sending LaneClient) {
+        self.client = client
         loop = EventLoop(name: "store-renewals")
     }
 
@@ -26,41 +26,41 @@ actor PostgresRenewalLane {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    private static let raise = """
+    private static let incrementBeat = """
         UPDATE session SET beat=beat+1, writes=writes+1 WHERE id=$1 AND live
         RETURNING beat + (SELECT beats FROM tally WHERE session=$1)
         """
     private static let state = """
         SELECT head_epoch, sequence, digest, \(PostgresLeaseStore.total("writes")) FROM meta
         """
-    private static let orders = SliceQuery.openRuns(
+    private static let killOrders = SliceQuery.openRuns(
         where: "session=$1 AND kill_author IS NOT NULL ORDER BY id"
     )
 
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
-        let answers: [Rows]
+        let results: [Rows]
         do throws(LinkFailure) {
             let id: [Parameter] = [.integer(session)]
-            let steps = [Step(Self.raise, id), Step(Self.orders, id), Step(Self.state)]
-            answers = try link.write(steps)
+            let steps = [Step(Self.incrementBeat, id), Step(Self.killOrders, id), Step(Self.state)]
+            results = try client.write(steps)
         } catch {
-            throw link.inStoreWords(error)
+            throw client.storeError(error)
         }
-        guard let beat = answers[0].first?.integer(0) else { throw .sessionLost }
-        let orders = try answers[1].all("a run") { StoredRun(&$0) }.compactMap(\.record.kill)
-        let renewal = try answers[2].first("the store") { columns in
+        guard let beat = results[0].first?.integer(0) else { throw .sessionLost }
+        let killOrders = try results[1].all("a run") { StoredRun(&$0) }.compactMap(\.record.kill)
+        let renewal = try results[2].first("the store") { columns in
             let revision = columns.revision()
             return Renewal(
                 beat: Beat(beat),
                 head: Position(revision: revision, digest: columns.digest()),
                 writes: columns.integer(),
-                kills: orders
+                kills: killOrders
             )
         }
         guard let renewal else {
-            throw .corrupt("\(link.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address) has lost the store's own row")
         }
-        link.line.saw(writes: renewal.writes)
+        client.shared.record(writes: renewal.writes)
         return renewal
     }
 }

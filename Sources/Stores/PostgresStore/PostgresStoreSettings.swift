@@ -10,27 +10,27 @@ package struct PostgresStoreSettings: Sendable {
     /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)
     /// How long a request's outcome is kept in case the request is retried.
-    package var requestMemory = Duration.seconds(900)
+    package var requestRetention = Duration.seconds(900)
     /// How long a call waits for the server before it gives up and closes the connection.
     ///
     /// This is shorter than the time a node trusts its session, which is 0.6 of the term.
-    package var callLimit = Duration.seconds(4)
+    package var callTimeout = Duration.seconds(4)
     /// How long pruning and accepting a history may take.
-    package var sweepLimit = Duration.seconds(60)
+    package var sweepTimeout = Duration.seconds(60)
     /// How long to try one host, unless the URL says `connect_timeout`.
-    package var connectLimit = Duration.seconds(3)
+    package var connectTimeout = Duration.seconds(3)
     /// How long a statement waits for a lock that another process holds.
-    package var lockLimit = Duration.seconds(2)
+    package var lockTimeout = Duration.seconds(2)
     /// How long the server lets a process stay idle in a transaction, holding its locks.
-    package var idleLimit = Duration.seconds(5)
+    package var idleTimeout = Duration.seconds(5)
     /// The initial and maximum reconnect backoff; each actual wait is random between zero and that.
-    package var retryLimits = (first: Duration.milliseconds(50), longest: Duration.seconds(5))
+    package var reconnectBackoff = (first: Duration.milliseconds(50), longest: Duration.seconds(5))
     /// How often to poll for changes that no notification reported.
     package var pulseInterval = Duration.seconds(1)
     /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
     /// Whether to create the tables in an empty schema; off for a member that has had a store.
-    package var makesStore = true
+    package var createsStore = true
 
     package init() {}
 }

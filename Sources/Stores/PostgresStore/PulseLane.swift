@@ -19,17 +19,17 @@ actor PulseLane {
     /// The shortest time between two notifications of ours.
     private static let hintInterval = Duration.milliseconds(20)
 
-    private let link: ServerLink
+    private let client: LaneClient
     private let channel: String
     private let loop: EventLoop
     private var waiters: [Waiter] = []
     private var waiterCount = 0
     private var isHintDue = false
 
-    init(_ line: ConnectionState) {
-        channel = "rota_\(line.url.schema)"
+    init(_ shared: ConnectionState) {
+        channel = "rota_\(shared.url.schema)"
         loop = EventLoop(name: "store-pulses")
-        link = ServerLink(line, priority: .normal)
+        client = LaneClient(shared, priority: .normal)
     }
 
     deinit {
@@ -47,7 +47,7 @@ actor PulseLane {
             SELECT head_epoch, sequence, digest, \(PostgresLeaseStore.total("triggers")),
             \(PostgresLeaseStore.total("kills")) FROM meta
             """
-        let pulse = try link.read(sql).first("the store") { columns in
+        let pulse = try client.read(sql).first("the store") { columns in
             let revision = columns.revision()
             return StorePulse(
                 head: Position(revision: revision, digest: columns.digest()),
@@ -56,7 +56,7 @@ actor PulseLane {
             )
         }
         guard let pulse else {
-            throw .corrupt("\(link.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address) has lost the store's own row")
         }
         return pulse
     }
@@ -68,12 +68,12 @@ actor PulseLane {
         let end = SystemClock.monotonic.advanced(by: limit)
         while true {
             do throws(LinkFailure) {
-                try link.listen(to: channel, with: Listener(loop: loop, lane: self))
-            } catch { throw link.inStoreWords(error) }
+                try client.listen(to: channel, with: Listener(loop: loop, lane: self))
+            } catch { throw client.storeError(error) }
             let found = try pulse()
             let left = SystemClock.monotonic.duration(to: end)
             guard found == seen, left > .zero, !Task.isCancelled else { return found }
-            await sleep(min(left, link.settings.pulseInterval))
+            await sleep(min(left, client.settings.pulseInterval))
         }
     }
 
@@ -94,8 +94,8 @@ actor PulseLane {
     }
 
     private func wake(_ number: Int) {
-        guard let place = waiters.firstIndex(where: { $0.number == number }) else { return }
-        waiters.remove(at: place).continuation.resume()
+        guard let index = waiters.firstIndex(where: { $0.number == number }) else { return }
+        waiters.remove(at: index).continuation.resume()
     }
 
     private func wakeAll() {
@@ -110,7 +110,7 @@ actor PulseLane {
         weak var lane: PulseLane?
 
         func watch(_ socket: Int32) {
-            loop.watch(socket) { lane?.assumeIsolated { $0.link.line.pool.readNotifications() } }
+            loop.watch(socket) { lane?.assumeIsolated { $0.client.shared.pool.readNotifications() } }
         }
 
         func unwatch(_ socket: Int32) { loop.unwatch(socket) }
@@ -138,6 +138,6 @@ actor PulseLane {
         // A hint need not wait for the disk. Set this for one transaction only, so that a pooler
         // cannot pass the setting on to another client.
         let sql = "SELECT set_config('synchronous_commit', 'off', true), pg_notify($1, '')"
-        bestEffort { try link.read(sql, [.text(channel)]) }
+        bestEffort { try client.read(sql, [.text(channel)]) }
     }
 }

@@ -5,12 +5,12 @@ internal import Postgres
 internal import Vocabulary
 
 /// How a slice is protected from concurrent changes until the difference is written.
-enum Holding {
+enum SliceLockMode {
     /// Optimistic: the write rechecks each job's `turn`, and the call is decided again if one
     /// changed.
     ///
     /// This is cheap and nearly always succeeds.
-    case looking
+    case optimistic
     /// Pessimistic: rows are locked in uid order, so a call that lost one race cannot lose another.
     case locking
 }
@@ -31,7 +31,7 @@ struct Slice {
         model = StoreModel(
             storeID: "",
             tolerance: settings.tolerance,
-            requestMemory: settings.requestMemory
+            requestMemory: settings.requestRetention
         )
         model.facts = SliceFacts()
     }
@@ -83,16 +83,16 @@ enum SliceQuery {
     }
 
     /// SQL that takes the job list lock in shared mode, which excludes edits.
-    static let shareList = "SELECT pg_advisory_xact_lock_shared($1::int4, 0)"
+    static let lockListShared = "SELECT pg_advisory_xact_lock_shared($1::int4, 0)"
     static let lockList = "SELECT pg_advisory_xact_lock($1::int4, 0)"
 
     /// SQL for job cursors, which must be read before the rows that they guard.
-    static func cursors(where condition: String, _ holding: Holding) -> String {
+    static func cursors(where condition: String, _ lockMode: SliceLockMode) -> String {
         let columns = JobCursor.postgresColumns.names()
-        let looking = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"
-        return switch holding {
-        case .looking: looking
-        case .locking: "\(looking) ORDER BY uid FOR NO KEY UPDATE"
+        let optimistic = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"
+        return switch lockMode {
+        case .optimistic: optimistic
+        case .locking: "\(optimistic) ORDER BY uid FOR NO KEY UPDATE"
         }
     }
 

@@ -41,12 +41,12 @@ extension Migration {
         """
 
     /// Storage options for frequently updated rows: free space in each page, and early vacuuming.
-    private static let hot = """
+    private static let hotRowOptions = """
         fillfactor=50, autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_threshold=200
         """
 
     /// Storage options for tables with short-lived rows.
-    private static let passing = """
+    private static let transientRowOptions = """
         autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.2
         """
 
@@ -63,7 +63,7 @@ extension Migration {
             writes bigint NOT NULL DEFAULT 0, triggers bigint NOT NULL DEFAULT 0,
             kills bigint NOT NULL DEFAULT 0, floor bigint NOT NULL DEFAULT 0,
             fence_floor bigint NOT NULL DEFAULT 0, touched bigint NOT NULL DEFAULT 0
-        ) WITH (\(hot));
+        ) WITH (\(hotRowOptions));
         INSERT INTO meta(one, store_id, digest)
         VALUES(1, '$store_id', decode(repeat('00', 16), 'hex'));
 
@@ -93,7 +93,7 @@ extension Migration {
             digest bytea NOT NULL, at bigint NOT NULL, fence bigint NOT NULL,
             open bigint NOT NULL DEFAULT 0 CHECK(open >= 0), deleted_at bigint,
             turn bigint NOT NULL DEFAULT 0
-        ) WITH (\(hot));
+        ) WITH (\(hotRowOptions));
         CREATE INDEX cursor_deleted ON cursor(deleted_at) WHERE deleted_at IS NOT NULL;
 
         -- Two rows for each session, so that renewals and claims, which both move its beat, do not
@@ -103,17 +103,17 @@ extension Migration {
             pid bigint NOT NULL, address text NOT NULL, beat bigint NOT NULL DEFAULT 0,
             term_ms bigint NOT NULL, live boolean NOT NULL DEFAULT true, ended_at bigint,
             writes bigint NOT NULL DEFAULT 0
-        ) WITH (\(hot));
+        ) WITH (\(hotRowOptions));
         CREATE UNIQUE INDEX session_one_live ON session(node) WHERE live;
         CREATE TABLE tally(
             session bigint PRIMARY KEY, live boolean NOT NULL DEFAULT true,
             beats bigint NOT NULL DEFAULT 0, writes bigint NOT NULL DEFAULT 0,
             triggers bigint NOT NULL DEFAULT 0, kills bigint NOT NULL DEFAULT 0
-        ) WITH (\(hot));
+        ) WITH (\(hotRowOptions));
 
         -- Runs move from one table to the other at their end: the first stays small, whatever the
         -- second holds, and the second is only ever added to.
-        CREATE TABLE open_run(\(runFields), PRIMARY KEY(id)) WITH (\(passing));
+        CREATE TABLE open_run(\(runFields), PRIMARY KEY(id)) WITH (\(transientRowOptions));
         CREATE UNIQUE INDEX open_run_key
         ON open_run(uid, instant, shard, shards, attempt, by_hand);
         CREATE INDEX open_run_session ON open_run(session);
@@ -128,7 +128,7 @@ extension Migration {
             tenant text NOT NULL, name text NOT NULL, cause text NOT NULL, detail text NOT NULL,
             by_hand boolean NOT NULL, retries bigint NOT NULL, losses bigint NOT NULL,
             not_before bigint NOT NULL
-        ) WITH (\(passing));
+        ) WITH (\(transientRowOptions));
         CREATE INDEX pending_job ON pending(uid);
         CREATE INDEX pending_due ON pending(not_before);
 
@@ -144,7 +144,7 @@ extension Migration {
         CREATE TABLE request(
             id text COLLATE "C" PRIMARY KEY, at bigint NOT NULL, outcome bytea NOT NULL,
             touched bigint NOT NULL DEFAULT 0
-        ) WITH (\(passing));
+        ) WITH (\(transientRowOptions));
         CREATE INDEX request_age ON request(at);
 
         \(types)

@@ -14,10 +14,10 @@ struct StoreTables {
     ///
     /// After a failure the caller must close the connection, which rolls back the partial work.
     func prepare() throws(StoreError) -> Int64 {
-        if let space = try find(), try version() == Migration.newest, try hasAdditions() {
+        if let space = try schemaOID(), try version() == Migration.newest, try hasAdditions() {
             return space
         }
-        if !server.settings.makesStore, try version() == 0 {
+        if !server.settings.createsStore, try version() == 0 {
             throw .incompatible(
                 """
                 the schema \(schema) of \(server.url.address) holds no store, and this member has \
@@ -26,13 +26,13 @@ struct StoreTables {
             )
         }
         // A process that waits here for another's migrations then finds none left to run.
-        try server.ask(.begin)
-        try server.ask(
+        try server.query(.begin)
+        try server.query(
             .once("SELECT pg_advisory_xact_lock(1383036001, hashtext($1))", [.text(schema)])
         )
         try migrate()
-        try server.ask(.commit)
-        guard let space = try find() else {
+        try server.query(.commit)
+        guard let space = try schemaOID() else {
             throw .unavailable("the schema \(schema) was dropped just now")
         }
         return space
@@ -40,7 +40,7 @@ struct StoreTables {
 
     private func migrate() throws(StoreError) {
         // Even with IF NOT EXISTS this needs a right that the owner of a schema may not have.
-        if try find() == nil { try server.ask(.once("CREATE SCHEMA \(schema)")) }
+        if try schemaOID() == nil { try server.query(.once("CREATE SCHEMA \(schema)")) }
         let done = try version()
         guard done <= Migration.newest else {
             throw .incompatible(
@@ -50,13 +50,13 @@ struct StoreTables {
                 """
             )
         }
-        if done == 0 { try checkIsOurs() }
+        if done == 0 { try requireNoForeignTables() }
         for migration in Migration.all where migration.number > done {
             var random = SystemRandomNumberGenerator()
             let now = server.settings.clock?() ?? SystemClock.wall
             let storeID = RunID.make(at: now, using: &random).text
             try server.execute(migration.script(storeID: storeID))
-            try server.ask(
+            try server.query(
                 .once("INSERT INTO migration(number, at) VALUES(\(migration.number), now())")
             )
         }
@@ -66,9 +66,9 @@ struct StoreTables {
     }
 
     /// The schema's OID, or `nil` if there is no such schema.
-    private func find() throws(StoreError) -> Int64? {
+    private func schemaOID() throws(StoreError) -> Int64? {
         let sql = "SELECT oid::int8 FROM pg_namespace WHERE nspname=$1"
-        let space = try server.ask(Step.once(sql, [.text(schema)])).first?.integer(0)
+        let space = try server.query(Step.once(sql, [.text(schema)])).first?.integer(0)
         // Advisory lock keys are 32 bits wide.
         return space.map { Int64(Int32(truncatingIfNeeded: $0)) }
     }
@@ -76,9 +76,9 @@ struct StoreTables {
     /// The newest migration that was done; 0: none.
     private func version() throws(StoreError) -> Int {
         let sql = "SELECT to_regclass($1) IS NOT NULL"
-        let isThere = try server.ask(Step.once(sql, [.text("\(schema).migration")])).first?.flag(0)
+        let isThere = try server.query(Step.once(sql, [.text("\(schema).migration")])).first?.flag(0)
         guard isThere == true else { return 0 }
-        let newest = try server.ask(Step.once("SELECT max(number)::int8 FROM \(schema).migration"))
+        let newest = try server.query(Step.once("SELECT max(number)::int8 FROM \(schema).migration"))
         return newest.first?.integer(0).map { Int($0) } ?? 0
     }
 
@@ -86,17 +86,17 @@ struct StoreTables {
     private func hasAdditions() throws(StoreError) -> Bool {
         // They are created in one transaction, so checking the newest is enough.
         let sql = "SELECT to_regclass($1) IS NOT NULL"
-        return try server.ask(Step.once(sql, [.text("\(schema).timer_count")])).first?.flag(0)
+        return try server.query(Step.once(sql, [.text("\(schema).timer_count")])).first?.flag(0)
             == true
     }
 
-    private func checkIsOurs() throws(StoreError) {
+    private func requireNoForeignTables() throws(StoreError) {
         let sql = """
             SELECT string_agg(relname, ', '), count(*) FROM (
                 SELECT relname::text FROM pg_class WHERE relnamespace=$1::regnamespace
                 AND relkind IN ('r', 'p', 'v', 'm', 'f') ORDER BY relname LIMIT 4) AS tables
             """
-        let row = try server.ask(Step.once(sql, [.text(schema)])).first
+        let row = try server.query(Step.once(sql, [.text(schema)])).first
         guard let names = row?.text(0) else { return }
         throw .incompatible(
             """

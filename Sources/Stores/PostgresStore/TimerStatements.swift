@@ -29,8 +29,8 @@ enum TimerStatements {
 
     static func step(for query: TimerQuery) -> Step {
         switch query {
-        case .withHash(let mark):
-            Step("\(select) WHERE mark=$1 ORDER BY job, key", [.integer(mark.rawValue)])
+        case .withHash(let hash):
+            Step("\(select) WHERE mark=$1 ORDER BY job, key", [.integer(hash.rawValue)])
         case .all(let after, let limit):
             Step(
                 "\(select) WHERE (mark, job, key)>($1, $2, $3) ORDER BY mark, job, key LIMIT $4",
@@ -118,7 +118,7 @@ extension StoreDelta {
         SELECT $1, pg_backend_pid() % 32, * FROM unnest($2::int8[], $3::int8[])
         ON CONFLICT (job, state, stripe) DO UPDATE SET count=timer_count.count+excluded.count
         """
-    private static let forgetCounts = """
+    private static let deleteCounts = """
         DELETE FROM timer_count WHERE job=$1 AND NOT EXISTS(SELECT 1 FROM timer WHERE job=$1)
         """
 
@@ -156,7 +156,7 @@ extension StoreDelta {
             steps.append(Step(Self.count, [.text(job)] + columns))
         }
         if !gone.isEmpty, before.jobs[job]?.cursor.isDeleted != false {
-            steps.append(Step(Self.forgetCounts, [.text(job)]))
+            steps.append(Step(Self.deleteCounts, [.text(job)]))
         }
         return steps
     }

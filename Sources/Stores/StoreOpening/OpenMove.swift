@@ -19,7 +19,7 @@ package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget 
         throw .incompatible("a cluster cannot move to SQLite. Write a postgres:// or etcd:// URL")
     case .postgres(let url):
         var settings = PostgresStoreSettings()
-        settings.callLimit = callLimit
+        settings.callTimeout = callLimit
         return try PostgresLeaseStore(url: url, settings: settings)
     case .etcd(let url):
         var settings = try EtcdSettings(url: url)

@@ -27,7 +27,7 @@ package func openStore(
     var settings = SQLiteStoreSettings()
     settings.makesStore = !isThere
     var postgres = PostgresStoreSettings()
-    postgres.makesStore = witness.view.seen == nil
+    postgres.createsStore = witness.view.seen == nil
     let store: any LeaseStore =
         switch try StoreURL(url) {
         case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)

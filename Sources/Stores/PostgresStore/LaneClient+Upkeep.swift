@@ -3,17 +3,17 @@
 internal import LockLease
 internal import Postgres
 
-extension ServerLink {
+extension LaneClient {
     /// Runs `steps` in one transaction, or returns `nil` if several attempts all hit a lock.
     ///
     /// It does not queue for a lock, since claims would queue behind it.
     func sweepUnlessLocked(_ steps: [Step]) throws(StoreError) -> [Rows]? {
-        let impatience = [Step.setLocal("lock_timeout", to: "1ms")]
+        let noWait = [Step.setLocal("lock_timeout", to: "1ms")]
         for attempt in 0..<5 {
             do throws(LinkFailure) {
-                return Array(try write(impatience + steps, within: settings.sweepLimit).dropFirst())
+                return Array(try write(noWait + steps, within: settings.sweepTimeout).dropFirst())
             } catch {
-                guard case .blocked = error else { throw inStoreWords(error) }
+                guard case .blocked = error else { throw storeError(error) }
                 pause(2 << attempt)
             }
         }
@@ -23,9 +23,9 @@ extension ServerLink {
     /// Like ``sweepUnlessLocked(_:)`` but throws if blocked; for row locks, which should be brief.
     @discardableResult
     func sweep(_ steps: [Step]) throws(StoreError) -> [Rows] {
-        guard let answers = try sweepUnlessLocked(steps) else {
+        guard let results = try sweepUnlessLocked(steps) else {
             throw .unavailable("\(url.address): upkeep has met a lock, and goes on later")
         }
-        return answers
+        return results
     }
 }

@@ -6,20 +6,20 @@ internal import Postgres
 internal import Vocabulary
 
 /// The reason that a round trip of a transaction failed.
-enum LinkFailure: Error {
+enum QueryFailure: Error {
     /// The transaction conflicted with another; the call may be retried at once.
-    case collision(PostgresError)
+    case conflict(PostgresError)
     /// Another transaction has held a lock for too long.
     case blocked(PostgresError)
     /// There is no connection; nothing was begun.
-    case away(StoreError)
+    case unavailable(StoreError)
     case store(StoreError)
 
     /// Whether there is nothing to roll back.
-    var isBeforeAnything: Bool {
+    var needsNoRollback: Bool {
         switch self {
-        case .away: true
-        case .collision, .blocked, .store: false
+        case .unavailable: true
+        case .conflict, .blocked, .store: false
         }
     }
 }
@@ -27,68 +27,68 @@ enum LinkFailure: Error {
 /// A lane's access to the store's connections, which translates failures into store errors.
 ///
 /// Confine it to one thread: it blocks, for no longer than the deadline of each call.
-final class ServerLink {
-    let line: ConnectionState
+final class LaneClient {
+    let shared: ConnectionState
     private let priority: PoolPriority
     /// Held between round trips only while a transaction is open.
     private var borrowed: ConnectionPool.Entry?
-    /// The generation of `line` in which the current call began.
+    /// The generation of `shared` in which the current call began.
     private(set) var generation = 0
     /// Statements to insert right after the BEGIN that starts the next round trip.
-    var opening: [Step] = []
+    var afterBegin: [Step] = []
 
-    init(_ line: ConnectionState, priority: PoolPriority) {
-        self.line = line
+    init(_ shared: ConnectionState, priority: PoolPriority) {
+        self.shared = shared
         self.priority = priority
     }
 
-    var url: SchemaAddress { line.url }
-    var settings: PostgresStoreSettings { line.settings }
-    var lockSpace: Int64 { line.server?.lockSpace ?? 0 }
-    var types: RowTypes { line.server?.types ?? RowTypes() }
+    var url: SchemaAddress { shared.url }
+    var settings: PostgresStoreSettings { shared.settings }
+    var lockSpace: Int64 { shared.server?.lockSpace ?? 0 }
+    var types: RowTypes { shared.server?.types ?? RowTypes() }
     var isInTransaction: Bool { borrowed != nil }
 
     /// The deadline of a call that begins now.
     func deadline(_ limit: Duration? = nil) -> Connection.Deadline {
-        ContinuousClock.now.advanced(by: limit ?? settings.callLimit)
+        ContinuousClock.now.advanced(by: limit ?? settings.callTimeout)
     }
 
     // MARK: Round trips
 
     /// Begins a call, whose round trips all go to the same server or fail.
-    func prepare(until deadline: Connection.Deadline) throws(LinkFailure) {
-        generation = line.generation
-        do throws(StoreError) { try line.check(generation) } catch { throw .away(error) }
-        guard line.server == nil else { return }
+    func prepare(until deadline: Connection.Deadline) throws(QueryFailure) {
+        generation = shared.generation
+        do throws(StoreError) { try shared.check(generation) } catch { throw .unavailable(error) }
+        guard shared.server == nil else { return }
         _ = try connection(until: deadline)
         release()
     }
 
     /// Sends `steps` in one round trip; none of them may commit a change.
-    func round(
+    func roundTrip(
         _ steps: [Step],
         until deadline: Connection.Deadline
-    ) throws(LinkFailure) -> [Rows] {
-        let opening = exchange(&opening, with: [])
+    ) throws(QueryFailure) -> [Rows] {
+        let afterBegin = exchange(&afterBegin, with: [])
         let connection = try connection(until: deadline)
         defer { release() }
         do throws(PostgresError) {
-            guard !opening.isEmpty else { return try connection.run(steps, until: deadline) }
-            var answers = try connection.run(
-                Array(steps.prefix(1)) + opening + steps.dropFirst(),
+            guard !afterBegin.isEmpty else { return try connection.run(steps, until: deadline) }
+            var results = try connection.run(
+                Array(steps.prefix(1)) + afterBegin + steps.dropFirst(),
                 until: deadline
             )
-            answers.removeSubrange(1...opening.count)
-            return answers
+            results.removeSubrange(1...afterBegin.count)
+            return results
         } catch {
             throw failure(error, isCommitSent: false)
         }
     }
 
-    /// Runs `work` to decode rows, and wraps its error as a ``LinkFailure``.
+    /// Runs `work` to decode rows, and wraps its error as a ``QueryFailure``.
     func decoding<Result>(
         _ work: () throws(StoreError) -> Result
-    ) throws(LinkFailure) -> Result {
+    ) throws(QueryFailure) -> Result {
         do throws(StoreError) {
             return try work()
         } catch {
@@ -111,24 +111,24 @@ final class ServerLink {
     func commit(
         _ steps: [Step],
         until deadline: Connection.Deadline
-    ) throws(LinkFailure) -> [Rows] {
+    ) throws(QueryFailure) -> [Rows] {
         let connection = try connection(until: deadline)
         defer { release() }
         _ = connection.takeNotices()
-        let answers: [Rows]
+        let results: [Rows]
         do throws(PostgresError) {
             let end = connection.isInTransaction ? [Step.commit] : []
-            answers = Array(try connection.run(steps + end, until: deadline).prefix(steps.count))
+            results = Array(try connection.run(steps + end, until: deadline).prefix(steps.count))
         } catch {
             throw failure(error, isCommitSent: true)
         }
-        if let notice = connection.takeNotices().first(where: \.isOfMissingStandby) {
-            line.setUnconfirmed(true)
-            line.sever(notice.message)
+        if let notice = connection.takeNotices().first(where: \.isMissingStandbyWarning) {
+            shared.setUnconfirmed(true)
+            shared.suspend(notice.message)
             throw .store(.unknown("\(connection.endpoint): \(notice.message)"))
         }
-        line.setUnconfirmed(false)
-        return answers
+        shared.setUnconfirmed(false)
+        return results
     }
 
     /// Rolls back the open transaction, and closes its connection if that fails.
@@ -138,7 +138,7 @@ final class ServerLink {
         do {
             _ = try connection.run([.rollback], until: deadline())
         } catch {
-            lose(error.message)
+            dropConnection(error.message)
         }
     }
 
@@ -151,35 +151,35 @@ final class ServerLink {
     func read(_ steps: [Step]) throws(StoreError) -> [Rows] {
         let isOne = steps.count == 1
         let all = isOne ? steps : [.beginReading] + steps + [.commit]
-        do throws(LinkFailure) {
+        do throws(QueryFailure) {
             let deadline = deadline()
             try prepare(until: deadline)
-            let rows = try round(all, until: deadline)
+            let rows = try roundTrip(all, until: deadline)
             return isOne ? rows : Array(rows.dropFirst().dropLast())
         } catch {
             if !isOne { rollBack() }
-            throw inStoreWords(error)
+            throw storeError(error)
         }
     }
 
     /// Does `steps` in one transaction of their own.
-    func write(_ steps: [Step], within limit: Duration? = nil) throws(LinkFailure) -> [Rows] {
+    func write(_ steps: [Step], within limit: Duration? = nil) throws(QueryFailure) -> [Rows] {
         let deadline = deadline(limit)
         try prepare(until: deadline)
         return try commit(steps, until: deadline)
     }
 
     /// Subscribes `listener` to notifications on `channel`, unless a pooler would lose them.
-    func listen(to channel: String, with listener: any NotificationListener) throws(LinkFailure) {
+    func listen(to channel: String, with listener: any NotificationListener) throws(QueryFailure) {
         let deadline = deadline()
         try prepare(until: deadline)
-        guard line.server?.isPooled == false, !line.pool.isListening else { return }
+        guard shared.server?.isPooled == false, !shared.pool.isListening else { return }
         let connection = try connection(until: deadline)
         defer { release() }
         do throws(PostgresError) {
             _ = try connection.run([.once("LISTEN \(channel)")], until: deadline)
         } catch { throw failure(error, isCommitSent: false) }
-        if let borrowed { line.pool.attach(listener, to: borrowed) }
+        if let borrowed { shared.pool.attach(listener, to: borrowed) }
     }
 
     // MARK: Connections
@@ -189,42 +189,42 @@ final class ServerLink {
         defer { release() }
         let connection = try borrow(until: deadline)
         // This reveals a connection that was silently lost, or that a pooler has redirected.
-        let mark = ifSuccessful {
-            try connection.run([ServerIdentity.markQuery], until: deadline)[0]
+        let fingerprint = ifSuccessful {
+            try connection.run([ServerIdentity.fingerprintQuery], until: deadline)[0]
         }?.first?.text(0)
-        if mark != line.server?.mark {
-            lose("the connection was lost")
+        if fingerprint != shared.server?.fingerprint {
+            dropConnection("the connection was lost")
             release()
             _ = try borrow(until: deadline)
         }
-        line.resume()
+        shared.resume()
     }
 
     /// Returns the connection of the open transaction, or borrows one from the pool.
-    private func connection(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
+    private func connection(until deadline: Connection.Deadline) throws(QueryFailure) -> Connection {
         if let borrowed { return borrowed.connection }
         do throws(StoreError) {
             let connection = try borrow(until: deadline)
-            try line.check(generation)
+            try shared.check(generation)
             return connection
         } catch {
             release()
-            throw .away(error)
+            throw .unavailable(error)
         }
     }
 
     private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
         let emergency = ContinuousClock.now + ConnectionPool.urgentWait
         do throws(StoreError) {
-            borrowed = try line.pool.borrow(priority, until: deadline) { () throws(StoreError) in
-                let connection = try line.connect(until: deadline)
+            borrowed = try shared.pool.borrow(priority, until: deadline) { () throws(StoreError) in
+                let connection = try shared.connect(until: deadline)
                 if priority != .urgent || .now < emergency {
-                    try line.requireRoomForOthers(beside: connection, until: deadline)
+                    try shared.requireSpareConnections(beside: connection, until: deadline)
                 }
                 return connection
             }
         } catch {
-            if case .unavailable(let reason) = error { line.sever(reason) }
+            if case .unavailable(let reason) = error { shared.suspend(reason) }
             throw error
         }
         guard let borrowed else {
@@ -236,35 +236,35 @@ final class ServerLink {
     private func release() {
         guard let entry = borrowed, !entry.connection.isInTransaction else { return }
         borrowed = nil
-        line.pool.giveBack(entry)
+        shared.pool.giveBack(entry)
     }
 
     // MARK: Failures
 
-    func inStoreWords(_ failure: LinkFailure) -> StoreError {
+    func storeError(_ failure: QueryFailure) -> StoreError {
         switch failure {
-        case .collision(let error): .unavailable("too many others at once: \(error.message)")
-        case .blocked(let error): .unavailable(holder() ?? error.message)
-        case .away(let error), .store(let error): error
+        case .conflict(let error): .unavailable("too many others at once: \(error.message)")
+        case .blocked(let error): .unavailable(describeLockHolder() ?? error.message)
+        case .unavailable(let error), .store(let error): error
         }
     }
 
-    private func failure(_ error: PostgresError, isCommitSent: Bool) -> LinkFailure {
-        if error.isCollision { return .collision(error) }
+    private func failure(_ error: PostgresError, isCommitSent: Bool) -> QueryFailure {
+        if error.isConflict { return .conflict(error) }
         if error.code == .lockNotAvailable { return .blocked(error) }
         let failure = StoreError(error, at: url, isCommitSent: isCommitSent)
-        if borrowed?.connection.isOpen != true || error.isOfAnotherServer { lose(error.message) }
-        if case .unknown = failure { line.setUnconfirmed(true) }
+        if borrowed?.connection.isOpen != true || error.indicatesServerChange { dropConnection(error.message) }
+        if case .unknown = failure { shared.setUnconfirmed(true) }
         return .store(failure)
     }
 
-    private func lose(_ reason: String) {
+    private func dropConnection(_ reason: String) {
         borrowed?.connection.close()
-        line.sever(reason)
+        shared.suspend(reason)
     }
 
     /// Describes the client with the oldest open transaction in this database.
-    private func holder() -> String? {
+    private func describeLockHolder() -> String? {
         let sql = """
             SELECT pid, application_name, coalesce(host(client_addr), 'this host'), state,
             floor(extract(epoch FROM clock_timestamp() - xact_start) * 1000)::int8
@@ -275,8 +275,8 @@ final class ServerLink {
             """
         guard
             let row = ifAvailable({
-                try round(
-                    [Step(sql, [.integer(settings.lockLimit.milliseconds)])],
+                try roundTrip(
+                    [Step(sql, [.integer(settings.lockTimeout.milliseconds)])],
                     until: deadline()
                 ).first?.first
             }),
@@ -295,7 +295,7 @@ extension Notice {
     ///
     /// Triggers or transaction ID age can cause other warnings. See `syncrep.c` of PostgreSQL 13 to
     /// 17.
-    fileprivate var isOfMissingStandby: Bool {
+    fileprivate var isMissingStandbyWarning: Bool {
         severity == "WARNING" && source == "SyncRepWaitForLSN"
     }
 }

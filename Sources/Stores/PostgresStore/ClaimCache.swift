@@ -11,8 +11,8 @@ internal import Vocabulary
 /// unchanged and the session is alive, which the write statements enforce. It must also win every
 /// item, because refusals are not verified. Jobs rarely move between nodes, so nearly every claim
 /// takes one round trip instead of two.
-struct JobMemory {
-    fileprivate struct Known {
+struct ClaimCache {
+    fileprivate struct CachedJob {
         let cursor: JobCursor
         let turn: Int64
     }
@@ -31,14 +31,14 @@ struct JobMemory {
     /// Tenants that had a quota when last seen.
     var limitedTenants: Set<String> = []
     private var generation = 0
-    private var jobs: [UID: Known] = [:]
+    private var jobs: [UID: CachedJob] = [:]
     private var sessions: [SessionID: SessionView] = [:]
     private var clock: (reading: Instant, at: ContinuousClock.Instant)?
     private var requestCount = 0
 
     /// Clears the cache if `generation` has changed, since after a connection loss the store may be
     /// a restored one that reuses `turn` values.
-    mutating func join(_ generation: Int) {
+    mutating func enterGeneration(_ generation: Int) {
         guard generation != self.generation else { return }
         self = Self()
         self.generation = generation
@@ -48,7 +48,7 @@ struct JobMemory {
         if jobs.count + cursors.count > Self.jobLimit { jobs = [:] }
         for cursor in cursors {
             guard let turn = slice.turns[cursor.uid] else { continue }
-            jobs[cursor.uid] = Known(cursor: cursor, turn: turn + 1)
+            jobs[cursor.uid] = CachedJob(cursor: cursor, turn: turn + 1)
         }
     }
 
@@ -57,7 +57,7 @@ struct JobMemory {
         sessions[session.id] = session
     }
 
-    mutating func read(_ clock: Instant) {
+    mutating func recordClock(_ clock: Instant) {
         self.clock = (clock, ContinuousClock.now)
     }
 
@@ -100,7 +100,7 @@ struct JobMemory {
     }
 }
 
-extension JobMemory.Known {
+extension ClaimCache.CachedJob {
     /// Whether a claim of the job's scheduled times depends only on the job's own row.
     fileprivate var isPlain: Bool {
         switch cursor.gate.overlap {
