@@ -114,7 +114,7 @@ extension Desk: CommandTerminal {
 }
 
 extension Desk: APITransport {
-    func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+    func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         if call.method != "GET" { await state.withLock { $0.interruption.take() }?() }
         return try await http.send(call)
     }
@@ -122,7 +122,7 @@ extension Desk: APITransport {
     func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(APITransportError) -> APIAnswer {
+    ) async throws(APITransportError) -> ClientResponse {
         try await http.stream(call, receive: receive)
     }
 }

@@ -179,7 +179,7 @@ import Vocabulary
                         let errors = await desk.rota("\(start) --\(option.name) \(time)").errors
                         let isRefused = errors.contains("--\(option.name) is")
                         #expect(isRefused == (time == "bogus"), "\(start) \(time): \(errors)")
-                        #expect(isRefused == errors.contains(TimeReader.advice))
+                        #expect(isRefused == errors.contains(TimeReader.examples))
                     }
                     count += 1
                 }

@@ -66,16 +66,16 @@ import Vocabulary
     }
 
     @Test func `are split by what a store writes of many small ones`() {
-        let parts = ApplySize.parts(of: (0..<5_000).map { job("j\($0)") })
+        let parts = ApplySize.batches(of: (0..<5_000).map { job("j\($0)") })
         #expect(parts.count == 4 && parts.joined().count == 5_000)
     }
 
     @Test func `are split by the jobs that their followers make a store write again`() {
         let leaders = (1...6).map { job("a\($0)", bytes: 200_000) }
         let followers = (1...6).map { job("z\($0)", after: "a\($0)") }
-        for part in ApplySize.parts(of: leaders + followers) {
+        for part in ApplySize.batches(of: leaders + followers) {
             let written = part.flatMap {
-                [$0.text("name")] + DeletionOrder.followed(by: SpecTree($0["spec"] ?? [:]))
+                [$0.text("name")] + DeletionOrder.dependencies(by: SpecTree($0["spec"] ?? [:]))
             }
             #expect(Set(written).count { $0.hasPrefix("a") } <= 2, "\(written)")
         }
@@ -84,7 +84,7 @@ import Vocabulary
     @Test func `are split though they are no jobs`() {
         let spec: Value = ["description": .string(String(repeating: "x", count: 300_000))]
         let calendars: [Value] = ["a", "b"].map { ["kind": "calendar", "name": $0, "spec": spec] }
-        #expect(ApplySize.parts(of: calendars) == calendars.map { [$0] })
+        #expect(ApplySize.batches(of: calendars) == calendars.map { [$0] })
     }
 
     @Test func `are too much by their number alone`() {
@@ -109,6 +109,6 @@ import Vocabulary
 @Suite struct `A job of a later release` {
     @Test func `follows a job though this release does not know the end that it wants`() {
         let spec: Value = ["shell": "true", "after": ["a": "postponed", "b": "failed"]]
-        #expect(DeletionOrder.followed(by: SpecTree(spec)) == ["a", "b"])
+        #expect(DeletionOrder.dependencies(by: SpecTree(spec)) == ["a", "b"])
     }
 }

@@ -15,7 +15,7 @@ import Testing
     private let retried = Canned.json(Canned.list(Canned.run("succeeded", id: second, attempt: 2)))
 
     /// Gives each route's answers in turn, the last one for ever.
-    private func master(_ answers: [String: [APIAnswer]]) -> FakeWorld {
+    private func master(_ answers: [String: [ClientResponse]]) -> FakeWorld {
         let always = [
             "POST /v1/jobs/etl/runs": [
                 Canned.json(#"{"trigger":7,"instant":"2026-11-20T11:55:00Z"}"#, status: 201)
@@ -39,7 +39,7 @@ import Testing
         await world.rota("job", "run", "etl", "--wait", "--timeout", "10m")
     }
 
-    private func step(_ state: String) -> APIAnswer {
+    private func step(_ state: String) -> ClientResponse {
         Canned.json(Canned.list(#"{"name":"etl","state":"\#(state)","run":null}"#))
     }
 
@@ -98,7 +98,7 @@ import Testing
     @Test func `a start that may still wait is not taken for cancelled`() async {
         let listed = Canned.list(#"{"id":7,"instant":"2026-11-20T11:55:00Z","attempt":1}"#)
         let cut = #"{"items":[{"id":6,"instant":"2026-11-20T11:00:00Z"}],"more":true}"#
-        let doubts: [[String: [APIAnswer]]] = [
+        let doubts: [[String: [ClientResponse]]] = [
             [Self.starts: [Canned.json(listed)]],
             [Self.starts: [Canned.json(cut)]],
             [Self.starts: [away]],

@@ -76,7 +76,7 @@ import Vocabulary
 
     @Test func `is restored without a word of the tenant that was missing before`() async {
         let headers = [(name: "rota-no-tenant", value: "shop")]
-        let begun = APIAnswer(status: 200, headers: headers, body: Array("{}".utf8))
+        let begun = ClientResponse(status: 200, headers: headers, body: Array("{}".utf8))
         let fake = FakeWorld(answer: { _ in begun })
         #expect(await fake.rota(line: "cluster restore \(path) --tenant shop") == .done)
         #expect(!fake.errors.contains("there is no tenant"))

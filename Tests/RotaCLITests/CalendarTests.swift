@@ -51,7 +51,7 @@ import Vocabulary
 
         """
 
-    private func fake(_ more: [String: APIAnswer] = [:]) -> FakeWorld {
+    private func fake(_ more: [String: ClientResponse] = [:]) -> FakeWorld {
         let workdays = Canned.json(Canned.calendar("cn-workdays"))
         let plan = """
             {"results":[{"kind":"calendar","name":"x","action":"create","diff":[]}]}

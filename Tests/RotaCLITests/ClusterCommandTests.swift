@@ -29,7 +29,7 @@ import Vocabulary
         """
     }
 
-    private static func cluster(_ members: [String]) -> APIAnswer {
+    private static func cluster(_ members: [String]) -> ClientResponse {
         Canned.json(
             """
             {"seen_by":"m1","cluster":"00f1e2d3c4b5a697","revision":"1.17","zone_data":"2026f",\
@@ -109,7 +109,7 @@ import Vocabulary
         )
     }
 
-    private static func keys(_ items: String...) -> APIAnswer {
+    private static func keys(_ items: String...) -> ClientResponse {
         Canned.json(
             """
             {"cluster":"00f1e2d3c4b5a697","version":3,"use":1,\

@@ -19,7 +19,7 @@ import Vocabulary
     private final class Master: Sendable {
         let jobs = Mutex<[String: Value]>([:])
 
-        func answer(_ call: APICall) -> APIAnswer {
+        func answer(_ call: APICall) -> ClientResponse {
             let body = (try? JSON.parse(call.body)) ?? .null
             let isDryRun = call.url.contains("dry_run")
             return jobs.withLock { jobs in

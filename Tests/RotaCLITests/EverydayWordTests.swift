@@ -33,7 +33,7 @@ import Vocabulary
         let now = try #require(Instant(rfc3339: "2027-01-04T10:00:00Z"))
         let reader = TimeReader(now: now, zone: "UTC", zones: ZoneCatalog { _ in nil })
         #expect(
-            reader.instant(text, looking: .forward)?.description
+            reader.parse(text, looking: .forward)?.description
                 == expected.map { "2027-01-\($0):00Z" }
         )
     }

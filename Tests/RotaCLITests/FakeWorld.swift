@@ -26,7 +26,7 @@ final class FakeWorld: Sendable {
         var users: Set = ["root", "games", "backup", "mail"]
     }
 
-    typealias Answer = @Sendable (APICall) throws(APITransportError) -> APIAnswer
+    typealias Answer = @Sendable (APICall) throws(APITransportError) -> ClientResponse
 
     let state = Mutex(State())
     let environment: [String: String]
@@ -207,7 +207,7 @@ extension FakeWorld: CommandClock {
 }
 
 extension FakeWorld: APITransport {
-    func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+    func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         record(call)
         return try answer(call)
     }
@@ -215,7 +215,7 @@ extension FakeWorld: APITransport {
     func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(APITransportError) -> APIAnswer {
+    ) async throws(APITransportError) -> ClientResponse {
         record(call)
         let answer = try answer(call)
         for chunk in chunks(call) {
@@ -245,10 +245,10 @@ extension FakeWorld: APITransport {
 
 /// Canned answers of a master.
 enum Canned {
-    static func json(_ text: String, status: Int = 200, revision: String? = nil) -> APIAnswer {
+    static func json(_ text: String, status: Int = 200, revision: String? = nil) -> ClientResponse {
         var headers = [(name: "Content-Type", value: "application/json")]
         if let revision { headers.append((name: "rota-revision", value: revision)) }
-        return APIAnswer(status: status, headers: headers, body: Array(text.utf8))
+        return ClientResponse(status: status, headers: headers, body: Array(text.utf8))
     }
 
     static func problem(
@@ -257,7 +257,7 @@ enum Canned {
         detail: String = "",
         hint: String = ""
     )
-        -> APIAnswer
+        -> ClientResponse
     {
         json(
             """
@@ -271,7 +271,7 @@ enum Canned {
     static let missing = problem(404, "There is no such thing")
 
     /// Answers by `METHOD /path?query`, the longest route that the call begins with.
-    static func routes(_ routes: [String: APIAnswer]) -> FakeWorld.Answer {
+    static func routes(_ routes: [String: ClientResponse]) -> FakeWorld.Answer {
         { call throws(APITransportError) in
             let path = call.url.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" }
             let request = "\(call.method) \(path)"

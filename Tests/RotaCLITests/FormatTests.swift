@@ -57,7 +57,7 @@ import Vocabulary
             """
     }
 
-    private static let routes: [String: APIAnswer] = [
+    private static let routes: [String: ClientResponse] = [
         "GET /v1/cluster": Canned.json(
             #"{"revision":"1.17","nodes":{"alive":1},"jobs":2,"running":0,"attention":[]}"#
         ),

@@ -27,7 +27,7 @@ import Vocabulary
 
         func refuseEdits(_ refuses: Bool) { job.withLock { $0.refuses = refuses } }
 
-        func answer(_ call: APICall) -> APIAnswer {
+        func answer(_ call: APICall) -> ClientResponse {
             let job = job.withLock { $0 }
             if call.method == "PUT", job.refuses { return Canned.problem(412, "It was changed") }
             return Canned.json(

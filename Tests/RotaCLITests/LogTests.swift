@@ -12,17 +12,17 @@ import Vocabulary
     private final class Trouble: Sendable {
         private let number = Mutex(0)
         let calls: Range<Int>
-        let failure: @Sendable () throws(APITransportError) -> APIAnswer
+        let failure: @Sendable () throws(APITransportError) -> ClientResponse
 
         init(
             calls: Range<Int>,
-            _ failure: @escaping @Sendable () throws(APITransportError) -> APIAnswer
+            _ failure: @escaping @Sendable () throws(APITransportError) -> ClientResponse
         ) {
             self.calls = calls
             self.failure = failure
         }
 
-        func answer(_ good: APIAnswer) throws(APITransportError) -> APIAnswer {
+        func answer(_ good: ClientResponse) throws(APITransportError) -> ClientResponse {
             let number = number.withLock { number in
                 defer { number += 1 }
                 return number
@@ -145,7 +145,7 @@ import Vocabulary
                 )
             })
         }
-        let refusal: @Sendable () throws(APITransportError) -> APIAnswer = {
+        let refusal: @Sendable () throws(APITransportError) -> ClientResponse = {
             () throws(APITransportError) in throw .unreachable("refused")
         }
         let short = waiting(Trouble(calls: 0..<3, refusal))

@@ -10,7 +10,7 @@ import Testing
             answer: { call in
                 guard call.headers.contains(where: { $0 == ("Rota-New-Tenant", "refuse") }) else {
                     let body = Array(#"{"name": "ada", "link": "http://m1/welcome"}"#.utf8)
-                    return APIAnswer(
+                    return ClientResponse(
                         status: 201,
                         headers: [("rota-new-tenant", "shpo")],
                         body: body

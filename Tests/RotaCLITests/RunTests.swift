@@ -11,7 +11,7 @@ import Vocabulary
 
     /// Answers a route's list one after the other, the last one for ever.
     private func script(
-        _ routes: [String: [APIAnswer]],
+        _ routes: [String: [ClientResponse]],
         chunks: [[String]] = []
     ) -> FakeWorld {
         let counts = Mutex<[String: Int]>([:])
@@ -148,7 +148,7 @@ import Vocabulary
         let refusal = #"{"status":400,"detail":"There is no parameter `limit` here."}"#
         let fake = FakeWorld(
             answer: Canned.routes([
-                "DELETE /v1/jobs/etl/triggers?limit": APIAnswer(
+                "DELETE /v1/jobs/etl/triggers?limit": ClientResponse(
                     status: 400,
                     body: Array(refusal.utf8)
                 ),
@@ -241,7 +241,7 @@ import Vocabulary
     }
 
     @Test func `logs are read page by page, from a run or a job's newest`() async throws {
-        func page(_ from: Int, _ next: Int) -> APIAnswer {
+        func page(_ from: Int, _ next: Int) -> ClientResponse {
             var text = ""
             for number in from..<next {
                 let stream = number % 3 == 0 ? "err" : "out"

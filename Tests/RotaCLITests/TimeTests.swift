@@ -18,7 +18,7 @@ import Vocabulary
             zones: ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
         )
         let start = start.flatMap { Instant(rfc3339: $0) }
-        return reader.instant(text, looking: direction, from: start)?.description
+        return reader.parse(text, looking: direction, from: start)?.description
     }
 
     /// In Berlin it is half past midnight on the 21st.

@@ -12,7 +12,7 @@ import Vocabulary
     private static let everybody: Set<Terminal.Stream> = [.input, .output, .errors]
 
     private func fake(
-        _ routes: [String: APIAnswer],
+        _ routes: [String: ClientResponse],
         terminals: Set<Terminal.Stream> = [],
         input: String = "",
         environment: [String: String] = [:],
@@ -181,8 +181,8 @@ import Vocabulary
                 detail: "Hour 25."
             ),
             "GET /v1/jobs/e": Canned.problem(503, "The store is away"),
-            "GET /v1/jobs/f": APIAnswer(status: 500, body: Array("<html>".utf8)),
-            "GET /v1/jobs/g": APIAnswer(status: 200, body: Array("<html>".utf8)),
+            "GET /v1/jobs/f": ClientResponse(status: 500, body: Array("<html>".utf8)),
+            "GET /v1/jobs/g": ClientResponse(status: 200, body: Array("<html>".utf8)),
             "GET /v1/jobs/h": Canned.json(
                 ##"{"title":"No","errors":[{"pointer":"#/spec/schedule","detail":"bad"}]}"##,
                 status: 422

@@ -58,7 +58,7 @@ package enum RotaProgram {
             world.terminal.write(JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8, to: .output)
             return .done
         case "__complete":
-            await CompletionAnswer.print(invocation.arguments("WORD"), in: world)
+            await CompletionResponder.print(invocation.arguments("WORD"), in: world)
             return .done
         case _:
             break
@@ -73,17 +73,17 @@ package enum RotaProgram {
             guard let action = Commands.all[path] else {
                 throw Failure(.failed, "rota \(path) does nothing")
             }
-            if let fault = RotaTable.table.command(at: invocation.path)?.optionConflict(
+            if let conflict = RotaTable.table.command(at: invocation.path)?.optionConflict(
                 in: invocation
             ) {
-                throw .usage(fault)
+                throw .usage(conflict)
             }
             let session = try Session(invocation, world: world)
             // A missing tenant explains both an empty list and a failure, so report it either way.
-            defer { session.api.missingTenantNote.map(session.note) }
+            defer { session.api.missingTenantNote.map(session.printNote) }
             do throws(Failure) {
-                let code = try await action(session.understandingNames())
-                if code == .done { noteUnreadOptions(session) }
+                let code = try await action(session.resolvingNames())
+                if code == .done { warnOfUnusedOptions(session) }
                 return code
             } catch {
                 throw await session.suggesting(on: error).inTenant(
@@ -101,10 +101,10 @@ package enum RotaProgram {
     }
 
     /// Reports the options that the command never read, and that therefore had no effect.
-    private static func noteUnreadOptions(_ session: Session) {
+    private static func warnOfUnusedOptions(_ session: Session) {
         let general = (GlobalOption.all + [RotaTable.confirmed]).map(\.name)
         for name in session.invocation.unreadOptions where !general.contains(name) {
-            session.note("note: --\(name) has had no effect here")
+            session.printNote("note: --\(name) has had no effect here")
         }
     }
 

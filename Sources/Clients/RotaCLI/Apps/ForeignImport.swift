@@ -26,15 +26,15 @@ enum ForeignImport {
         let format = session.settings.format
         let report = ImportReport(plan: plan, isPlan: isPlan, styler: session.settings.styler)
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
-            session.print(report.text(withTaken: true))
+            session.print(report.text(showsAllFields: true))
         } else {
             // Keep stdout to manifests that can be applied, but still report what they omit.
-            session.world.terminal.write(Array(report.text(withTaken: false).utf8), to: .errors)
+            session.world.terminal.write(Array(report.text(showsAllFields: false).utf8), to: .errors)
         }
         var code = ExitCode.done
         if isPlan {
             session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? "")
-            session.notePreviews(ofPlanned: manifests)
+            session.printPreviews(ofPlanned: manifests)
         } else {
             let account = ["jobs": Value.array(plan.jobs.map(\.report))]
             if manifests.isEmpty {
@@ -72,13 +72,13 @@ enum ForeignImport {
         for job in try await session.api.list(Endpoints.jobs(query: query)) {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
-        for place in jobs.indices {
-            target.checkConflicts(&jobs[place], of: kind, overwrites: given.has(RotaTable.confirmed))
+        for index in jobs.indices {
+            target.checkConflicts(&jobs[index], of: kind, overwrites: given.has(RotaTable.confirmed))
         }
         jobs.refuseOrphans()
-        try await consultCluster(about: &jobs, session)
-        for place in jobs.indices { target.checkPause(of: &jobs[place]) }
-        await NodeNotice.tell(try SpecDocument.selector(given), session)
+        try await checkByDryRun(about: &jobs, session)
+        for index in jobs.indices { target.checkPause(of: &jobs[index]) }
+        await NodeNotice.warnIfUnknown(try SpecDocument.selector(given), session)
     }
 
     private static func kind(_ session: Session) -> ImportKind {
@@ -89,37 +89,37 @@ enum ForeignImport {
     ///
     /// Also omits the pause from each job that already exists with the same task on the same nodes.
     /// Such a job is either still paused or was resumed by a user, and must keep that state.
-    private static func consultCluster(
+    private static func checkByDryRun(
         about jobs: inout [ImportedJob],
         _ session: Session
     ) async throws(Failure) {
-        var spared = jobs
-        for place in spared.indices { spared[place].accepted = Set(Difference.allCases) }
-        var taken: [Value] = []
+        var unpaused = jobs
+        for index in unpaused.indices { unpaused[index].accepted = Set(Difference.allCases) }
+        var acceptedItems: [Value] = []
         var known: Set<String> = []
         var batches = [jobs.parentsFirst.filter { jobs[$0].refusal == nil }[...]]
         if let refusal = ApplySize.refusal(of: batches[0].map { jobs[$0].manifest }) {
             throw refusal
         }
         while let batch = batches.popLast(), let first = batch.first {
-            let items = taken + batch.map { spared[$0].manifest }
+            let items = acceptedItems + batch.map { unpaused[$0].manifest }
             do throws(Failure) {
                 let plan = try await ManifestCommands.dryRun(items, session)
                 known = Set(plan.results.filter(\.keepsTask).map(\.name))
-                taken = items
+                acceptedItems = items
             } catch {
                 guard error.isAboutManifests else { throw error }
                 if batch.count > 1 {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
                     jobs[first].fields["cluster"] = .refused(
-                        error.faults.first?.detail ?? (error.why.isEmpty ? error.what : error.why)
+                        error.errors.first?.detail ?? (error.why.isEmpty ? error.what : error.why)
                     )
                 }
             }
         }
-        for place in jobs.indices where known.contains(jobs[place].name) {
-            jobs[place] = spared[place]
+        for index in jobs.indices where known.contains(jobs[index].name) {
+            jobs[index] = unpaused[index]
         }
     }
 
@@ -144,7 +144,7 @@ enum ForeignImport {
             let text = try bytes.map { try SavedText.read($0) }
             plan = try kind.plan(
                 of: text,
-                at: whole(path),
+                at: absolutePath(path),
                 among: files,
                 options,
                 zones: session.zones
@@ -157,7 +157,7 @@ enum ForeignImport {
             throw Failure(
                 .failed,
                 "\(shown) has no job of \(kind.rawValue)",
-                why: ImportReport.sentence(passingOver: plan.skipped),
+                why: ImportReport.sentence(skipping: plan.skipped),
                 next: "rota help job import \(kind.rawValue)"
             )
         }
@@ -165,7 +165,7 @@ enum ForeignImport {
     }
 
     /// Makes `path` absolute so systemd's folders can be recognized; unit symlinks stay unresolved.
-    private static func whole(_ path: String) -> String {
+    private static func absolutePath(_ path: String) -> String {
         let name = path.hasSuffix(".timer") ? path.split(separator: "/").last ?? "" : ""
         let folder = String(path.dropLast(name.count))
         // A user's unit folder is often a symlink whose target does not identify the user.
@@ -194,7 +194,7 @@ enum ForeignImport {
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
             options.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
-            session.note(
+            session.printNote(
                 "Times are taken in \(options.zone ?? "UTC") by default; --tz says otherwise."
             )
         }
@@ -227,8 +227,8 @@ extension Failure {
     /// Whether the manifests caused the failure, so that a subset of them might be accepted.
     fileprivate var isAboutManifests: Bool {
         newTenant == nil
-            && (!faults.isEmpty || [400, 404, 409, 422].contains(answer?.count("status"))
-                || answer?.text("type").hasSuffix(Problem.Kind.quota.rawValue) == true)
+            && (!errors.isEmpty || [400, 404, 409, 422].contains(response?.count("status"))
+                || response?.text("type").hasSuffix(Problem.Kind.quota.rawValue) == true)
     }
 }
 

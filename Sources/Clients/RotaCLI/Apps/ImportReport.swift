@@ -10,72 +10,73 @@ struct ImportReport {
     let isPlan: Bool
     let styler: Styler
 
-    /// Returns a sentence that lists the skipped `things`, or an empty string if there are none.
-    static func sentence(passingOver things: [String]) -> String {
-        things.isEmpty ? "" : "Passed over: \(things.map(\.plain).listed(atMost: 10))."
+    /// Returns a sentence that lists the skipped `items`, or an empty string if there are none.
+    static func sentence(skipping items: [String]) -> String {
+        items.isEmpty ? "" : "Passed over: \(items.map(\.plain).listed(atMost: 10))."
     }
 
-    /// Returns the report; `withTaken` adds the fields that need no attention, for human readers.
-    func text(withTaken: Bool) -> String {
+    /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
+    /// readers.
+    func text(showsAllFields: Bool) -> String {
         func rank(_ job: ImportedJob) -> Int {
             job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0
         }
-        let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap { lines(of: $0, withTaken) }
-        guard !jobs.isEmpty || !users.isEmpty else { return "" }
+        let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap { lines(of: $0, showsAllFields) }
+        guard !jobs.isEmpty || !usersHint.isEmpty else { return "" }
         let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
         let end = [
-            Self.sentence(passingOver: plan.skipped), users, pauses,
-            isPlan && withTaken ? hint : "", count,
+            Self.sentence(skipping: plan.skipped), usersHint, pausesHint,
+            isPlan && showsAllFields ? hint : "", totals,
         ]
         return (jobs + end.filter { !$0.isEmpty }).map { $0 + "\n" }.joined()
     }
 
-    private var taken: [ImportedJob] { plan.jobs.filter { $0.refusal == nil } }
+    private var importable: [ImportedJob] { plan.jobs.filter { $0.refusal == nil } }
 
-    private var users: String {
-        let names = Set(taken.compactMap { $0.spec.text(at: "shell.user") }).sorted()
+    private var usersHint: String {
+        let names = Set(importable.compactMap { $0.spec.text(at: "shell.user") }).sorted()
         guard !names.isEmpty else { return "" }
         return "The host rule of their nodes needs the line: user " + names.joined(separator: " ")
     }
 
-    private var pauses: String {
-        let kinds = Difference.allCases.filter(Set(taken.flatMap(\.unaccepted)).contains)
+    private var pausesHint: String {
+        let kinds = Difference.allCases.filter(Set(importable.flatMap(\.unaccepted)).contains)
         guard !kinds.isEmpty else { return "" }
         let flags = kinds.map { " --accept " + $0.rawValue }.joined()
         return "Changed jobs arrive paused. Read the changes, then: rota job resume JOB"
             + (isPlan ? "; or add" + flags : "")
     }
 
-    private var count: String {
-        let taken = taken
-        let changed = taken.filter { !$0.differences.isEmpty }
+    private var totals: String {
+        let importable = importable
+        let changed = importable.filter { !$0.differences.isEmpty }
         let start =
-            "\(taken.count.counted("job")) to import, \(plan.jobs.count - taken.count) refused"
+            "\(importable.count.counted("job")) to import, \(plan.jobs.count - importable.count) refused"
         guard !changed.isEmpty else { return start + "; no changes." }
         let changes = changed.flatMap(\.differences).count.counted("change")
         let paused = changed.count { !$0.unaccepted.isEmpty }
         return "\(start); \(changes) in \(changed.count.counted("job")), \(paused) paused for them."
     }
 
-    private func lines(of job: ImportedJob, _ withTaken: Bool) -> [String] {
+    private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
         let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
             switch fate {
             case .refused(let why): (0, path.plain, styler.apply(.bad, "refused: ") + why.plain)
             case .changed(let kind, let how):
                 (1, path.plain, styler.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
             case .ignored(let why): (2, path.plain, "no effect: " + why.plain)
-            case .imported(let target): withTaken ? (3, path.plain, "→ " + target.plain) : nil
+            case .imported(let target): showsAllFields ? (3, path.plain, "→ " + target.plain) : nil
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }
-        return [head(of: job)]
-            + fields.map { _, path, words in
+        return [heading(of: job)]
+            + fields.map { _, path, detail in
                 let gap = String(repeating: " ", count: max(0, min(40, longest) - path.count))
-                return "    \(path)\(gap)  \(words)"
+                return "    \(path)\(gap)  \(detail)"
             }
     }
 
-    private func head(of job: ImportedJob) -> String {
+    private func heading(of job: ImportedJob) -> String {
         guard job.refusal == nil else { return styler.apply(.bad, "✕") + " \(job.title.plain)" }
         let sign = job.differences.isEmpty ? styler.apply(.good, "+") : styler.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")

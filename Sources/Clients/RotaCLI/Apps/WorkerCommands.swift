@@ -23,17 +23,17 @@ enum WorkerCommands {
         try session.list(
             workers,
             as: { "worker/\($0.name)" },
-            orSay: "No worker is there. Make a token: rota token create --role worker --app APP",
+            ifEmpty: "No worker is there. Make a token: rota token create --role worker --app APP",
             columns: columns
         )
         for app in Set(workers.filter(\.isAppPaused).map(\.app.plain)).sorted() {
-            session.note("The app \(app) is paused. To end that: rota worker resume \(app)")
+            session.printNote("The app \(app) is paused. To end that: rota worker resume \(app)")
         }
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.word(worker)
+        let name = session.invocation.value(worker)
         let workers = try await session.api.list(Endpoints.workers())
         guard let found = workers.first(where: { $0.name == name }) else {
             throw Noun.worker.missing(name)
@@ -52,7 +52,7 @@ enum WorkerCommands {
         let name = session.invocation.argument("APP") ?? ""
         let verb = session.invocation.path[1]
         let endpoint = verb == "pause" ? Endpoints.pauseApp : Endpoints.resumeApp
-        let app = try await session.api.change(endpoint(name)).answer
+        let app = try await session.api.change(endpoint(name)).response
         session.report(
             "app/\(name) \(verb)d: \(app.jobs.count.counted("job"))",
             revision: nil,
@@ -67,7 +67,7 @@ enum WorkerCommands {
         let name = session.invocation.argument("HOST") ?? ""
         let drains = session.invocation.path[1] == "drain"
         let endpoint = drains ? Endpoints.drainWorkers : Endpoints.undrainWorkers
-        let host = try await session.api.change(endpoint(name)).answer
+        let host = try await session.api.change(endpoint(name)).response
         let runs = host.workers.flatMap { $0.runs ?? [] }.count
         session.report(
             drains ? "\(name) takes no more runs; \(runs) under way" : "\(name) takes runs again",

@@ -10,19 +10,19 @@ struct BackupSummary {
     /// The kinds of object that tenants have.
     private static let kinds = ObjectKind.allCases.filter { $0.owner != .cluster }
     /// The kinds of history that a backup contains.
-    private static let past = ["run", "log"]
+    private static let historyKinds = ["run", "log"]
     /// How many missing logs machine and human output list; the backup file lists all of them.
     private static let (namedLimit, shownLimit) = (1_000, 3)
 
-    private var mark = BackupMarkView()
+    private var marker = BackupMarkView()
     private var counts: [String: Int] = [:]
     private var missing: [Encoded<BackupContents.MissingLog>] = []
 
-    var id: String { mark.id }
-    var made: Instant { mark.created }
+    var id: String { marker.id }
+    var createdAt: Instant { marker.created }
 
     mutating func add(_ page: BackupPage) {
-        if let named = page.head.identity { mark = BackupMarkView(lenient: named) }
+        if let named = page.head.identity { marker = BackupMarkView(lenient: named) }
         counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
         missing += (page.contents.missing ?? []).prefix(Self.namedLimit - missing.count)
     }
@@ -30,14 +30,14 @@ struct BackupSummary {
     /// The counts, as in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
     ///
     /// Kinds that belong to a tenant's setup are omitted when their count is zero.
-    var words: String {
+    var countsText: String {
         let objects = Self.kinds.filter { $0.owner != .tenantSupporting || count(of: $0) > 0 }
             .map { kind in
                 let count = count(of: kind)
                 return "\(count) \(count == 1 ? kind.rawValue : kind.plural)"
             }
         let timers = counts["timers"].map { [$0.counted("timer")] } ?? []
-        let held = objects + timers + Self.past.map { counts[$0 + "s", default: 0].counted($0) }
+        let held = objects + timers + Self.historyKinds.map { counts[$0 + "s", default: 0].counted($0) }
         let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
         return held.joined(separator: ", ") + (expired ?? "")
     }
@@ -60,7 +60,7 @@ struct BackupSummary {
     }
 
     /// A note on restoring encrypted values; `nil` if no object in the backup can have any.
-    var noteOnSealedValues: String? {
+    var noteOnEncryptedValues: String? {
         let kinds = ManifestKind.allCases.filter {
             $0.hasEncryptedValues && count(of: $0.objectKind) > 0
         }
@@ -74,11 +74,11 @@ struct BackupSummary {
     /// Returns the fields of the machine-readable summary.
     func members(file: String) -> [String: Value] {
         var members: [String: Value] = [
-            "file": .string(file), "id": .string(id), "made": .of(made),
+            "file": .string(file), "id": .string(id), "made": .of(createdAt),
             "missing": .array(missing.map(\.value)),
         ]
         for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
-        for name in Self.past.map({ $0 + "s" }) + [
+        for name in Self.historyKinds.map({ $0 + "s" }) + [
             "timers", "skips", "logs_expired", "logs_missing",
         ] {
             members[name] = .integer(Int64(counts[name, default: 0]))

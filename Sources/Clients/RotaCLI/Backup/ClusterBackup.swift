@@ -9,7 +9,7 @@ internal import Vocabulary
 enum ClusterBackup {
     /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4
-    private static let pause = Duration.seconds(1)
+    private static let retryDelay = Duration.seconds(1)
     /// The maximum number of oversized objects that an error lists.
     private static let namedLimit = 20
 
@@ -19,12 +19,12 @@ enum ClusterBackup {
         if FileStore.exists(path) { try session.confirm("Replace \(path) by a new backup") }
         let summary = try await fetch(into: path, session)
         session.report(
-            "\(path) holds \(summary.words)",
+            "\(path) holds \(summary.countsText)",
             revision: nil,
             object: .object(summary.members(file: path)),
             as: ["backup/\(summary.id)"]
         )
-        if let note = summary.noteOnSealedValues { session.note(note) }
+        if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning {
             session.warn(warning + "\n  Try: rota node list, and back up again when all are alive")
         }
@@ -41,20 +41,20 @@ enum ClusterBackup {
         var cursor: String?
         repeat {
             let question = Endpoints.backup(query: BackupQuery { $0.cursor = cursor ?? "" })
-            let answer = try await persisting(session) { () async throws(Failure) in
+            let response = try await retrying(session) { () async throws(Failure) in
                 try await session.api.get(question).content
             }
-            guard answer.page.value != .null, answer.next != cursor else {
+            guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
                     .failed,
                     "The master answered no page of a backup",
                     next: "rota context show"
                 )
             }
-            try file.add(answer.page.value)
-            summary.add(answer.page.content)
-            session.showProgress("Backing up: \(summary.words)")
-            cursor = answer.next
+            try file.add(response.page.value)
+            summary.add(response.page.content)
+            session.showProgress("Backing up: \(summary.countsText)")
+            cursor = response.next
         } while cursor != nil
         try file.finish()
         return summary
@@ -75,14 +75,14 @@ enum ClusterBackup {
         members["taken"] = .of(taken)
         members["rev"] = .string(revision)
         session.report(
-            "restored \(summary.words)",
+            "restored \(summary.countsText)",
             revision: revision,
             object: .object(members),
             as: ["backup/\(summary.id)"]
         )
-        session.note("What was due since \(summary.made) is skipped. Next: rota status")
-        if let note = summary.noteOnTimers { session.note(note) }
-        if let note = summary.noteOnSealedValues { session.note(note) }
+        session.printNote("What was due since \(summary.createdAt) is skipped. Next: rota status")
+        if let note = summary.noteOnTimers { session.printNote(note) }
+        if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
             session.warn("\(name.plain) is not restored: this cluster has its own of that name.")
@@ -96,18 +96,18 @@ enum ClusterBackup {
         var names: [String] = []
         var hint = ""
         for offset in file.largeOffsets {
-            let answer: OversizeView
+            let response: OversizeView
             do throws(Failure) {
                 let page = try file.page(at: offset)
-                answer = try await post(Endpoints.checkRestore(Nothing(), passingOn: page), session)
+                response = try await post(Endpoints.checkRestore(Nothing(), passingOn: page), session)
             } catch {
                 // A master of release 0.2.0 cannot check.
                 guard error.code == .notFound else { throw error }
                 return
             }
-            for piece in answer.pieces {
+            for piece in response.pieces {
                 names.append("\(piece.name) (\(piece.bytes) bytes)")
-                hint = answer.hint
+                hint = response.hint
             }
         }
         guard !names.isEmpty else { return }
@@ -162,13 +162,13 @@ enum ClusterBackup {
         _ question: EndpointRequest<Answer>,
         _ session: Session
     ) async throws(Failure) -> Answer {
-        try await persisting(session) { () async throws(Failure) in
-            try await session.api.change(question).answer.content
+        try await retrying(session) { () async throws(Failure) in
+            try await session.api.change(question).response.content
         }
     }
 
     /// Retries `request`, so that a brief outage does not abort a long backup or restore.
-    private static func persisting<Answer>(
+    private static func retrying<Answer>(
         _ session: Session,
         _ request: () async throws(Failure) -> Answer
     ) async throws(Failure) -> Answer {
@@ -176,7 +176,7 @@ enum ClusterBackup {
             do throws(Failure) { return try await request() } catch {
                 guard error.code == .unreachable else { throw error }
             }
-            await session.world.clock.wait(pause)
+            await session.world.clock.wait(retryDelay)
         }
         return try await request()
     }

@@ -28,23 +28,23 @@ enum CalendarImport {
         }
         let file = given.argument("FILE") ?? ""
         let source = try read(file, session)
-        let sorting = try sort(source, given, today: session.today)
-        for text in sorting.unmatched { session.note("note: no event has the text \(text.quoted)") }
-        guard !sorting.isEmpty else {
+        let classifier = try classify(source, given, today: session.today)
+        for text in classifier.unmatched { session.printNote("note: no event has the text \(text.quoted)") }
+        guard !classifier.isEmpty else {
             throw Failure(
                 .failed,
                 "\(file.plain) has no events that last whole days",
                 why: "\(source.timedEventCount) have a time of day."
             )
         }
-        let present = try await current(name, session)
-        if !sorting.categoryCounts.isEmpty {
-            session.note("note: these days are \(sorting.categoryCounts.joined(separator: ", "))")
-            session.note("      --exclude-matching takes out those with a text only")
+        let existing = try await current(name, session)
+        if !classifier.categoryCounts.isEmpty {
+            session.printNote("note: these days are \(classifier.categoryCounts.joined(separator: ", "))")
+            session.printNote("      --exclude-matching takes out those with a text only")
         }
-        let days = sorting.days(besides: present.entries(\.periods).count)
+        let days = classifier.days(besides: existing.entries(\.periods).count)
         if let last = days.lastYear {
-            session.note(
+            session.printNote(
                 "note: days that move from year to year are listed up to \(last); import the file "
                     + "again before then"
             )
@@ -53,23 +53,23 @@ enum CalendarImport {
         let periods = DayCalendar.name(of: \.periods)
         let weekdays = DayCalendar.name(of: \.weekdays)
         var spec: [String: Value] = [:]
-        spec[description] = present.value[description] ?? source.name.map { .string($0) }
-        spec[periods] = present.value[periods]
+        spec[description] = existing.value[description] ?? source.name.map { .string($0) }
+        spec[periods] = existing.value[periods]
         spec[weekdays] =
-            given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : present.value[weekdays]
+            given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : existing.value[weekdays]
         spec.merge(days.members) { $1 }
         let calendar = Manifest(.object(.calendar), name: name, spec: .object(spec))
         return try await ManifestCommands.apply([calendar.encoded], session)
     }
 
-    private static func sort(
+    private static func classify(
         _ source: ICalendar,
         _ given: Invocation,
         today: CivilDate
     ) throws(Failure) -> EventClassifier {
         let (texts, daysOff) = (given.texts("include-matching"), given.texts("exclude-matching"))
-        let standard = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
-        let isWorkCalendar = given.text("as") ?? standard == "exclude"
+        let defaultMode = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
+        let isWorkCalendar = given.text("as") ?? defaultMode == "exclude"
         guard daysOff.isEmpty || isWorkCalendar else {
             throw .usage("--exclude-matching takes days out. Add --workweek or --as exclude")
         }
@@ -90,9 +90,9 @@ enum CalendarImport {
         } catch {
             throw Failure(.failed, "\(file.plain) cannot be read", why: error.description.plain)
         }
-        for note in source.notes.prefix(shownNotes) { session.note("note: \(note)".plain) }
+        for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".plain) }
         let further = source.notes.count + source.furtherNoteCount - shownNotes
-        if further > 0 { session.note("and \(further.counted("note")) more") }
+        if further > 0 { session.printNote("and \(further.counted("note")) more") }
         return source
     }
 

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-extension CalendarSpec: CommandedSpec {
+extension CalendarSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "Days on which jobs may be due"
         noun.example = ("workdays", ["weekdays=mon,tue,wed,thu,fri"])

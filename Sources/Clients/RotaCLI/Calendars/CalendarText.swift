@@ -76,21 +76,21 @@ struct YearPage {
             (styler.apply(.bold, title), title.count), (styler.apply(.dim, heading), heading.count),
         ]
         guard let first = CivilDate(year: year, month: month, day: 1) else { return lines }
-        var place = (first.weekday + 6) % 7
-        var line = String(repeating: "   ", count: place)
+        var column = (first.weekday + 6) % 7
+        var line = String(repeating: "   ", count: column)
         for day in 1...31 {
             guard let date = CivilDate(year: year, month: month, day: day) else { break }
             line +=
                 days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : styler.apply(.dim, " ·")
-            place += 1
-            if place == 7 {
+            column += 1
+            if column == 7 {
                 lines.append((line, Self.monthWidth))
-                (line, place) = ("", 0)
+                (line, column) = ("", 0)
             } else {
                 line += " "
             }
         }
-        if place > 0 { lines.append((line, place * 3)) }
+        if column > 0 { lines.append((line, column * 3)) }
         return lines
     }
 }

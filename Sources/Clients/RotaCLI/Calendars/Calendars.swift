@@ -54,10 +54,10 @@ enum Calendars {
             zone: session.times.zone,
             zones: session.zones
         )
-        guard let instant = reader.instant(text, looking: .forward) else {
+        guard let time = reader.parse(text, looking: .forward) else {
             throw .usage("DATE is \(text.quoted). Write a day such as 2026-02-17")
         }
-        return reader.date(at: instant)
+        return reader.date(at: time)
     }
 
     private static func find(_ session: Session) async throws(Failure) -> Encoded<CalendarView> {

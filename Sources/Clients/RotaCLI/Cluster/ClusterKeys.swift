@@ -7,8 +7,8 @@ internal import Vocabulary
 /// The `cluster key` commands, each of which prints the next step.
 enum ClusterKeys {
     /// The number of polls for a new key before reporting which members still lack it.
-    private static let patience = 40
-    private static let pause = Duration.milliseconds(250)
+    private static let pollLimit = 40
+    private static let pollInterval = Duration.milliseconds(250)
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let ring = try await session.api.get(Endpoints.keys())
@@ -24,7 +24,7 @@ enum ClusterKeys {
         ])
         table.rows = keys.map { row($0, session) }
         session.print(table)
-        if let next = nextStep(keys) { session.note("Next: \(next)") }
+        if let next = nextStep(keys) { session.printNote("Next: \(next)") }
         return .done
     }
 
@@ -62,20 +62,20 @@ enum ClusterKeys {
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
         var body = KeyRequest()
         body.excluded = session.invocation.texts("forget").map { NodeName($0) }
-        let key = try await session.api.change(Endpoints.addKey(body: body)).answer
+        let key = try await session.api.change(Endpoints.addKey(body: body)).response
         let id = key.head.id
-        let lacking = try await waited(for: id, session)
-        let made = key.isNew ? "is made" : "waits already"
+        let lacking = try await waitForKey(for: id, session)
+        let outcome = key.isNew ? "is made" : "waits already"
         session.report(
-            "key/\(id) \(made): \(key.head.fingerprint)",
+            "key/\(id) \(outcome): \(key.head.fingerprint)",
             revision: nil,
             object: key.value,
             as: ["key/\(id)"]
         )
         if lacking.isEmpty {
-            session.note("Every member has it. Next: rota cluster key use \(id)")
+            session.printNote("Every member has it. Next: rota cluster key use \(id)")
         } else {
-            session.note(
+            session.printNote(
                 "Not yet on \(lacking.joined(separator: ", ")). Next: rota cluster key list"
             )
         }
@@ -83,13 +83,13 @@ enum ClusterKeys {
     }
 
     /// Waits for the key to propagate, and returns the members that still lack it.
-    private static func waited(
+    private static func waitForKey(
         for id: Int,
         _ session: Session
     ) async throws(Failure) -> [String] {
         var lacking: [String] = []
-        for attempt in 0..<patience {
-            if attempt > 0 { await session.world.clock.wait(pause) }
+        for attempt in 0..<pollLimit {
+            if attempt > 0 { await session.world.clock.wait(pollInterval) }
             lacking = names(try await all(session).first { $0.head.id == id }?.lacking ?? [])
             if lacking.isEmpty { break }
         }
@@ -98,18 +98,18 @@ enum ClusterKeys {
 
     static func use(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
-        let key = try await session.api.change(Endpoints.useKey(id)).answer
+        let key = try await session.api.change(Endpoints.useKey(id)).response
         session.report("key/\(id) is in use", revision: nil, object: key.value, as: ["key/\(id)"])
-        if let next = nextStep(try await all(session)) { session.note("Next: \(next)") }
+        if let next = nextStep(try await all(session)) { session.printNote("Next: \(next)") }
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
         try session.confirm("Take key \(id) away, so that nothing sealed with it is read any more")
-        let key = try await session.api.change(Endpoints.removeKey(id)).answer
+        let key = try await session.api.change(Endpoints.removeKey(id)).response
         session.report("key/\(id) is gone", revision: nil, object: key.value, as: ["key/\(id)"])
-        session.note(
+        session.printNote(
             "Hosts to be set up from now on need a later key file: "
                 + "the file `keys` in any member's data folder."
         )

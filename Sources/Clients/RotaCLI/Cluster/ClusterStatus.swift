@@ -9,10 +9,10 @@ enum ClusterStatus {
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let cluster = try await allMembers(session)
         let members = cluster.items.map(\.content)
-        let troubles = members.flatMap { member in
+        let warnings = members.flatMap { member in
             member.incidents.map { (name: member.name.text.plain, words: $0.plain) }
         }
-        let code: ExitCode = troubles.isEmpty ? .done : .failed
+        let code: ExitCode = warnings.isEmpty ? .done : .failed
         let format = session.settings.format
         let isByMember = format == .name || format == .jsonl
         let text =
@@ -23,15 +23,15 @@ enum ClusterStatus {
             session.print(text)
             return code
         }
-        session.print(headline(cluster.more, members, troubles.count, session) + "\n")
-        let breadth: MemberTable.Breadth = session.settings.format == .wide ? .whole : .brief
-        session.print(MemberTable(breadth, clocks: true).table(members))
-        if !troubles.isEmpty {
+        session.print(headline(cluster.more, members, warnings.count, session) + "\n")
+        let detail: MemberTable.Detail = session.settings.format == .wide ? .full : .brief
+        session.print(MemberTable(detail, clocks: true).table(members))
+        if !warnings.isEmpty {
             session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
-            let width = troubles.map { $0.name.displayWidth }.max() ?? 0
-            let lines = troubles.map { trouble in
+            let width = warnings.map { $0.name.displayWidth }.max() ?? 0
+            let lines = warnings.map { warning in
                 "  " + session.settings.styler.apply(.warning, "!") + " "
-                    + trouble.name.filled(to: width) + "  \(trouble.words)\n"
+                    + warning.name.rightPadded(to: width) + "  \(warning.words)\n"
             }
             session.print(lines.joined())
         }
@@ -60,7 +60,7 @@ enum ClusterStatus {
     private static func headline(
         _ observer: ObserverView,
         _ members: [MemberView],
-        _ troubles: Int,
+        _ warnings: Int,
         _ session: Session
     ) -> String {
         let states = MemberState.allCases.compactMap { state -> String? in
@@ -71,8 +71,8 @@ enum ClusterStatus {
             states.joined(separator: ", "), "as \(observer.name) sees it",
             "revision \(observer.revision)", "key \(observer.activeKey)",
         ]
-        let verdict = troubles == 0 ? "all are well" : troubles.counted("trouble")
+        let verdict = warnings == 0 ? "all are well" : warnings.counted("trouble")
         return facts.joined(separator: " · ").plain + " · "
-            + session.settings.styler.apply(troubles == 0 ? .good : .warning, verdict) + "\n"
+            + session.settings.styler.apply(warnings == 0 ? .good : .warning, verdict) + "\n"
     }
 }

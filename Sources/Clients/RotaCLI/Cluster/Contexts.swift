@@ -23,9 +23,9 @@ enum Contexts {
         ]
         try session.list(
             file.contexts.sorted { $0.key < $1.key },
-            value: { shown($0.key, $0.value) },
+            value: { redacted($0.key, $0.value) },
             as: { "context/\($0.key)" },
-            orSay: "There are no contexts yet; commands go to \(ClusterContext.standard.urls[0]).\n"
+            ifEmpty: "There are no contexts yet; commands go to \(ClusterContext.standard.urls[0]).\n"
                 + "  Try: rota context add acme --url https://m1:8470"
         ) { TextTable(columns, of: $0) }
         return .done
@@ -39,7 +39,7 @@ enum Contexts {
 
     static func use(_ session: Session) async throws(Failure) -> ExitCode {
         var file = try ContextFile.read(in: session.world)
-        let name = try known(session, in: file)
+        let name = try existingName(session, in: file)
         file.current = name
         try file.write(in: session.world)
         session.report(
@@ -57,7 +57,7 @@ enum Contexts {
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) cannot be a name. Write a-z 0-9 . _ / -")
         }
-        let invited = try await Invitations.follow(given.text(invitation), in: session.world)
+        let invited = try await Invitations.accept(given.text(invitation), in: session.world)
         guard let urls = given.text(GlobalOption.url) ?? invited?.url else {
             throw .usage(
                 "--url is missing: where the masters are",
@@ -89,13 +89,13 @@ enum Contexts {
             object: .null,
             as: ["context/\(name)"]
         )
-        if file.current != name { session.note("  Use it: rota context use \(name)") }
+        if file.current != name { session.printNote("  Use it: rota context use \(name)") }
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         var file = try ContextFile.read(in: session.world)
-        let name = try known(session, in: file)
+        let name = try existingName(session, in: file)
         file.contexts[name] = nil
         if file.current == name { file.current = nil }
         try file.write(in: session.world)
@@ -116,7 +116,7 @@ enum Contexts {
             hasToken = try session.settings.token.get() != nil
         } else {
             let file = try ContextFile.usable(in: session.world)
-            let known = try known(session, in: file)
+            let known = try existingName(session, in: file)
             name = known
             context = file.contexts[known] ?? context
             hasToken = (context.token ?? context.tokenFile) != nil
@@ -127,11 +127,11 @@ enum Contexts {
             "sign-in": hasToken ? "by token" : "no token",
             "file": ContextFile.path(in: session.world),
         ])
-        session.print(shown(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
+        session.print(redacted(name ?? "", context), as: "context/\(name ?? "none")", facts: facts)
         return .done
     }
 
-    private static func known(_ session: Session, in file: ContextFile) throws(Failure) -> String {
+    private static func existingName(_ session: Session, in file: ContextFile) throws(Failure) -> String {
         let name = session.invocation.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
         guard name == DevContextFile.contextName, session.world.devCluster() != nil else {
@@ -145,7 +145,7 @@ enum Contexts {
     }
 
     /// Returns the context as a document for output, with the token removed.
-    private static func shown(_ name: String, _ context: ClusterContext) -> Value {
+    private static func redacted(_ name: String, _ context: ClusterContext) -> Value {
         var visible = context
         visible.token = nil
         visible.urls = context.shownURLs

@@ -9,16 +9,16 @@ internal import Vocabulary
 enum Doctor {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let isLocal = session.invocation.flag("local") || session.invocation.flag("config-folder")
-        let findings = isLocal ? try ofThisHost(session) : try await ofCluster(session)
-        let text = session.settings.format.text(ofAll: findings) { "check/\($0.check.text)" }
-        session.print(text ?? report(findings.map(\.content), session.settings))
-        return findings.contains { $0.status == .fail } ? .failed : .done
+        let results = isLocal ? try checkThisHost(session) : try await checkCluster(session)
+        let text = session.settings.format.text(ofAll: results) { "check/\($0.check.text)" }
+        session.print(text ?? report(results.map(\.content), session.settings))
+        return results.contains { $0.status == .fail } ? .failed : .done
     }
 
-    private static func ofCluster(
+    private static func checkCluster(
         _ session: Session
     ) async throws(Failure) -> [Encoded<FindingView>] {
-        if session.canAsk { session.note("Asking every member …") }
+        if session.canPrompt { session.printNote("Asking every member …") }
         do {
             return try await session.longTimeoutAPI.get(Endpoints.checks()).items
         } catch {
@@ -32,8 +32,8 @@ enum Doctor {
         }
     }
 
-    private static func ofThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>] {
-        let findings = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
+    private static func checkThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>] {
+        let results = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
             var words = ["doctor"]
             if let folder = session.invocation.text("config-folder") {
                 let path = "\(folder)/\(role).conf"
@@ -43,7 +43,7 @@ enum Doctor {
             let output = Wire.value(session.world.output("rota-\(role)", words))
             return HostFindingsView(lenient: output ?? .null).items
         }
-        guard !findings.isEmpty else {
+        guard !results.isEmpty else {
             throw Failure(
                 .notFound,
                 "There is no member to check here",
@@ -51,16 +51,16 @@ enum Doctor {
                 next: "rota doctor, which asks the cluster"
             )
         }
-        return findings
+        return results
     }
 
     /// Formats the findings, with one line for all members that share a finding.
-    private static func report(_ findings: [FindingView], _ settings: Settings) -> String {
+    private static func report(_ results: [FindingView], _ settings: Settings) -> String {
         var lines: [String] = []
         var counts: [String] = []
         // The worst comes last, where it stays on the screen.
         for status in FindingView.Status.allCases {
-            let groups = Dictionary(grouping: findings.filter { $0.status == status }) {
+            let groups = Dictionary(grouping: results.filter { $0.status == status }) {
                 [$0.check.text, $0.detail, $0.fix].map(\.plain)
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
@@ -68,12 +68,12 @@ enum Doctor {
                 let isBrief = status == .ok && names.count > 3 && settings.format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
-                    settings.styler.apply(status.style, status.word.filled(to: 6))
-                    + words[0].filled(to: 13)
+                    settings.styler.apply(status.style, status.word.rightPadded(to: 6))
+                    + words[0].rightPadded(to: 13)
                 lines.append(
                     head + words[1] + (who.isEmpty ? "" : settings.styler.apply(.dim, " (\(who))"))
                 )
-                if !words[2].isEmpty { lines.append("".filled(to: 19) + "Try: " + words[2]) }
+                if !words[2].isEmpty { lines.append("".rightPadded(to: 19) + "Try: " + words[2]) }
             }
             counts.append("\(groups.count) \(status.word)")
         }

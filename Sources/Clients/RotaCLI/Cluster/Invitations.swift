@@ -11,32 +11,32 @@ enum Invitations {
         var body = InvitationRequest()
         body.role = session.invocation.text("role").map(OpenEnum.init(text:))
         body.lifetime = session.invocation.duration("ttl")
-        let made = try await session.api.change(Endpoints.invite(body: body)).answer
-        if let text = session.settings.format.text(of: made.value, as: [made.text]) {
+        let invitation = try await session.api.change(Endpoints.invite(body: body)).response
+        if let text = session.settings.format.text(of: invitation.value, as: [invitation.text]) {
             session.print(text)
             return .done
         }
-        if let end = made.expires {
-            if made.isForOneHost {
-                session.note(
+        if let end = invitation.expires {
+            if invitation.isForOneHost {
+                session.printNote(
                     "! The store is SQLite, which other machines cannot reach. A fleet needs"
                 )
-                session.note(
+                session.printNote(
                     "  PostgreSQL or etcd; rota-master store move takes the cluster there."
                 )
             }
-            session.note("Run this as root on each new host, before \(end). Keep it secret.")
+            session.printNote("Run this as root on each new host, before \(end). Keep it secret.")
         } else {
-            session.note(
+            session.printNote(
                 "Run this on the other machine, with a token from rota-master token create."
             )
         }
-        session.print(made.command.plain + "\n")
+        session.print(invitation.command.plain + "\n")
         return .done
     }
 
     /// Returns the URL of the inviting master and its verified certificate authority.
-    static func follow(
+    static func accept(
         _ text: String?,
         in world: World
     ) async throws(Failure) -> (url: String, authority: String)? {

@@ -7,8 +7,8 @@ internal import Vocabulary
 /// The columns of a table of cluster members.
 struct MemberTable {
     /// How much of a member is shown.
-    enum Breadth {
-        case brief, whole
+    enum Detail {
+        case brief, full
     }
 
     private typealias Field = ListColumn<MemberView>
@@ -16,10 +16,10 @@ struct MemberTable {
     let columns: [ListColumn<MemberView>]
 
     /// Selects the columns; `clocks` adds the clock columns to a brief table, for cluster status.
-    init(_ breadth: Breadth, clocks: Bool) {
-        var fields = Self.always
-        if breadth == .whole || clocks { fields += Self.measured }
-        if breadth == .whole { fields += Self.descriptions }
+    init(_ detail: Detail, clocks: Bool) {
+        var fields = Self.baseColumns
+        if detail == .full || clocks { fields += Self.clockColumns }
+        if detail == .full { fields += Self.wideColumns }
         columns = fields
     }
 
@@ -29,7 +29,7 @@ struct MemberTable {
 
     private static let states = MemberState.exposedCases.map(\.word) + ["stale", "draining"]
 
-    private static let always = [
+    private static let baseColumns = [
         Field(.elastic("NAME")) { Cell($0.name.text, .bold) },
         Field(.fixed("ROLE").of(MemberRole.exposedCases.map(\.word))) { Cell($0.role.text) },
         Field(.fixed("STATE").of(states)) { StateSign.cell(stateWord($0)) },
@@ -38,13 +38,13 @@ struct MemberTable {
         Field(.fixed("BEHIND")) { behind($0) },
     ]
 
-    private static let measured = [
+    private static let clockColumns = [
         Field(.fixed("CLOCK")) { clock($0) },
         Field(.optional("RTT")) { Cell(roundTrip($0)) },
         Field(.optional("KEY")) { Cell($0.key.map { "\($0)" } ?? "-") },
     ]
 
-    private static let descriptions = [
+    private static let wideColumns = [
         Field(.optional("ZONES")) { Cell(orDash($0.zoneData)) },
         Field(.fixed("VERSION")) { Cell(orDash($0.release)) },
         Field(.fixed("ADDRESS")) { Cell(orDash($0.address)) },

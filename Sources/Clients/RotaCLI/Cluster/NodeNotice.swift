@@ -8,34 +8,34 @@ internal import Vocabulary
 /// Warns when a job selects nodes that do not exist, which suggests a typo.
 enum NodeNotice {
     /// Warns about unknown `nodes` in a filter that matched nothing.
-    static func tell(nodes: [String], _ session: Session) async {
+    static func warnIfUnknown(nodes: [String], _ session: Session) async {
         guard !nodes.isEmpty else { return }
         var selector = NodeSelector()
         selector.nodes = nodes.map { NodeName($0) }
-        await tell(selector, session)
+        await warnIfUnknown(selector, session)
     }
 
     /// Warns about unmatched nodes or tags in `selector`, the `where` field of a spec.
-    static func tell(_ selector: Value?, _ session: Session) async {
+    static func warnIfUnknown(_ selector: Value?, _ session: Session) async {
         guard let selector, selector != .null else { return }
         let spec = JobSpec(lenient: .object([JobSpec.name(of: \.selector): selector]))
-        await tell(spec.selector, session)
+        await warnIfUnknown(spec.selector, session)
     }
 
     /// Warns about unmatched nodes or tags; does nothing if the nodes cannot be listed.
-    private static func tell(_ selector: NodeSelector, _ session: Session) async {
+    private static func warnIfUnknown(_ selector: NodeSelector, _ session: Session) async {
         guard let nodes = await ifAvailable({ try await session.api.list(Endpoints.nodes()) })
         else { return }
         let present = nodes.map(\.name.text)
         for name in selector.nodes.map(\.text) where !present.contains(name) {
-            let question = name.nearest(among: present).map { ": did you mean \($0)?" } ?? ""
-            session.note("note: there is no node \(name.quoted) now\(question)")
+            let suggestion = name.nearest(among: present).map { ": did you mean \($0)?" } ?? ""
+            session.printNote("note: there is no node \(name.quoted) now\(suggestion)")
         }
         let tags = selector.tags
         let isMet = nodes.contains { node in tags.allSatisfy { node.tags[$0.key] == $0.value } }
         if !tags.isEmpty, !isMet {
-            let words = tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-            session.note("note: no node has \(words.joined(separator: " and ").plain) now")
+            let pairs = tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+            session.printNote("note: no node has \(pairs.joined(separator: " and ").plain) now")
         }
     }
 }

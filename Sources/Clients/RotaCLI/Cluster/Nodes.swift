@@ -16,12 +16,12 @@ enum Nodes {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let format = session.settings.format
         // Machine-readable output prints no columns, so it can filter by all of them.
-        let breadth: MemberTable.Breadth = format == .wide || !format.isForPeople ? .whole : .brief
+        let detail: MemberTable.Detail = format == .wide || !format.isForPeople ? .full : .brief
         try session.list(
             try await session.api.list(Endpoints.nodes()),
             as: \.title,
-            orSay: "There are no nodes.",
-            columns: MemberTable(breadth, clocks: false).columns
+            ifEmpty: "There are no nodes.",
+            columns: MemberTable(detail, clocks: false).columns
         )
         return .done
     }
@@ -32,9 +32,9 @@ enum Nodes {
         guard let node = nodes.first(where: { $0.name == name }) else {
             throw Noun.node.missing(name.text)
         }
-        var facts = FactSheet(MemberTable(.whole, clocks: true).columns, of: node.content)
+        var facts = FactSheet(MemberTable(.full, clocks: true).columns, of: node.content)
         facts.add("deadline", node.deadline.map(session.times.inFull))
-        for trouble in node.incidents { facts.add("warning", trouble) }
+        for warning in node.incidents { facts.add("warning", warning) }
         session.print(node.value, as: node.title, facts: facts)
         return .done
     }
@@ -58,12 +58,12 @@ enum Nodes {
             $0.deadline = end.map(session.times.now.duration(to:))
         }
         let question = Endpoints.drainNode(name, body: body)
-        return try await ask(question, of: name, done: "drains: it starts nothing more", session)
+        return try await sendAndReport(question, of: name, done: "drains: it starts nothing more", session)
     }
 
     static func undrain(_ session: Session) async throws(Failure) -> ExitCode {
         let name = name(session)
-        return try await ask(
+        return try await sendAndReport(
             Endpoints.undrainNode(name),
             of: name,
             done: "runs jobs again",
@@ -74,8 +74,8 @@ enum Nodes {
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let name = name(session)
         try session.confirm("Remove \(name) for good, and change the cluster's keys")
-        if session.canAsk { session.note("Closing its runs and changing the keys …") }
-        let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).answer
+        if session.canPrompt { session.printNote("Closing its runs and changing the keys …") }
+        let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).response
         let lost = node.lostRuns
         let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
         session.report(
@@ -84,22 +84,22 @@ enum Nodes {
             object: node.value,
             as: ["node/\(name)"]
         )
-        if lost > 0 { session.note("Their processes may live on: end them on its host.") }
+        if lost > 0 { session.printNote("Their processes may live on: end them on its host.") }
         for other in node.sameHostMembers.map(\.text) {
-            session.note("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
+            session.printNote("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
         }
-        session.note("If others have its disk, change the store's password and the secrets it had.")
+        session.printNote("If others have its disk, change the store's password and the secrets it had.")
         if node.hadAuthorityKey {
-            session.note("It had the authority's key, too: rota-master authority generate --help")
+            session.printNote("It had the authority's key, too: rota-master authority generate --help")
         }
         return .done
     }
 
     private static func name(_ session: Session) -> NodeName {
-        NodeName(session.invocation.word(node))
+        NodeName(session.invocation.value(node))
     }
 
-    private static func ask(
+    private static func sendAndReport(
         _ question: EndpointRequest<DrainView>,
         of name: NodeName,
         done: String,
@@ -109,7 +109,7 @@ enum Nodes {
         session.report(
             "node/\(name) \(done)",
             revision: change.revision,
-            object: change.answer.value,
+            object: change.response.value,
             as: ["node/\(name)"]
         )
         return .done

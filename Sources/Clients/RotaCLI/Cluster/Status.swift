@@ -20,16 +20,16 @@ enum Status {
         if !cluster.attention.isEmpty {
             session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
             let lines = await lastLines(in: cluster.content, session)
-            session.print(attentionText(cluster.content, lines, session))
+            session.print(incidentsText(cluster.content, lines, session))
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(
-                "\(needing(count)) in \(tenant.plain): rota status --tenant \(tenant.plain)\n"
+                "\(incidentCountText(count)) in \(tenant.plain): rota status --tenant \(tenant.plain)\n"
             )
         }
         guard cluster.tenant != "*" else { return .done }
         guard !cluster.isLoadingJobs else {
-            session.note("The next starts are not known yet; rota next waits for them.")
+            session.printNote("The next starts are not known yet; rota next waits for them.")
             return .done
         }
         try await Upcoming.printFirst(session)
@@ -38,24 +38,24 @@ enum Status {
 
     private static func headline(_ cluster: ClusterView, _ session: Session) -> String {
         let settings = session.settings
-        let attention = cluster.attention.count
-        let place = [settings.cluster.tenant, settings.cluster.shownURLs.first]
+        let incidentCount = cluster.attention.count
+        let location = [settings.cluster.tenant, settings.cluster.shownURLs.first]
             .compactMap { $0 }
         let hasTenant = session.api.missingTenantNote == nil
-        let isWell = attention == 0 && cluster.otherTenants.isEmpty
-        var needs = isWell ? "all is well" : attention == 0 ? "others need you" : needing(attention)
-        if !hasTenant { needs = "no such tenant" }
+        let isHealthy = incidentCount == 0 && cluster.otherTenants.isEmpty
+        var health = isHealthy ? "all is well" : incidentCount == 0 ? "others need you" : incidentCountText(incidentCount)
+        if !hasTenant { health = "no such tenant" }
         let facts = [
             "\(cluster.aliveNodes) of \(cluster.allNodes) nodes alive", cluster.jobs.counted("job"),
             "revision \(cluster.revision)", "\(cluster.running) running",
         ]
-        let sound = cluster.aliveNodes == cluster.allNodes && isWell && hasTenant
-        return settings.styler.apply(.bold, place.joined(separator: " @ ").plain) + "    "
+        let isAllGood = cluster.aliveNodes == cluster.allNodes && isHealthy && hasTenant
+        return settings.styler.apply(.bold, location.joined(separator: " @ ").plain) + "    "
             + facts.joined(separator: " · ").plain + " · "
-            + settings.styler.apply(sound ? .good : .warning, needs) + "\n"
+            + settings.styler.apply(isAllGood ? .good : .warning, health) + "\n"
     }
 
-    private static func needing(_ count: Int) -> String {
+    private static func incidentCountText(_ count: Int) -> String {
         "\(count) need\(count == 1 ? "s" : "") you"
     }
 
@@ -73,7 +73,7 @@ enum Status {
         return lines
     }
 
-    private static func attentionText(
+    private static func incidentsText(
         _ cluster: ClusterView,
         _ lastLines: [RunID: String],
         _ session: Session
@@ -85,19 +85,19 @@ enum Status {
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, cluster.attention).map { name, item in
-            let marks = marks(of: item, session.times).joined(separator: "; ").plain
+            let annotations = annotations(of: item, session.times).joined(separator: "; ").plain
             let other =
                 cluster.tenant == "*" ? item.tenant : session.invocation.text(GlobalOption.tenant)
             let hint = item.hint.plain.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.plain)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
-                + name.filled(to: width) + "  " + session.times.localized(item.summary.plain)
-                + (marks.isEmpty ? "" : " (\(marks))")
+                + name.rightPadded(to: width) + "  " + session.times.localized(item.summary.plain)
+                + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()
     }
 
-    private static func marks(of item: AttentionView, _ times: TimeText) -> [String] {
+    private static func annotations(of item: AttentionView, _ times: TimeText) -> [String] {
         let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,

@@ -17,22 +17,22 @@ enum CrontabImport {
         let options = try options(for: file, session)
         var plan = CrontabPlan(file, options, zones: session.zones)
         if given.flag("plan") {
-            show(plan, session)
+            printDryRun(plan, session)
             return plan.refusedCount > 0 ? .failed : .done
         }
-        var gone: [EarlierImport.Job] = []
+        var removed: [EarlierImport.Job] = []
         var overwritten: [String] = []
         if !plan.jobs.isEmpty {
             let query = JobsQuery(containing: options.prefix)
             let present = try await session.api.list(Endpoints.jobs(query: query))
             let fit = EarlierImport(present.map(\.value), options).match(plan.jobs)
             plan.rename(fit.names)
-            gone = fit.gone
-            overwritten = try await CrontabSending.tryOut(&plan, session)
+            removed = fit.gone
+            overwritten = try await CrontabRequests.dryRun(&plan, session)
         }
-        tell(plan, session)
+        printPlan(plan, session)
         guard !plan.jobs.isEmpty else {
-            session.note("There is nothing to import.")
+            session.printNote("There is nothing to import.")
             return plan.refusedCount > 0 ? .failed : .done
         }
         let target = await ifAvailable { try await ForeignImport.target(session) }
@@ -40,19 +40,19 @@ enum CrontabImport {
             name in plan.manifests.contains { $0["spec"]?[name] == nil }
         }
         if !defaults.isEmpty {
-            session.note(
+            session.printNote(
                 "New jobs get the tenant's defaults for \(defaults.sorted().listed(atMost: 12))."
             )
         }
-        await NodeNotice.tell(options.members["where"], session)
-        if !given.flag("prune"), !gone.isEmpty {
-            let names = ObjectNoun(.job).titles(gone.map(\.name))
-            session.note("No longer in the crontab: \(names). --prune deletes them.")
-            gone = []
+        await NodeNotice.warnIfUnknown(options.members["where"], session)
+        if !given.flag("prune"), !removed.isEmpty {
+            let names = ObjectNoun(.job).titles(removed.map(\.name))
+            session.printNote("No longer in the crontab: \(names). --prune deletes them.")
+            removed = []
         }
-        try confirm(overwritten, gone, session)
-        try await CrontabSending.add(plan, session)
-        try await CrontabSending.delete(gone, session)
+        try confirm(overwritten, removed, session)
+        try await CrontabRequests.add(plan, session)
+        try await CrontabRequests.delete(removed, session)
         return plan.refusedCount > 0 ? .failed : .done
     }
 
@@ -111,7 +111,7 @@ enum CrontabImport {
         guard !given.flag("user-field"), caller != "root", ShellTask.isUser(caller) else {
             return nil
         }
-        session.note("The jobs run as \(caller), like your crontab; --user says otherwise.")
+        session.printNote("The jobs run as \(caller), like your crontab; --user says otherwise.")
         return caller
     }
 
@@ -129,11 +129,11 @@ enum CrontabImport {
             switch MachineZone(of: session.world, session.zones) {
             case .named(let name):
                 zone = name
-                session.note(
+                session.printNote(
                     "Times are taken in \(name), this machine's zone; --tz says otherwise."
                 )
             case .unset:
-                session.note(
+                session.printNote(
                     "Times are taken in UTC, as this machine names no zone; --tz says otherwise."
                 )
             case .nameless(let text):
@@ -148,21 +148,21 @@ enum CrontabImport {
 
     // MARK: What is said
 
-    private static func show(_ plan: CrontabPlan, _ session: Session) {
+    private static func printDryRun(_ plan: CrontabPlan, _ session: Session) {
         guard session.settings.format.isForPeople else {
             let text = session.settings.format.text(ofAll: plan.manifests, as: OutputFormat.title)
             return session.print(text ?? "")
         }
         session.print(plan.text(styler: session.settings.styler) + plan.remarks)
-        session.notePreviews(ofPlanned: plan.manifests)
+        session.printPreviews(ofPlanned: plan.manifests)
         let jobs = plan.manifests.count
-        session.print("\(jobs.counted("job")) to add, \(plan.refusedInWords).\n")
+        session.print("\(jobs.counted("job")) to add, \(plan.refusedSummary).\n")
         guard jobs > 0 else { return }
-        session.print("Add them: the same without --plan. Take them back: \(plan.undoing)\n")
+        session.print("Add them: the same without --plan. Take them back: \(plan.undoCommand)\n")
     }
 
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
-    private static func tell(_ plan: CrontabPlan, _ session: Session) {
+    private static func printPlan(_ plan: CrontabPlan, _ session: Session) {
         guard session.settings.format.isForPeople, session.settings.verbosity != .quiet else {
             return session.world.terminal.write(Array(plan.refusals.utf8), to: .errors)
         }
@@ -171,16 +171,16 @@ enum CrontabImport {
 
     private static func confirm(
         _ overwritten: [String],
-        _ gone: [EarlierImport.Job],
+        _ removed: [EarlierImport.Job],
         _ session: Session
     ) throws(Failure) {
         var effects: [String] = []
         if !overwritten.isEmpty {
             effects.append("Overwrite \(ObjectNoun(.job).titles(overwritten))")
         }
-        if !gone.isEmpty {
+        if !removed.isEmpty {
             let verb = effects.isEmpty ? "Delete" : "delete"
-            effects.append("\(verb) \(ObjectNoun(.job).titles(gone.map(\.name)))")
+            effects.append("\(verb) \(ObjectNoun(.job).titles(removed.map(\.name)))")
         }
         guard !effects.isEmpty else { return }
         try session.confirm(effects.joined(separator: ", and "))

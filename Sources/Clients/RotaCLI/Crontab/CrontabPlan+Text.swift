@@ -21,9 +21,9 @@ extension CrontabPlan {
                 return start + styler.apply(.dim, "→ \(note.plain)") + "\n"
             case .refused(let reason):
                 return start + styler.apply(.bad, "✕") + " \(reason.plain)\n"
-            case .job(let name, let words, let notes):
+            case .job(let name, let summary, let notes):
                 let more = notes.map { "\(margin)  note: \($0.plain)\n" }.joined()
-                return start + styler.apply(.good, "→") + " job \(name)  \(words.plain)\n" + more
+                return start + styler.apply(.good, "→") + " job \(name)  \(summary.plain)\n" + more
             }
         }.joined()
     }
@@ -62,14 +62,14 @@ extension CrontabPlan {
     }
 
     /// The command that undoes the import.
-    var undoing: String { "rota job rm --label \(options.label.shellQuoted)" }
+    var undoCommand: String { "rota job rm --label \(options.label.shellQuoted)" }
 
-    var refusedInWords: String { "\(refusedCount.counted("line")) not imported" }
+    var refusedSummary: String { "\(refusedCount.counted("line")) not imported" }
 }
 
 extension String {
     /// Returns the string padded with trailing spaces to `width` columns.
-    func filled(to width: Int) -> String {
+    func rightPadded(to width: Int) -> String {
         self + String(repeating: " ", count: max(0, width - displayWidth))
     }
 }

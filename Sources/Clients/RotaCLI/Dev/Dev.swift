@@ -49,38 +49,38 @@ struct Dev: Sendable {
     )
 
     /// The delay before a dead node restarts, long enough to see the takeover and the alert.
-    private static let nodeRest = Duration.seconds(60)
-    private static let masterRest = Duration.seconds(5)
+    private static let nodeRestartDelay = Duration.seconds(60)
+    private static let masterRestartDelay = Duration.seconds(5)
 
     private let session: Session
     private let plan: DevPlan
     private let members: DevMembers
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let mark = try DevContextFile(in: session.world)
-        defer { withExtendedLifetime(mark) {} }
+        let contextFile = try DevContextFile(in: session.world)
+        defer { withExtendedLifetime(contextFile) {} }
         let signals = StopSignals(withHangUp: true)
-        let dev = try Self(session, in: session.invocation.text(data) ?? mark.folder)
+        let dev = try Self(session, in: session.invocation.text(data) ?? contextFile.folder)
         let alerts = try dev.listenForAlerts()
         defer { alerts.stop() }
-        let life = Task { () -> Failure? in
+        let clusterTask = Task { () -> Failure? in
             do throws(Failure) {
                 try await dev.start(alertsAt: alerts.port)
-                try Failure.reading { () throws(SystemError) in try mark.publish(dev.plan.context) }
-                try await dev.greet()
+                try Failure.reading { () throws(SystemError) in try contextFile.publish(dev.plan.context) }
+                try await dev.printBanner()
             } catch { return Task.isCancelled ? nil : error }
-            await dev.reviveMembers()
+            await dev.restartDeadMembers()
             return nil
         }
         let listener = Task {
             for await _ in signals.requests {
                 // The kernel terminates the members when this process exits.
-                if life.isCancelled { Terminal.exitAtOnce(ExitCode.failed.rawValue) }
-                life.cancel()
+                if clusterTask.isCancelled { Terminal.exitAtOnce(ExitCode.failed.rawValue) }
+                clusterTask.cancel()
             }
         }
         defer { listener.cancel() }
-        if let failure = await life.value {
+        if let failure = await clusterTask.value {
             await dev.members.stop(dev.plan.members)
             throw failure
         }
@@ -92,7 +92,7 @@ struct Dev: Sendable {
 
     private func start(alertsAt port: Int) async throws(Failure) {
         try cluster.prepare()
-        try cluster.note(alertsAt: "http://\(DevPlan.host):\(port)/")
+        try cluster.record(alertsAt: "http://\(DevPlan.host):\(port)/")
         try await members.start([plan.master])
         try await members.start(plan.nodes)
         if session.invocation.has(Self.examples) { try await cluster.addExamples() }
@@ -140,18 +140,18 @@ struct Dev: Sendable {
     private func listenForAlerts() throws(Failure) -> HTTPServer {
         do {
             return try HTTPServer(settings: HTTPServerSettings(address: DevPlan.host)) { request in
-                tell("alert", DevAlert.line(of: Wire.value(request.body) ?? .null))
+                printEvent("alert", DevAlert.line(of: Wire.value(request.body) ?? .null))
                 return HTTPResponse(status: 204)
             }
         } catch { throw Failure(.failed, "No port is free for alerts: \(error)") }
     }
 
     /// Prints a labelled event while the cluster runs.
-    private func tell(_ word: String, _ text: String) {
-        session.note("\(session.settings.stderrStyler.apply(.warning, word))  \(text.plain)")
+    private func printEvent(_ label: String, _ text: String) {
+        session.printNote("\(session.settings.stderrStyler.apply(.warning, label))  \(text.plain)")
     }
 
-    private func greet() async throws(Failure) {
+    private func printBanner() async throws(Failure) {
         let link = try await cluster.consoleLink()
         var processes: [String: Value] = [:]
         for member in plan.members {
@@ -184,33 +184,33 @@ struct Dev: Sendable {
     }
 
     /// Restarts members that die, until the task is cancelled.
-    private func reviveMembers() async {
+    private func restartDeadMembers() async {
         await withDiscardingTaskGroup { group in
             for await death in members.deaths {
-                group.addTask { await revive(death.member, after: death.exit) }
+                group.addTask { await restart(death.member, after: death.exit) }
             }
         }
     }
 
-    private func revive(_ member: DevPlan.Member, after exit: ChildExit) async {
-        let rest = member.isMaster ? Self.masterRest : Self.nodeRest
+    private func restart(_ member: DevPlan.Member, after exit: ChildExit) async {
+        let delay = member.isMaster ? Self.masterRestartDelay : Self.nodeRestartDelay
         let end =
             if case .signal = exit { "was killed" } else {
                 "has ended; see \(plan.logFile(of: member))"
             }
-        tell(member.name, "\(end). It starts again in \(DurationText.format(rest)).")
-        await session.world.clock.wait(rest)
+        printEvent(member.name, "\(end). It starts again in \(DurationText.format(delay)).")
+        await session.world.clock.wait(delay)
         guard !Task.isCancelled else { return }
         do throws(Failure) {
             try await members.start([member])
-            tell(member.name, "is back.")
+            printEvent(member.name, "is back.")
         } catch {
-            if !Task.isCancelled { tell(member.name, "is not back: \(error.what)") }
+            if !Task.isCancelled { printEvent(member.name, "is not back: \(error.what)") }
         }
     }
 
     private func stop() async {
-        session.note("Stopping; Ctrl-C once more does not wait.")
+        session.printNote("Stopping; Ctrl-C once more does not wait.")
         // Restart dead nodes first: only a node can stop its runner and that runner's runs.
         await bestEffort {
             try await members.start(
@@ -220,6 +220,6 @@ struct Dev: Sendable {
         }
         await members.stop(plan.nodes)
         await members.stop([plan.master])
-        session.note("Stopped. Jobs and runs are kept in \(plan.folder)")
+        session.printNote("Stopped. Jobs and runs are kept in \(plan.folder)")
     }
 }

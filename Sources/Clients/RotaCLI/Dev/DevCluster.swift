@@ -16,20 +16,20 @@ struct DevCluster {
     func prepare() throws(Failure) {
         try Failure.reading { () throws(SystemError) in
             try FileStore.makePrivateFolder(plan.folder)
-            try FileStore.replace(plan.labelFile, with: [])
+            try FileStore.replace(plan.markerFile, with: [])
             try FileStore.makeFolder(plan.secretsFolder)
             if !FileStore.exists(plan.ruleFile) { try FileStore.replace(plan.ruleFile, with: []) }
         }
-        try make(plan.keyFile, by: ["key", "generate"])
+        try createFile(plan.keyFile, by: ["key", "generate"])
         let rights = ["--name", "admin", "--role", "admin", "--tenant", "*"]
-        try make(plan.tokenFile, by: ["token", "create", "--store", plan.storeURL] + rights)
+        try createFile(plan.tokenFile, by: ["token", "create", "--store", plan.storeURL] + rights)
     }
 
-    /// Runs `rota-master` with `words` and saves its output at `path`, unless the file exists.
-    private func make(_ path: String, by words: [String]) throws(Failure) {
+    /// Runs `rota-master` with `arguments` and saves its output at `path`, unless the file exists.
+    private func createFile(_ path: String, by arguments: [String]) throws(Failure) {
         guard !FileStore.exists(path) else { return }
         let program = try DevMembers.path(of: plan.master.program, in: world)
-        let line = ([program] + words).map(\.shellQuoted).joined(separator: " ")
+        let line = ([program] + arguments).map(\.shellQuoted).joined(separator: " ")
         let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         guard !printed.isEmpty else { throw Failure(.failed, "\(path) cannot be made", next: line) }
         try Failure.reading { () throws(SystemError) in try FileStore.replace(path, with: printed) }
@@ -37,11 +37,11 @@ struct DevCluster {
 
     /// Records the alert URL, and clears the revision cached for a previous cluster at this
     /// address.
-    func note(alertsAt url: String) throws(Failure) {
+    func record(alertsAt url: String) throws(Failure) {
         try Failure.reading { () throws(SystemError) in
             try FileStore.replace(plan.alertsFile, with: Array(url.utf8))
         }
-        RevisionMemory(settings: try Settings(reaching: plan.context, in: world), world: world)
+        RevisionCache(settings: try Settings(reaching: plan.context, in: world), world: world)
             .forget(at: plan.master.url)
     }
 
@@ -50,17 +50,17 @@ struct DevCluster {
         guard !FileStore.exists(plan.examplesFile) else { return }
         let bytes = Array(DevExamples.text(alertsAt: plan.alertsFile).utf8)
         let manifests = try Wire.manifests(bytes, from: plan.examplesFile)
-        let trial = try await api.change(
+        let dryRun = try await api.change(
             Endpoints.apply(
                 query: ApplyQuery { $0.dryRun.isDryRun = true },
                 body: ApplyRequest(manifests)
             )
-        ).answer
-        let taken = trial.content.results.filter { $0.action == OpenEnum(.update) }.map(\.title)
-        guard taken.isEmpty else {
+        ).response
+        let conflicts = dryRun.content.results.filter { $0.action == OpenEnum(.update) }.map(\.title)
+        guard conflicts.isEmpty else {
             throw Failure(
                 .conflict,
-                "The examples would replace your \(taken.joined(separator: ", "))".plain,
+                "The examples would replace your \(conflicts.joined(separator: ", "))".plain,
                 next: "rota dev without --examples, or with --data and another folder"
             )
         }
@@ -75,7 +75,7 @@ struct DevCluster {
 
     /// Returns a sign-in link for the cluster's console.
     func consoleLink() async throws(Failure) -> String {
-        try await api.change(Endpoints.linkSession()).answer.link
+        try await api.change(Endpoints.linkSession()).response.link
     }
 
     /// A client for this cluster that ignores the user's flags, variables and contexts.
@@ -84,7 +84,7 @@ struct DevCluster {
             APIClient(
                 settings: try Settings(reaching: plan.context, in: world),
                 world: world,
-                newTenants: .make
+                newTenants: .create
             )
         }
     }

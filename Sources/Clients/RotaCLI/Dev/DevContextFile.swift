@@ -24,8 +24,8 @@ final class DevContextFile: Sendable {
     ///
     /// - Throws: If no folder is writable, or if this user is already running `rota dev`.
     init(in world: World) throws(Failure) {
-        let places = Self.places(in: world)
-        let usable = places.first { folder in
+        let candidateFolders = Self.candidateFolders(in: world)
+        let usable = candidateFolders.first { folder in
             bestEffort { try FileStore.makePrivateFolder(folder) }
             return ifSuccessful { try FileLock(path: Self.lockFile(in: folder)) } != nil
         }
@@ -33,7 +33,7 @@ final class DevContextFile: Sendable {
         else {
             throw Failure(
                 .failed,
-                "The folder \(places[0]) cannot be written to",
+                "The folder \(candidateFolders[0]) cannot be written to",
                 next: "set HOME or XDG_STATE_HOME to a folder of yours"
             )
         }
@@ -60,7 +60,7 @@ final class DevContextFile: Sendable {
 
     /// Returns the context of this user's running `rota dev`, if any.
     static func context(in world: World) -> ClusterContext? {
-        let folder = places(in: world).first { folder in
+        let folder = candidateFolders(in: world).first { folder in
             ifSuccessful { try FileLock.isHeld(path: lockFile(in: folder)) } == true
         }
         guard let folder, let bytes = ifAvailable({ try FileStore.read(contextFile(in: folder)) })
@@ -71,7 +71,7 @@ final class DevContextFile: Sendable {
     }
 
     /// The candidate folders; the program's own folder is the fallback for users without a home.
-    private static func places(in world: World) -> [String] {
+    private static func candidateFolders(in world: World) -> [String] {
         ([world.folders.state] + [OwnProgram.folder].compactMap(\.self)).map { $0 + "/dev" }
     }
 

@@ -11,14 +11,14 @@ actor DevMembers {
         let exit: ChildExit
     }
 
-    private static let patience = Duration.seconds(30)
+    private static let timeout = Duration.seconds(30)
 
     nonisolated let deaths = Mailbox<Death>()
     private let plan: DevPlan
     private let world: World
     private let loop = EventLoop(name: "rota-dev")
     private var children: [String: ChildProcess] = [:]
-    private var ending: Set<String> = []
+    private var stopping: Set<String> = []
     /// The members that have died and have not been restarted.
     private(set) var dead: [DevPlan.Member] = []
 
@@ -47,7 +47,7 @@ actor DevMembers {
     func processID(of member: DevPlan.Member) -> Int32? { children[member.name]?.processID }
 
     /// Starts any of `members` that are not running, and returns when all are ready.
-    func start(_ members: [DevPlan.Member], within limit: Duration = patience) async throws(Failure)
+    func start(_ members: [DevPlan.Member], within limit: Duration = timeout) async throws(Failure)
     {
         for member in members where children[member.name] == nil { try spawn(member) }
         dead.removeAll(where: members.contains)
@@ -65,10 +65,10 @@ actor DevMembers {
     /// Stops `members` gracefully, and kills any that exceed the timeout.
     func stop(_ members: [DevPlan.Member]) async {
         let names = Set(members.map(\.name))
-        ending.formUnion(names)
+        stopping.formUnion(names)
         // Signal only the member: a task that is not stopped by its runner counts as failed.
         for name in names { children[name]?.end(.terminate) }
-        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         while !names.isDisjoint(with: children.keys) {
             if SystemClock.monotonic > deadline {
                 for name in names { children[name]?.endTree(.kill) }
@@ -97,7 +97,7 @@ actor DevMembers {
             try FileStore.makePrivateFolder(plan.folder(of: member))
             let child = try ChildProcess.spawn(command, on: loop) { [weak self] event in
                 guard case .exited(let exit) = event else { return }
-                self?.assumeIsolated { $0.note(exit, of: member) }
+                self?.assumeIsolated { $0.handleExit(exit, of: member) }
             }
             children[member.name] = child
             try FileStore.rewrite(
@@ -107,11 +107,11 @@ actor DevMembers {
         } catch { throw Failure(.failed, "\(member.name) cannot be started: \(error)".plain) }
     }
 
-    private func note(_ exit: ChildExit, of member: DevPlan.Member) {
+    private func handleExit(_ exit: ChildExit, of member: DevPlan.Member) {
         children.removeValue(forKey: member.name)?.release()
         // The PID may be reused by another process.
         FileStore.discard(plan.processFile(of: member))
-        guard !ending.contains(member.name) else { return }
+        guard !stopping.contains(member.name) else { return }
         dead.append(member)
         deaths.post(Death(member: member, exit: exit))
     }

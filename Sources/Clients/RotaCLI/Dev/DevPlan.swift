@@ -21,7 +21,7 @@ package struct DevPlan: Sendable {
     /// The default first port, chosen to avoid the ports of an installed master and node.
     package static let firstPort = 8480
     package static let nodeLimit = 9
-    private static let labelName = "made-by-rota-dev"
+    private static let markerName = "made-by-rota-dev"
 
     package let folder: String
     package let master: Member
@@ -49,7 +49,7 @@ package struct DevPlan: Sendable {
 
     /// Whether a folder with these entries is empty or was created by `rota dev`.
     package static func mayUseFolder(with names: [String]) -> Bool {
-        names.contains(labelName) || Set(names).isSubset(of: DevContextFile.fileNames)
+        names.contains(markerName) || Set(names).isSubset(of: DevContextFile.fileNames)
     }
 
     private static func nodeName(_ number: Int) -> String { "n\(number)" }
@@ -57,7 +57,7 @@ package struct DevPlan: Sendable {
     package var members: [Member] { [master] + nodes }
 
     var storeURL: String { "sqlite://\(folder)/store.db" }
-    var labelFile: String { "\(folder)/\(Self.labelName)" }
+    var markerFile: String { "\(folder)/\(Self.markerName)" }
     var keyFile: String { folder + "/cluster.key" }
     var tokenFile: String { folder + "/token" }
     var ruleFile: String { folder + "/host.rule" }

@@ -13,9 +13,9 @@ enum Backfills {
     private typealias Status = BackfillStatusView
 
     /// The polling interval while waiting for a backfill.
-    private static let pace = Duration.milliseconds(500)
+    private static let pollInterval = Duration.milliseconds(500)
     /// The maximum number of scheduled times in human-readable output.
-    private static let shown = 100
+    private static let shownLimit = 100
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         var query = TriggersQuery()
@@ -25,31 +25,31 @@ enum Backfills {
         try session.list(
             page.items,
             as: \.title,
-            orSay: "There are no backfills.",
-            columns: columns(session.times.near)
+            ifEmpty: "There are no backfills.",
+            columns: columns(session.times.relative)
         )
-        if page.more.hasMore { session.note("There are older ones; --limit lists more.") }
+        if page.more.hasMore { session.printNote("There are older ones; --limit lists more.") }
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
+        let id = session.invocation.value(id)
         guard !session.invocation.has(wait) else { return try await follow(id, session) }
         print(try await session.api.get(Endpoints.backfill(id)), session)
         return .done
     }
 
     static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
+        let id = session.invocation.value(id)
         let before = try await session.api.get(Endpoints.backfill(id))
         let waiting = before.content.count(of: .waiting).counted("instant")
         try session.confirm("Cancel \(before.title) of job/\(before.job), with \(waiting) to come")
-        let after = try await session.api.change(Endpoints.cancelBackfill(id)).answer
+        let after = try await session.api.change(Endpoints.cancelBackfill(id)).response
         let running = after.content.count(of: .running)
         let rest = running == 0 ? "" : "; what has begun goes on: \(running.counted("instant"))"
-        let words = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
+        let outcome = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
         session.report(
-            "\(after.title) \(words)\(rest)",
+            "\(after.title) \(outcome)\(rest)",
             revision: nil,
             object: after.value,
             as: [after.title]
@@ -59,11 +59,11 @@ enum Backfills {
 
     /// Polls a backfill until it finishes, then prints it.
     static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
-        let deadline = Deadline(session.invocation.duration(Running.timeout), session.world.clock)
-        var asking = RetryingPoller(session, deadline)
+        let deadline = Deadline(session.invocation.duration(StartCommands.timeout), session.world.clock)
+        var poller = RetryingPoller(session, deadline)
         defer { session.showProgress("") }
         while true {
-            if let status = try await asking.get(Endpoints.backfill(id)) {
+            if let status = try await poller.get(Endpoints.backfill(id)) {
                 guard status.state == .running else {
                     session.showProgress("")
                     print(status, session)
@@ -71,11 +71,11 @@ enum Backfills {
                 }
                 session.showProgress(status.content.progress)
             }
-            try await asking.pause(pace, while: "it goes on: rota backfill show \(id)")
+            try await poller.pause(pollInterval, while: "it goes on: rota backfill show \(id)")
         }
     }
 
-    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<Status>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<Status>] {
         [
             ListColumn(.fixed("BACKFILL")) { $0.id }, ListColumn(.elastic("JOB")) { $0.job },
             ListColumn(.fixed("STATE").of(Status.State.words)) { $0.state.cell },
@@ -91,7 +91,7 @@ enum Backfills {
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
         session.print(status.value, as: status.title, facts: facts)
         guard session.settings.format.isForPeople, let all = status.items else { return }
-        let items = all.count > shown ? all.filter { $0.state != .succeeded } : all
+        let items = all.count > shownLimit ? all.filter { $0.state != .succeeded } : all
         guard !items.isEmpty else { return }
         let times = session.times
         let columns: [ListColumn<Status.Item>] = [
@@ -100,8 +100,8 @@ enum Backfills {
             ListColumn(.fixed("RUN")) { $0.run?.text },
         ]
         session.print("\n")
-        session.print(TextTable(columns, of: Array(items.prefix(shown))))
-        if all.count > shown { session.note("Not all instants are listed; -o json has them.") }
+        session.print(TextTable(columns, of: Array(items.prefix(shownLimit))))
+        if all.count > shownLimit { session.printNote("Not all instants are listed; -o json has them.") }
     }
 }
 

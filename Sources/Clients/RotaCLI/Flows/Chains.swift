@@ -6,12 +6,12 @@ internal import Vocabulary
 
 /// Commands that act on a chain of jobs for one scheduled time.
 enum Chains {
-    static let instant = TimeOption("at", looking: .back, "Another instant, as in yesterday 03:00")
+    static let scheduledTime = TimeOption("at", looking: .back, "Another instant, as in yesterday 03:00")
     static let reason = Option.text("reason", "TEXT", "Why; it stays with the run")
 
     static func graph(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        let query = GraphQuery(at: try session.time(instant))
+        let query = GraphQuery(at: try session.time(scheduledTime))
         show(try await session.api.get(Endpoints.graph(name, query: query)), session)
         return .done
     }
@@ -24,26 +24,26 @@ enum Chains {
     /// `run retry --graph`.
     static func retry(_ session: Session) async throws(Failure) -> ExitCode {
         let question = Endpoints.retryChain(RunID(session.invocation.run))
-        return try await steer(question, to: "retry", done: "will be run again", session)
+        return try await sendAndReport(question, to: "retry", done: "will be run again", session)
     }
 
     /// `run kill --graph`, once it is confirmed.
     static func kill(_ session: Session) async throws(Failure) -> ExitCode {
         let question = Endpoints.killChain(RunID(session.invocation.run))
-        return try await steer(question, to: "kill", done: "kill is ordered", session)
+        return try await sendAndReport(question, to: "kill", done: "kill is ordered", session)
     }
 
-    private static func steer(
+    private static func sendAndReport(
         _ question: EndpointRequest<SteeredView>,
         to verb: String,
         done: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let answer = try await session.api.change(question).answer
+        let answer = try await session.api.change(question).response
         guard !given.flag("wait") else {
-            let deadline = Deadline(given.duration(Running.timeout), session.world.clock)
-            let end = try await end(of: RunID(given.run), deadline, session)
+            let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
+            let end = try await waitForOutcome(of: RunID(given.run), deadline, session)
             if case .chain(let tree, _) = end { show(tree, session) }
             return end.wentWell ? .done : .runFailed
         }
@@ -59,21 +59,21 @@ enum Chains {
     }
 
     /// Waits until `job`, or else the whole chain, has finished for the scheduled time of `run`.
-    static func end(
+    static func waitForOutcome(
         of run: RunID,
         only job: String? = nil,
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> StartOutcome {
-        var asking = RetryingPoller(session, deadline)
+        var poller = RetryingPoller(session, deadline)
         while true {
-            if let tree = try await asking.get(Endpoints.tree(run)) {
+            if let tree = try await poller.get(Endpoints.tree(run)) {
                 let steps = tree.items.filter { job == nil || $0.name == job }
                 if !steps.contains(where: \.isInProgress) {
                     return .chain(tree, wentWell: steps.allSatisfy(\.content.isHealthy))
                 }
             }
-            try await asking.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")
+            try await poller.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")
         }
     }
 
@@ -81,7 +81,7 @@ enum Chains {
     ///
     /// - Returns: `nil` while `graph` shows the step as unfinished.
     /// - Throws: If the step failed without a run, or its start was cancelled.
-    static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome?
+    static func outcomeWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome?
     {
         let step = graph.items.first { $0.name == job }
         if step?.isInProgress == true { return nil }
@@ -93,33 +93,33 @@ enum Chains {
                 next: "rota job run \(job)"
             )
         }
-        let words = "job/\(job) \(state.rawValue) without a run: \(step.note ?? "")"
-        guard state.wentWell else { throw Failure(.runFailed, words) }
-        return .nothingToRun(step: step.value, words: words)
+        let message = "job/\(job) \(state.rawValue) without a run: \(step.note ?? "")"
+        guard state.wentWell else { throw Failure(.runFailed, message) }
+        return .nothingToRun(step: step.value, message: message)
     }
 
     static func approve(_ session: Session) async throws(Failure) -> ExitCode {
-        try await answer(by: Endpoints.approveRun, done: "approved", session)
+        try await sendDecision(by: Endpoints.approveRun, done: "approved", session)
     }
 
     static func refuse(_ session: Session) async throws(Failure) -> ExitCode {
-        try await answer(by: Endpoints.refuseRun, done: "refused", session)
+        try await sendDecision(by: Endpoints.refuseRun, done: "refused", session)
     }
 
-    private static func answer(
+    private static func sendDecision(
         by endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
         done: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let id = session.invocation.run
         let body = ApprovalRequest { $0.reason = session.invocation.text(reason) }
-        let run = try await session.api.change(endpoint(RunID(id), body: body)).answer
+        let run = try await session.api.change(endpoint(RunID(id), body: body)).response
         session.report("run \(id) is \(done)", revision: nil, object: run.value, as: ["run/\(id)"])
         return .done
     }
 
     static func show(_ graph: Encoded<GraphView>, _ session: Session) {
-        let picture = GraphPicture(graph.content)
+        let picture = GraphRenderer(graph.content)
         let titles = picture.jobs.map { "job/\($0.name)" }
         switch session.invocation.text(GlobalOption.output) {
         case "dot": session.print(picture.dot)

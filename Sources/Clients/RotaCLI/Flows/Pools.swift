@@ -6,12 +6,12 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-extension PoolSpec: CommandedSpec {
+extension PoolSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "Limits over several jobs"
         noun.example = ("db", ["limit=3"])
         noun.columns = [
-            .field(Self.self, \.limit), use("RUNNING", \.running), use("WAITING", \.waiting),
+            .field(Self.self, \.limit), usageColumn("RUNNING", \.running), usageColumn("WAITING", \.waiting),
             .field(Self.self, \.rate),
             ListColumn(.fixed("TIMERS DUE")) { pool in
                 PoolView(lenient: pool.value).status?.timersDueSince.map { "since \($0)" }
@@ -27,7 +27,7 @@ extension PoolSpec: CommandedSpec {
         noun.ownVerbs = [Verb(command, action: set)]
     }
 
-    private static func use(
+    private static func usageColumn(
         _ heading: String,
         _ count: any KeyPath<PoolStatus, Int> & Sendable
     ) -> ListColumn<ObjectNoun.Object> {
@@ -38,12 +38,12 @@ extension PoolSpec: CommandedSpec {
 
     private static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let noun = ObjectNoun(.pool)
-        let words = session.invocation.words(noun.edits)
-        guard words.count == 1, let text = words.first, !text.contains("=") else {
+        let arguments = session.invocation.values(noun.edits)
+        guard arguments.count == 1, let text = arguments.first, !text.contains("=") else {
             return try await noun.set(session)
         }
         guard let limit = Int(text) else { throw .usage("LIMIT is \(text.quoted). Write a number") }
-        let pool = session.invocation.word(noun.name)
+        let pool = session.invocation.value(noun.name)
         let writer = ManifestWriter(kind: .pool)
         let patch: Value = [name(of: \.limit): .of(limit)]
         let change =

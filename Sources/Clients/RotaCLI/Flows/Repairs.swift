@@ -8,7 +8,7 @@ internal import Vocabulary
 enum Repairs {
     static let again = Option.flag("again", "Also if it has succeeded, with the jobs after it")
     static let plan = Option.flag("plan", "Only show what would run")
-    static let end = Argument(
+    static let outcome = Argument(
         "STATE",
         "How it is to count",
         from: .choices(MarkRequest.End.exposedCases.map(\.word))
@@ -26,7 +26,7 @@ enum Repairs {
     static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
         var query = RetryPlanQuery()
         query.isRerun = session.invocation.has(again)
-        query.includesChain = session.invocation.has(Running.graph)
+        query.includesChain = session.invocation.has(StartCommands.graph)
         var plans: [Encoded<RetryPlanView>] = []
         for id in ids {
             plans.append(try await session.api.get(Endpoints.planRetry(RunID(id), query: query)))
@@ -35,12 +35,12 @@ enum Repairs {
         let value = plans.count == 1 ? plans[0].value : .array(plans.map(\.value))
         session.print(
             session.settings.format.text(of: value, as: titles)
-                ?? plans.map { page($0.content, session) }.joined(separator: "\n")
+                ?? plans.map { render($0.content, session) }.joined(separator: "\n")
         )
         return .done
     }
 
-    private static func page(_ plan: RetryPlanView, _ session: Session) -> String {
+    private static func render(_ plan: RetryPlanView, _ session: Session) -> String {
         let details = [plan.attempt.map { "attempt \($0)" }, plan.shards?.counted("part")]
         let first = plan.jobs.isEmpty ? ["nothing"] : plan.jobs + details.compactMap(\.self)
         let facts = FactSheet([
@@ -55,9 +55,9 @@ enum Repairs {
     static func mark(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         var body = MarkRequest()
-        body.end = OpenEnum(text: given.word(end))
+        body.end = OpenEnum(text: given.value(outcome))
         guard body.end?.known != nil else {
-            throw .usage("STATE is \(given.word(end).quoted). Write succeeded or skipped")
+            throw .usage("STATE is \(given.value(outcome).quoted). Write succeeded or skipped")
         }
         body.job = given.text(job)
         body.reason = given.text(Chains.reason)
@@ -65,10 +65,10 @@ enum Repairs {
         body.results = try given.assignments(result)
         let question = Endpoints.markRun(RunID(given.run), body: body)
         let mark = try await session.api.change(question, key: session.world.clock.uniqueKey())
-            .answer
-        let instant = session.times.withWeekday(mark.scheduledTime)
+            .response
+        let scheduledTime = session.times.withWeekday(mark.scheduledTime)
         session.report(
-            "job/\(mark.job) counts as \(mark.state.text) for \(instant)",
+            "job/\(mark.job) counts as \(mark.state.text) for \(scheduledTime)",
             revision: nil,
             object: mark.value,
             as: [mark.title]

@@ -11,12 +11,12 @@ extension RunView {
     var stateWord: String { approval == nil ? state.text : Self.approvalWord }
 
     /// The combined state of all shards if the run is a shard, or else the run's own state.
-    var wholeStateWord: String { shards?.state.text ?? stateWord }
+    var combinedStateWord: String { shards?.state.text ?? stateWord }
 }
 
 extension RunView.Parts {
     /// A summary of the shards, such as `1 of 4 failed`.
-    var words: String {
+    var summary: String {
         let verb = counts.failed > 0 ? "failed" : "ended"
         return "\(counts.failed > 0 ? counts.failed : counts.ended) of \(counts.count) \(verb)"
     }
@@ -26,13 +26,13 @@ extension RunView.Approval {
     /// Describes the approvers, the deadline, and the outcome if the deadline passes.
     func terms(_ time: (Instant) -> String) -> String {
         let people = approvers.isEmpty ? "any operator" : approvers.joined(separator: " or ")
-        let end =
+        let outcome =
             switch otherwise.known {
             case .approve: "approved"
             case .refuse: "refused"
             case .skip: "skipped"
             case nil: otherwise.text
             }
-        return "\(people) may answer until \(time(deadline)); then it is \(end)"
+        return "\(people) may answer until \(time(deadline)); then it is \(outcome)"
     }
 }

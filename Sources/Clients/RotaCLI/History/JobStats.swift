@@ -15,7 +15,7 @@ enum JobStats {
     )
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.word(RotaTable.jobName)
+        let name = session.invocation.value(RotaTable.jobName)
         let query = JobStatsQuery { $0.days = session.invocation.number(days) ?? $0.days }
         let stats = try await session.api.get(Endpoints.jobStats(name, query: query))
         var facts = facts(stats.content)
@@ -25,11 +25,11 @@ enum JobStats {
                 try await session.api.get(Endpoints.audience(name))
             })
         {
-            facts.add("if it fails", words(for: audience.items))
+            facts.add("if it fails", describe(for: audience.items))
         }
         session.print(stats.value, as: "job/\(name)", facts: facts)
         if stats.omitsTimers {
-            session.note("The runs of timers are not counted. See: rota timer list \(name.plain)")
+            session.printNote("The runs of timers are not counted. See: rota timer list \(name.plain)")
         }
         return .done
     }
@@ -43,15 +43,15 @@ enum JobStats {
         }
         facts.add("runs", "\(sum(\.runs)), of which \(sum(\.failures)) failed")
         if sum(\.skipped) > 0 { facts.add("skipped", "\(sum(\.skipped))") }
-        facts.add("usually", stats.usualMilliseconds.map(TimeText.took))
+        facts.add("usually", stats.usualMilliseconds.map(TimeText.elapsed))
         let longest = days.filter { $0.runs > 0 }.max { $0.duration.longest < $1.duration.longest }
         facts.add(
             "longest",
-            longest.map { "\(TimeText.took(milliseconds: $0.duration.longest)) on \($0.day)" }
+            longest.map { "\(TimeText.elapsed(milliseconds: $0.duration.longest)) on \($0.day)" }
         )
-        facts.add("trend", stats.trend.map(words))
-        facts.add("mean", bars(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.took))
-        facts.add("failures", bars(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" })
+        facts.add("trend", stats.trend.map(describe))
+        facts.add("mean", sparkline(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.elapsed))
+        facts.add("failures", sparkline(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" })
         if let last = stats.edits.last {
             let edited = Set(stats.edits.map { $0.at.unixSeconds.floorDivided(by: 86_400) })
             let ticks = days.map { edited.contains($0.day.daysSinceEpoch) ? "^" : "·" }.joined()
@@ -61,7 +61,7 @@ enum JobStats {
     }
 
     /// Returns a sparkline of `values`, followed by their maximum; `nil` if there are no values.
-    private static func bars(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
+    private static func sparkline(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
         guard let top = values.compactMap(\.self).max() else { return nil }
         let heights = Array("▁▂▃▄▅▆▇█")
         let bars = values.map { value -> Character in
@@ -72,13 +72,13 @@ enum JobStats {
         return String(bars) + "  up to \(text(top))"
     }
 
-    private static func words(for trend: JobStatsView.Trend) -> String {
+    private static func describe(for trend: JobStatsView.Trend) -> String {
         let since = trend.version.map { "since version \($0)" } ?? "in the last week"
         return
             "takes \(trend.percent.magnitude) % \(trend.percent > 0 ? "longer" : "less") \(since)"
     }
 
-    private static func words(for audience: [AudienceView.Item]) -> String {
+    private static func describe(for audience: [AudienceView.Item]) -> String {
         guard !audience.isEmpty else { return "nobody is told" }
         return audience.map { item in
             var words = [item.channel]

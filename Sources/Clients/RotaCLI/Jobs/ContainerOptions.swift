@@ -17,13 +17,13 @@ enum ContainerOptions {
         "network",
         "KIND",
         "The container's network; \(ContainerTask.ifNotGiven(\.network))",
-        from: .choices(ContainerTask.words(of: \.network))
+        from: .choices(ContainerTask.allowedValues(of: \.network))
     )
     private static let pull = Option.text(
         "pull",
         "WHEN",
         "When the image is pulled; \(ContainerTask.ifNotGiven(\.pull))",
-        from: .choices(ContainerTask.words(of: \.pull))
+        from: .choices(ContainerTask.allowedValues(of: \.pull))
     )
 
     static let all = [image] + [mount, network, pull].map { $0.only(with: image.name) }
@@ -32,12 +32,12 @@ enum ContainerOptions {
     static func task(_ command: ShellOptions.Command?, _ given: Invocation) throws(Failure) -> Value
     {
         var task = WrittenFields<ContainerTask>()
-        task.members = try ShellOptions.sharedMembers(given)
+        task.members = try ShellOptions.sharedFields(given)
         if case .line(let line) = command {
             task[\.entrypoint] = .of([given.text("shell-program") ?? ShellTask.blank.shell, "-c"])
             task[\.arguments] = .of([line])
         }
-        if case .program(let words) = command { task[\.arguments] = .of(words) }
+        if case .program(let arguments) = command { task[\.arguments] = .of(arguments) }
         task[\.image] = given.textValue(image.name)
         task[\.mounts] = given.listValue(mount.name)
         task[\.network] = given.textValue(network.name)

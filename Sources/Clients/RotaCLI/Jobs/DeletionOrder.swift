@@ -11,17 +11,17 @@ enum DeletionOrder {
     ///
     /// `after` maps each job to its dependencies.
     static func of(_ names: [String], after: [String: [String]]) -> [String] {
-        var followers: [String: [String]] = [:]
+        var dependents: [String: [String]] = [:]
         for name in names {
             for other in after[name] ?? [] {
-                followers[other, default: []].append(name)
+                dependents[other, default: []].append(name)
             }
         }
         var seen: Set<String> = []
         var order: [String] = []
         func visit(_ name: String) {
             guard seen.insert(name).inserted else { return }
-            for follower in followers[name] ?? [] { visit(follower) }
+            for dependent in dependents[name] ?? [] { visit(dependent) }
             order.append(name)
         }
         for name in names { visit(name) }
@@ -29,7 +29,7 @@ enum DeletionOrder {
     }
 
     /// Returns the dependencies that `spec` lists in `after`.
-    static func followed(by spec: SpecTree<JobSpec>) -> [String] {
+    static func dependencies(by spec: SpecTree<JobSpec>) -> [String] {
         // Read the raw tree: a newer release may require an outcome that this one cannot parse.
         guard let after = spec.value[FlowSpec.name(of: \.after)] else { return [] }
         return after.object?.keys.sorted() ?? (after.array ?? [after]).compactMap(\.string)

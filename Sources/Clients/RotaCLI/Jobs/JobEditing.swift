@@ -21,22 +21,22 @@ enum JobEditing {
         } catch {
             // A token scoped to one app can use only the endpoints that address a job by name.
             guard error.code == .notAllowed else { throw error }
-            change = try await session.api.make(Endpoints.replaceJob(name, body: body))
+            change = try await session.api.create(Endpoints.replaceJob(name, body: body))
         }
-        let words = change.answer.content.words(session)
-        session.report(noun.title(name), words.isEmpty ? "added" : "added, \(words)", change)
+        let schedule = change.response.content.scheduleText(session)
+        session.report(noun.title(name), schedule.isEmpty ? "added" : "added, \(schedule)", change)
         // These options are ignored with a file, and reading them would suppress that warning.
         if !session.invocation.has(noun.file) {
-            noteTimes(of: change.answer.content, named: name, session)
+            warnAboutTimes(of: change.response.content, named: name, session)
         }
-        await NodeNotice.tell(spec[JobSpec.name(of: \.selector)], session)
+        await NodeNotice.warnIfUnknown(spec[JobSpec.name(of: \.selector)], session)
         return .done
     }
 
-    private static func noteTimes(of job: JobView, named name: String, _ session: Session) {
+    private static func warnAboutTimes(of job: JobView, named name: String, _ session: Session) {
         let jobZone = job.spec.read().timeZone
         if let zone = session.invocation.text(GlobalOption.zone), zone != jobZone,
-            hasTimesOfItsZone(session), !session.invocation.has(SpecDocument.zoneOption)
+            scheduleDependsOnZone(session), !session.invocation.has(SpecDocument.zoneOption)
         {
             let edit = "\(JobSpec.name(of: \.timeZone))=\(zone.plain)"
             session.warn(
@@ -44,7 +44,7 @@ enum JobEditing {
                     + "Use --tz, or now: rota job set \(name) \(edit)"
             )
         } else if jobZone == "UTC", let zone = unusedLocalZone(session) {
-            session.note("Its times are in UTC, this machine's in \(zone); --tz says otherwise.")
+            session.printNote("Its times are in UTC, this machine's in \(zone); --tz says otherwise.")
         }
         if session.invocation.has(SpecDocument.once.option), job.status.next == nil {
             session.warn("That time is over, so it will not start. rota job run \(name) starts it.")
@@ -54,39 +54,39 @@ enum JobEditing {
     /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.
     private static func unusedLocalZone(_ session: Session) -> String? {
         let given = session.invocation
-        guard !given.has(SpecDocument.zoneOption), hasTimesOfItsZone(session),
+        guard !given.has(SpecDocument.zoneOption), scheduleDependsOnZone(session),
             let zone = MachineZone(of: session.world, session.zones).name
         else { return nil }
         return ["UTC", "Etc/UTC"].contains(zone) ? nil : zone
     }
 
-    private static func hasTimesOfItsZone(_ session: Session) -> Bool {
+    private static func scheduleDependsOnZone(_ session: Session) -> Bool {
         if let text = session.invocation.text(SpecDocument.once.option) {
-            return text.contains("-") && TimeReader.goesByZone(text)
+            return text.contains("-") && TimeReader.dependsOnZone(text)
                 && SpecDocument.isSchedule("@at \(text)", session)
         }
         guard let text = session.invocation.text(SpecDocument.scheduleOption) else { return false }
-        return goesByZone(schedule: text)
+        return dependsOnZone(schedule: text)
     }
 
     /// Whether the scheduled times of `text` depend on the job's time zone.
-    static func goesByZone(schedule text: String) -> Bool {
+    static func dependsOnZone(schedule text: String) -> Bool {
         let cron = ifValid { try ScheduleSentence.cron(of: text) } ?? text
         return !text.contains("TZ=") && !cron.trimmed.hasPrefix("@every")
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let jobs = try await noun.objects(calledBy: session.invocation.words(noun.names), session)
+        let jobs = try await noun.objects(calledBy: session.invocation.values(noun.names), session)
         let names = jobs.map(\.name)
         let confirmed = Dictionary(uniqueKeysWithValues: jobs.map { ($0.name, $0.object.content) })
-        let after = confirmed.mapValues { DeletionOrder.followed(by: SpecTree($0.spec)) }
-        let followed = Set(after.values.joined())
+        let after = confirmed.mapValues { DeletionOrder.dependencies(by: SpecTree($0.spec)) }
+        let dependencies = Set(after.values.joined())
         for (name, job) in jobs where JobSpec(lenient: job.content.spec).timers != nil {
             try await Timers.warnOfDeleting(name, session)
         }
         try session.confirm("Delete \(noun.titles(names))")
         // Skip the dry run for jobs with selected dependents: it fails until those are deleted.
-        for (name, job) in jobs where jobs.count > 1 && !followed.contains(name) {
+        for (name, job) in jobs where jobs.count > 1 && !dependencies.contains(name) {
             try await noun.dryRunDelete(name, version: job.head.version, session)
         }
         var report = ChangeReport(of: names.count, session)
@@ -94,7 +94,7 @@ enum JobEditing {
         for name in DeletionOrder.of(names, after: after) {
             let seen = confirmed[name] ?? AnyObjectView()
             var version = seen.head.version
-            if followed.contains(name) {
+            if dependencies.contains(name) {
                 // Deleting a dependent bumped this job's version. A concurrent edit still
                 // conflicts.
                 let current = try await session.job(name)
@@ -105,7 +105,7 @@ enum JobEditing {
             let change = try await session.api.change(Endpoints.deleteJob(name), ifVersion: version)
             report.add(noun.title(name), "deleted", change)
             if names.count == 1, session.settings.format.isForPeople {
-                session.note("  To get it back within 7 days: rota job rollback \(name) \(version)")
+                session.printNote("  To get it back within 7 days: rota job rollback \(name) \(version)")
             }
         }
         return .done

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-extension JobSpec: CommandedSpec {
+extension JobSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "What runs, and when"
         noun.name = RotaTable.jobName
@@ -73,7 +73,7 @@ extension ObjectSelector {
         for label in labels {
             let found = jobs.filter { $0.labels.contains(label) }.map(\.name)
             guard !found.isEmpty else {
-                throw ObjectNoun(.job).nothing("No job has the label \(label.quoted)")
+                throw ObjectNoun(.job).noMatchFailure("No job has the label \(label.quoted)")
             }
             names += found
         }
@@ -93,7 +93,7 @@ extension ObjectSelector {
             throw .usage("--filter is empty, or one of its values is. For all jobs, write '*'")
         }
         let noun = ObjectNoun(.job)
-        let hasName = session.invocation.words(noun.names).contains { !$0.contains("=") }
+        let hasName = session.invocation.values(noun.names).contains { !$0.contains("=") }
         // In `job list` these selectors intersect, but here they would form a union.
         guard !hasName, !session.invocation.has(label.option) else {
             throw .usage("--filter goes alone. Write name:PREFIX or label:LABEL into it")
@@ -101,7 +101,7 @@ extension ObjectSelector {
         let query = JobsQuery { $0.search.filter = terms }
         let jobs = try await session.api.list(Endpoints.jobs(query: query))
         guard !jobs.isEmpty else {
-            throw ObjectNoun(.job).nothing("No job matches \(terms.quoted)")
+            throw ObjectNoun(.job).noMatchFailure("No job matches \(terms.quoted)")
         }
         return jobs.map(\.head.name)
     }

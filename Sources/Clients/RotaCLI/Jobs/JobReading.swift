@@ -48,13 +48,13 @@ enum JobReading {
         session.print(
             Array(jobs.prefix(limit)),
             as: \.title,
-            orSay: isAll ? first : "No job matches."
+            ifEmpty: isAll ? first : "No job matches."
         ) { table($0, session) }
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let job = try await session.object(.job, session.invocation.word(RotaTable.jobName))
+        let job = try await session.object(.job, session.invocation.value(RotaTable.jobName))
         ObjectNoun.print(job, beginningWith: facts(JobView(lenient: job.value), session), session)
         return .done
     }
@@ -73,9 +73,9 @@ enum JobReading {
             let status = job.status
             var row = [
                 Cell(job.head.name, .bold), job.cell,
-                Cell(session.times.near(status.next)),
-                Cell(session.times.near(status.last?.claimed)),
-                Cell(job.words(session)),
+                Cell(session.times.relative(status.next)),
+                Cell(session.times.relative(status.last?.claimed)),
+                Cell(job.scheduleText(session)),
             ]
             if isWide {
                 let spec = job.spec.read()
@@ -105,11 +105,11 @@ enum JobReading {
                     + (pause.reasons.isEmpty ? "" : ": \(pause.reasons)")
             )
         }
-        facts.add("when", job.words(session))
+        facts.add("when", job.scheduleText(session))
         facts.add("started", status.pingStart.map(times.inFull))
         facts.add("next", status.next.map(times.inFull))
-        facts.add("last", status.last.map { "\($0.wholeStateWord)  \($0.id)" })
-        facts.add("parts", status.last?.shards?.words)
+        facts.add("last", status.last.map { "\($0.combinedStateWord)  \($0.id)" })
+        facts.add("parts", status.last?.shards?.summary)
         facts.add("approval", status.last?.approval?.terms(times.absolute))
         for warning in status.warnings { facts.add("warning", warning) }
         return facts
@@ -120,7 +120,7 @@ extension JobView {
     fileprivate var title: String { "job/\(head.name)" }
 
     /// Describes the job's schedule, with its time zone if that differs from the user's.
-    func words(_ session: Session) -> String {
+    func scheduleText(_ session: Session) -> String {
         let spec = spec.read()
         var text = spec.schedule
         if case .ping(let ping) = spec.task { text = ping.schedule }
@@ -143,15 +143,15 @@ extension JobView {
         if status.last?.approval != nil { return RunView.approvalWord }
         if status.openRuns > 0 || status.pingStart != nil { return RunState.runningWord }
         // Timer runs are stored with their timers, so a job without a last run may not be new.
-        return status.last?.wholeStateWord ?? (spec.read().timers == nil ? "new" : "timers")
+        return status.last?.combinedStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }
 
     /// The job's state as a table cell, which shows the number of failed shards if there are any.
     fileprivate var cell: Cell {
-        guard status.pause == nil, status.openRuns == 0, let parts = status.last?.shards,
-            parts.counts.failed > 0
+        guard status.pause == nil, status.openRuns == 0, let shards = status.last?.shards,
+            shards.counts.failed > 0
         else { return StateSign.cell(state) }
-        return StateSign.bad.cell(parts.words)
+        return StateSign.bad.cell(shards.summary)
     }
 }
 

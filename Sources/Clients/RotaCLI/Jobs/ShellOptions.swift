@@ -15,11 +15,11 @@ enum ShellOptions {
 
     /// Returns the command given by `--script`, `--shell` or `--argv`, if any.
     static func command(_ given: Invocation, in world: World) throws(Failure) -> Command? {
-        let words = given.texts("argv")
+        let arguments = given.texts("argv")
         if let path = given.text("script") {
             return .script(try AttachedFiles.text(world.input(path), of: path))
         }
-        return given.text("shell").map(Command.line) ?? (words.isEmpty ? nil : .program(words))
+        return given.text("shell").map(Command.line) ?? (arguments.isEmpty ? nil : .program(arguments))
     }
 
     static func task(_ command: Command, _ given: Invocation) throws(Failure) -> Value {
@@ -29,17 +29,17 @@ enum ShellOptions {
         case .line(let line):
             task[\.command] = .string(line)
             task[\.shell] = given.textValue("shell-program")
-        case .program(let words):
-            task[\.program] = .of(words)
+        case .program(let arguments):
+            task[\.program] = .of(arguments)
         }
         task[\.umask] = given.textValue("umask")
         task[\.leftovers] = given.textValue("leftovers")
         task[\.niceness] = given.numberValue("nice")
-        return .object(task.members.merging(try sharedMembers(given)) { $1 })
+        return .object(task.members.merging(try sharedFields(given)) { $1 })
     }
 
     /// Returns the fields that shell and container tasks have in common.
-    static func sharedMembers(_ given: Invocation) throws(Failure) -> [String: Value] {
+    static func sharedFields(_ given: Invocation) throws(Failure) -> [String: Value] {
         var task = WrittenFields<ShellTask>()
         task[\.directory] = given.textValue("dir")
         task[\.input] = given.textValue("input")

@@ -62,7 +62,7 @@ enum SpecDocument {
             guard let text = given.text(option) else { continue }
             guard let word = JobSpec.field(path)?.shape.word(typedAs: text) else {
                 throw .usage(
-                    "--\(option) is \(text.quoted). Write one of \(JobSpec.listedWords(of: path))"
+                    "--\(option) is \(text.quoted). Write one of \(JobSpec.listedValues(of: path))"
                 )
             }
             policies[path] = .string(word)
@@ -87,7 +87,7 @@ enum SpecDocument {
     private static func schedule(_ session: Session) throws(Failure) -> String? {
         let given = session.invocation
         if let text = given.text(scheduleOption) {
-            return try ScheduleQuestions.cron(of: text, warn: session.warn)
+            return try JobNextCommand.cron(of: text, warn: session.warn)
         }
         if let length = given.text(interval) {
             let sentence = "every \(length)"
@@ -129,8 +129,8 @@ enum SpecDocument {
         clockChanges[\.overlap] = given.textValue("dst-overlap")
         var rules = WrittenFields<ScheduleRules>()
         rules[\.jitter] = given.durationValue("jitter")
-        rules[\.bounds.first] = session.day(ScheduleQuestions.firstDayOption).map(Value.string)
-        rules[\.bounds.last] = session.day(ScheduleQuestions.lastDayOption).map(Value.string)
+        rules[\.bounds.first] = session.day(JobNextCommand.firstDayOption).map(Value.string)
+        rules[\.bounds.last] = session.day(JobNextCommand.lastDayOption).map(Value.string)
         rules[\.clockChanges] = clockChanges.value
         return rules.members
     }

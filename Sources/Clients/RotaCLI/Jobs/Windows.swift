@@ -14,7 +14,7 @@ enum Windows {
         count: .several,
         from: Noun.job.source
     )
-    private static let term = TermOptions(isPlannable: true)
+    private static let term = PeriodOptions(allowsLaterStart: true)
     private static let reason = Option.text("reason", "TEXT", "Why")
     private static let catchUp = Option.flag("catch-up", "Run afterwards what it takes out")
     private static let noAlerts = Option.flag(
@@ -52,14 +52,14 @@ enum Windows {
         try session.list(
             try await session.api.list(Endpoints.windows()),
             as: \.title,
-            orSay: "No window is planned.",
-            columns: columns(session.times.near)
+            ifEmpty: "No window is planned.",
+            columns: columns(session.times.relative)
         )
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let window = try await named(session)
+        let window = try await find(session)
         var facts = FactSheet(columns(session.times.inFull), of: window.content)
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
@@ -72,7 +72,7 @@ enum Windows {
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         var body = WindowRequest()
-        body.jobs = given.words(jobs)
+        body.jobs = given.values(jobs)
         body.from = try session.start(of: term)
         guard let end = try session.end(of: term, from: body.from) else {
             throw .usage("A window needs an end. Give --until or --for")
@@ -82,7 +82,7 @@ enum Windows {
         body.catchesUp = given.has(catchUp)
         body.silencesAlerts = given.has(noAlerts)
         let question = Endpoints.addWindow(query: TrialQuery(isDryRun: given.has(plan)), body: body)
-        let window = try await session.api.change(question).answer
+        let window = try await session.api.change(question).response
         let names = window.paused ?? body.jobs
         let times = [window.plan.from ?? end, end].map(session.times.absolute)
         let effect =
@@ -92,18 +92,18 @@ enum Windows {
             let text = session.settings.format.text(of: window.value, as: names.map { "job/\($0)" })
             session.print(text ?? "It would pause \(effect.plain)\n")
         } else {
-            let words = "\(window.title) pauses \(effect)"
-            session.report(words, revision: nil, object: window.value, as: [window.title])
+            let message = "\(window.title) pauses \(effect)"
+            session.report(message, revision: nil, object: window.value, as: [window.title])
         }
         for warning in window.warnings { session.warn(warning.text.plain) }
         if body.catchesUp {
-            session.note("Where a regular start meets the catch-up, the job's overlap decides.")
+            session.printNote("Where a regular start meets the catch-up, the job's overlap decides.")
         }
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let window = try await named(session)
+        let window = try await find(session)
         let question =
             switch window.state.known {
             case .open, .catchingUp: window.plan.catchesUp ? "End and catch up" : "End"
@@ -112,14 +112,14 @@ enum Windows {
         let query = WindowEndQuery { $0.abandonsCatchUp = session.invocation.has(giveUp) }
         try session.confirm("\(query.abandonsCatchUp ? "Give up" : question) \(window.title)")
         let change = try await session.api.change(Endpoints.endWindow(window.id, query: query))
-        let goesOn = change.answer.state == .catchingUp
-        session.report(window.title, goesOn ? "has ended, and catches up" : "deleted", change)
-        if goesOn { session.note("To stop that: rota window rm \(window.id) --give-up") }
+        let isCatchingUp = change.response.state == .catchingUp
+        session.report(window.title, isCatchingUp ? "has ended, and catches up" : "deleted", change)
+        if isCatchingUp { session.printNote("To stop that: rota window rm \(window.id) --give-up") }
         return .done
     }
 
-    private static func named(_ session: Session) async throws(Failure) -> Encoded<WindowView> {
-        let id = session.invocation.word(id)
+    private static func find(_ session: Session) async throws(Failure) -> Encoded<WindowView> {
+        let id = session.invocation.value(id)
         let windows = try await session.api.list(Endpoints.windows())
         guard let window = windows.first(where: { $0.id == id }) else {
             throw Noun.window.missing(id)
@@ -127,7 +127,7 @@ enum Windows {
         return window
     }
 
-    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<WindowView>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<WindowView>] {
         [
             ListColumn(.fixed("WINDOW")) { $0.id },
             ListColumn(.fixed("STATE").of(WindowView.State.allCases.map(\.rawValue))) {

@@ -29,13 +29,13 @@ struct RowFilter {
             return character.isWhitespace && !isQuoted
         }
         for term in terms {
-            let isOpposite = term.count > 1 && term.hasPrefix("-")
-            let holds = try test(of: term.dropFirst(isOpposite ? 1 : 0))
-            tests.append { holds($0) != isOpposite }
+            let isNegated = term.count > 1 && term.hasPrefix("-")
+            let holds = try test(of: term.dropFirst(isNegated ? 1 : 0))
+            tests.append { holds($0) != isNegated }
         }
     }
 
-    func admits(_ row: [Cell]) -> Bool { tests.allSatisfy { $0(row) } }
+    func matches(_ row: [Cell]) -> Bool { tests.allSatisfy { $0(row) } }
 
     private func test(of term: Substring) throws(Failure) -> Test {
         let key = term.prefix { $0.isLetter || "-_".contains($0) }
@@ -43,24 +43,24 @@ struct RowFilter {
         guard !key.isEmpty, rest.hasPrefix(":") else {
             return { $0.contains { $0.text.lowercased().contains(key + rest) } }
         }
-        guard let place = columns.firstIndex(where: { $0.key == key }) else {
+        guard let index = columns.firstIndex(where: { $0.key == key }) else {
             let keys = columns.filter { !$0.key.isEmpty }.map { "\($0.key):" }
-            throw Self.wrong("\(key):", keys)
+            throw Self.invalidTerm("\(key):", keys)
         }
         let values = rest.dropFirst().split(separator: ",", omittingEmptySubsequences: false)
             .map(String.init)
-        if let words = columns[place].words, let odd = values.first(where: { !words.contains($0) })
+        if let choices = columns[index].allowedValues, let invalid = values.first(where: { !choices.contains($0) })
         {
-            throw Self.wrong("\(key):\(odd)", words)
+            throw Self.invalidTerm("\(key):\(invalid)", choices)
         }
         return { row in
-            row[place].word.lowercased().split(separator: ", ").contains { entry in
+            row[index].word.lowercased().split(separator: ", ").contains { entry in
                 values.contains { key == "name" ? entry.hasPrefix($0) : entry == $0 }
             }
         }
     }
 
-    private static func wrong(_ term: String, _ choices: [String]) -> Failure {
+    private static func invalidTerm(_ term: String, _ choices: [String]) -> Failure {
         .usage("The filter has \(term.quoted); write one of \(choices.joined(separator: ", "))")
     }
 }

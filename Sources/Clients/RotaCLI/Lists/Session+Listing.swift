@@ -13,7 +13,7 @@ extension Session {
         _ all: [Item],
         value: (Item) -> Value,
         as title: (Item) -> String,
-        orSay none: String,
+        ifEmpty none: String,
         table: @escaping ([Item]) -> TextTable
     ) throws(Failure) -> [Item] {
         let wanted = all.filter(try filter(over: table) ?? { _ in true })
@@ -23,7 +23,7 @@ extension Session {
         } else if let text = settings.format.text(ofAll: items.map(value), as: { _ in "" }) {
             print(text)
         } else if items.isEmpty {
-            note(all.isEmpty ? none : Self.noMatch)
+            printNote(all.isEmpty ? none : Self.noMatch)
         } else {
             print(table(items))
         }
@@ -34,10 +34,10 @@ extension Session {
     func list<Item>(
         _ all: [Encoded<Item>],
         as title: (Item) -> String,
-        orSay none: String,
+        ifEmpty none: String,
         columns: [ListColumn<Item>]
     ) throws(Failure) {
-        try list(all, value: \.value, as: { title($0.content) }, orSay: none) { items in
+        try list(all, value: \.value, as: { title($0.content) }, ifEmpty: none) { items in
             TextTable(columns, of: items.map(\.content))
         }
     }
@@ -51,7 +51,7 @@ extension Session {
     ) throws(Failure) -> ((Item) -> Bool)? {
         guard let terms = invocation.text(RowFilter.option) else { return nil }
         let filter = try RowFilter(terms, over: table([]).columns)
-        return { table([$0]).rows.allSatisfy(filter.admits) }
+        return { table([$0]).rows.allSatisfy(filter.matches) }
     }
 }
 

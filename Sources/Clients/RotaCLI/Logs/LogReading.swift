@@ -22,11 +22,11 @@ enum LogReading {
         }
         if let text = given.text("grep") { return try await search(text, in: id, session) }
         let lines = given.number("lines")
-        let writer = LogWriter(session, holding: lines, LogForm(session.settings.format))
+        let writer = LogWriter(session, tailLimit: lines, LogForm(session.settings.format))
         if let lines {
             try await tail(of: id, lines, writer, session)
         } else if !given.flag("follow") {
-            try await whole(id, writer, session)
+            try await printAll(id, writer, session)
         }
         if given.flag("follow") {
             let deadline = Deadline(nil, session.world.clock)
@@ -45,9 +45,9 @@ enum LogReading {
         else { return }
         let deadline = Deadline(nil, session.world.clock)
         var id = first
-        while let next = try await Running.end(of: id, deadline, session).successor {
+        while let next = try await StartCommands.waitForEnd(of: id, deadline, session).successor {
             id = next
-            let writer = LogWriter(session, holding: nil, LogForm(session.settings.format))
+            let writer = LogWriter(session, tailLimit: nil, LogForm(session.settings.format))
             try await LogFollower(run: id.text, session: session, deadline: deadline).follow(
                 writer,
                 .reached
@@ -66,16 +66,16 @@ enum LogReading {
         var query = LogSearchQuery()
         query.text = text
         query.limit = hitLimit
-        let answer = try await session.api.get(Endpoints.searchLog(RunID(id), query: query))
-        let writer = LogWriter(session, holding: nil, LogForm(session.settings.format))
-        let hits = answer.hits
-        writer.take(answer.content)
+        let response = try await session.api.get(Endpoints.searchLog(RunID(id), query: query))
+        let writer = LogWriter(session, tailLimit: nil, LogForm(session.settings.format))
+        let hits = response.hits
+        writer.write(response.content)
         writer.finish()
-        let count = answer.count
-        if let words = writer.summary(ofHits: hits.count, of: count) { session.note(words) }
-        if count > hits.count, writer.wanted != nil {
+        let count = response.count
+        if let summary = writer.summary(ofHits: hits.count, of: count) { session.printNote(summary) }
+        if count > hits.count, writer.selectedStream != nil {
             let option = session.invocation.flag("stderr") ? "--stderr" : "--stdout"
-            session.note(
+            session.printNote(
                 "  All of them: rota run logs \(id) \(option) | grep -F -e \(text.shellQuoted)"
             )
         }
@@ -92,7 +92,7 @@ enum LogReading {
         var size = Int64(firstPageBytes)
         while true {
             try await read(id, from: -size, writer, session)
-            guard writer.heldCount < count, size < writer.foot?.end ?? 0 else { break }
+            guard writer.bufferedCount < count, size < writer.trailer?.end ?? 0 else { break }
             writer.restart()
             size *= 16
         }
@@ -100,7 +100,7 @@ enum LogReading {
     }
 
     /// Prints the log up to its current end.
-    private static func whole(
+    private static func printAll(
         _ id: String,
         _ writer: LogWriter,
         _ session: Session
@@ -122,21 +122,21 @@ enum LogReading {
                     var query = writer.query(from: offset)
                     query.limit = limit
                     let question = Endpoints.log(RunID(id), query: query)
-                    let type = writer.takesStretches ? LogEntry.segmentsType : nil
+                    let type = writer.acceptsRawChunks ? LogEntry.segmentsType : nil
                     return .success(try await session.api.bytes(question, preferring: type))
                 } catch { return .failure(error) }
             }
         }
         var offset = start
-        var coming = Optional(fetch(from: start, limit: firstPageBytes))
-        while let page = try await coming.take()?.value.map(LogAnswer.init).get() {
+        var nextPage = Optional(fetch(from: start, limit: firstPageBytes))
+        while let page = try await nextPage.take()?.value.map(LogResponse.init).get() {
             // Prefetch the next page while this one is printed.
-            if let foot = page.foot, foot.next > offset, foot.next < foot.end {
-                offset = foot.next
-                coming = fetch(from: offset, limit: page.isDense ? 4 * pageBytes : pageBytes)
+            if let trailer = page.trailer, trailer.next > offset, trailer.next < trailer.end {
+                offset = trailer.next
+                nextPage = fetch(from: offset, limit: page.isDense ? 4 * pageBytes : pageBytes)
             }
-            writer.take(page)
-            guard page.foot != nil else {
+            writer.write(page)
+            guard page.trailer != nil else {
                 throw Failure(
                     .unreachable,
                     "The log of run \(id) was cut at byte \(offset) or behind it",
@@ -157,11 +157,11 @@ struct LogFollower: Sendable {
     /// Prints the log to its end, giving up after too many consecutive attempts with no new line.
     func follow(
         _ writer: LogWriter,
-        _ beginning: RetryBudget.Beginning
+        _ beginning: RetryBudget.Reachability
     ) async throws(Failure) {
-        var patience = RetryBudget(beginning)
+        var budget = RetryBudget(beginning)
         while true {
-            let cutter = Mutex(LineCutter())
+            let splitter = Mutex(LogLineSplitter())
             let before = writer.count
             var failure = Failure(
                 .unreachable,
@@ -172,29 +172,29 @@ struct LogFollower: Sendable {
                 var query = writer.query(from: writer.resumeOffset)
                 query.follows = true
                 let question = Endpoints.log(RunID(run), query: query)
-                let answer = try await session.api.stream(question, until: deadline) { bytes in
-                    writer.take(cutter.withLock { $0.take(bytes) })
+                let response = try await session.api.stream(question, until: deadline) { bytes in
+                    writer.write(splitter.withLock { $0.append(bytes) })
                 }
-                if answer != nil { writer.take(cutter.withLock { $0.finish() }) }
+                if response != nil { writer.write(splitter.withLock { $0.finish() }) }
                 if writer.hasEnded { return }
-                patience.reach()
+                budget.markReached()
             } catch {
                 failure = error
             }
-            if writer.count > before { patience.renew() } else { try patience.bear(failure) }
+            if writer.count > before { budget.reset() } else { try budget.recordFailure(failure) }
             try await deadline.pause(RetryBudget.pause, while: "run \(run) is still under way")
         }
     }
 }
 
 /// Splits a byte stream into lines incrementally.
-struct LineCutter: Sendable {
+struct LogLineSplitter: Sendable {
     /// The buffer limit for one line, in bytes, far above the API's own line limit.
     private static let limit = 8 << 20
 
     private var rest: [UInt8] = []
 
-    mutating func take(_ bytes: [UInt8]) -> [[UInt8]] {
+    mutating func append(_ bytes: [UInt8]) -> [[UInt8]] {
         var lines: [[UInt8]] = []
         var start = bytes.startIndex
         while let end = bytes[start...].firstIndex(of: 0x0A) {

@@ -35,43 +35,44 @@ final class LogWriter: Sendable {
         /// The number of accepted lines that belong to a selected stream.
         var shown = 0
         var hasEnded = false
-        var foot: LogTrailer?
-        var hasToldMissing = false
+        var trailer: LogTrailer?
+        var hasReportedMissing = false
         var hasPrinted = false
         /// The last line that was printed has no newline yet.
         var isLineOpen = false
-        var held: [[UInt8]] = []
-        var holding: Int?
+        var buffered: [[UInt8]] = []
+        var tailLimit: Int?
     }
 
     private let session: Session
     private let form: LogForm
     /// Whether output goes to a terminal, where binary data is shown as text and every line ends.
-    private let isSeen: Bool
+    private let isTerminal: Bool
     /// The streams to print; empty means all.
     private let streams: [LogLineView.Stream]
     private let state: Mutex<State>
 
-    /// Creates a writer that, given `holding`, keeps only that many last lines until ``release()``.
-    init(_ session: Session, holding: Int?, _ form: LogForm) {
+    /// Creates a writer that, given `tailLimit`, keeps only that many last lines until
+    /// ``release()``.
+    init(_ session: Session, tailLimit: Int?, _ form: LogForm) {
         self.session = session
         self.form = form
-        isSeen = session.world.terminal.isTerminal(form == .errors ? .errors : .output)
+        isTerminal = session.world.terminal.isTerminal(form == .errors ? .errors : .output)
         var streams: [LogLineView.Stream] = []
         if session.invocation.flag("stdout") { streams.append(.out) }
         if session.invocation.flag("stderr") { streams.append(.err) }
         self.streams = streams
-        state = Mutex(State(holding: holding))
+        state = Mutex(State(tailLimit: tailLimit))
     }
 
     /// The selected stream, or `nil` if both are printed.
-    var wanted: LogStreams? { streams == [.out] ? .out : streams == [.err] ? .err : nil }
+    var selectedStream: LogStreams? { streams == [.out] ? .out : streams == [.err] ? .err : nil }
 
     /// Returns a query for the log from `offset`, in which the master filters by stream.
     func query(from offset: Int64) -> LogQuery {
         LogQuery { query in
             query.offset = Int(offset)
-            query.streams = OpenEnum(wanted ?? .both)
+            query.streams = OpenEnum(selectedStream ?? .both)
         }
     }
 
@@ -79,7 +80,7 @@ final class LogWriter: Sendable {
     /// stream.
     func summary(ofHits hits: Int, of count: Int) -> String? {
         if count == 0 { return "No line of the log has this text." }
-        guard let wanted else {
+        guard let selectedStream else {
             return count > hits ? "(the first \(hits) of \(count.counted("line")))" : nil
         }
         let shown = state.withLock { $0.shown }
@@ -87,14 +88,14 @@ final class LogWriter: Sendable {
             return "(of \(count) lines with this text, on any stream, only the first \(hits) were "
                 + "looked at: \(shown) of them \(shown == 1 ? "is" : "are") shown)"
         }
-        let name = wanted == .err ? "standard error" : "standard output"
+        let name = selectedStream == .err ? "standard error" : "standard output"
         let others = count == 1 ? "1 other has" : "\(count) others have"
         return shown > 0 ? nil : "No line of \(name) has this text; \(others)."
     }
 
     var count: Int { state.withLock { $0.count } }
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
-    var foot: LogTrailer? { state.withLock { $0.foot } }
+    var trailer: LogTrailer? { state.withLock { $0.trailer } }
 
     /// The offset to resume from; the lines already printed at that offset will be skipped.
     var resumeOffset: Int64 {
@@ -105,45 +106,45 @@ final class LogWriter: Sendable {
     }
 
     /// Whether task output is printed verbatim, so that it need not be processed line by line.
-    var takesStretches: Bool {
-        form == .output && !isSeen && !session.invocation.flag("timestamps")
+    var acceptsRawChunks: Bool {
+        form == .output && !isTerminal && !session.invocation.flag("timestamps")
             && !session.invocation.flag("lines")
     }
 
-    func take(_ page: LogAnswer) {
+    func write(_ page: LogResponse) {
         var entries: [LogEntry] = []
-        for (entry, bytes) in page.parts {
+        for (entry, bytes) in page.entries {
             guard !bytes.isEmpty else {
                 entries.append(entry)
                 continue
             }
-            take(entries: exchange(&entries, with: []))
+            write(entries: exchange(&entries, with: []))
             session.world.terminal.write(Array(bytes), to: .output)
             state.withLock { $0.isLineOpen = bytes.last != 0x0A }
         }
-        take(entries: entries)
+        write(entries: entries)
     }
 
     /// Parses lines of `application/x-ndjson` and prints them as a batch, skipping invalid ones.
-    func take(_ lines: [[UInt8]]) {
-        take(entries: lines.compactMap(Wire.value).compactMap(LogEntry.init))
+    func write(_ lines: [[UInt8]]) {
+        write(entries: lines.compactMap(Wire.value).compactMap(LogEntry.init))
     }
 
-    func take(_ found: LogHitsView) {
-        take(entries: found.hits.map(LogEntry.line))
-        state.withLock { note(missing: found.missing, in: &$0) }
+    func write(_ found: LogHitsView) {
+        write(entries: found.hits.map(LogEntry.line))
+        state.withLock { report(missing: found.missing, in: &$0) }
     }
 
-    private func take(entries: [LogEntry]) {
+    private func write(entries: [LogEntry]) {
         var texts: [[UInt8]] = []
         for entry in entries {
             switch entry {
-            case .line(let line): if let text = shown(line) { texts.append(text) }
+            case .line(let line): if let text = output(line) { texts.append(text) }
             case .segment: break
             case .end(let closing):
                 // Flush the preceding lines before printing any note about the log.
                 print(exchange(&texts, with: []))
-                state.withLock { note(closing, in: &$0) }
+                state.withLock { handleEnd(closing, in: &$0) }
             }
         }
         print(texts)
@@ -172,7 +173,7 @@ final class LogWriter: Sendable {
     }
 
     /// Returns the bytes to print for `line`; `nil` if it is a duplicate, filtered out or buffered.
-    private func shown(_ line: Encoded<LogLineView>) -> [UInt8]? {
+    private func output(_ line: Encoded<LogLineView>) -> [UInt8]? {
         state.withLock { state -> [UInt8]? in
             guard accepts(line.offset, in: &state) else { return nil }
             guard streams.isEmpty || streams.contains(where: { line.stream == $0 }) else {
@@ -180,46 +181,46 @@ final class LogWriter: Sendable {
             }
             state.shown += 1
             let text = text(of: line, &state)
-            guard let limit = state.holding else { return text }
-            state.held.append(text)
-            if state.held.count > 2 * limit + 64 {
-                state.held.removeFirst(state.held.count - limit)
+            guard let limit = state.tailLimit else { return text }
+            state.buffered.append(text)
+            if state.buffered.count > 2 * limit + 64 {
+                state.buffered.removeFirst(state.buffered.count - limit)
             }
             return nil
         }
     }
 
     /// The number of buffered lines.
-    var heldCount: Int { state.withLock { $0.held.count } }
+    var bufferedCount: Int { state.withLock { $0.buffered.count } }
 
     /// Discards the buffered lines, so that reading can restart from an earlier offset.
     func restart() {
-        state.withLock { $0 = State(holding: $0.holding) }
+        state.withLock { $0 = State(tailLimit: $0.tailLimit) }
     }
 
     /// Prints the buffered lines and stops buffering.
     func release() {
         let texts = state.withLock { state -> [[UInt8]] in
             defer {
-                state.held = []
-                state.holding = nil
+                state.buffered = []
+                state.tailLimit = nil
             }
-            return Array(state.held.suffix(state.holding ?? 0))
+            return Array(state.buffered.suffix(state.tailLimit ?? 0))
         }
         print(texts)
     }
 
-    private func note(_ closing: LogEndView, in state: inout State) {
+    private func handleEnd(_ closing: LogEndView, in state: inout State) {
         if closing.end == .reached(true) { state.hasEnded = true }
-        if let foot = LogTrailer(closing) { state.foot = foot }
-        note(missing: closing.missing, in: &state)
+        if let trailer = LogTrailer(closing) { state.trailer = trailer }
+        report(missing: closing.missing, in: &state)
     }
 
-    private func note(missing: Range<Int64>?, in state: inout State) {
-        guard !state.hasToldMissing, let missing, !missing.isEmpty else { return }
-        state.hasToldMissing = true
+    private func report(missing: Range<Int64>?, in state: inout State) {
+        guard !state.hasReportedMissing, let missing, !missing.isEmpty else { return }
+        state.hasReportedMissing = true
         let size = missing.count.counted("byte")
-        session.note("(left out by the log's limit: \(size) in the middle)")
+        session.printNote("(left out by the log's limit: \(size) in the middle)")
     }
 
     private func accepts(_ offset: Int64, in state: inout State) -> Bool {
@@ -253,7 +254,7 @@ final class LogWriter: Sendable {
         let settings = session.settings
         let styler = form == .errors ? settings.stderrStyler : settings.styler
         var bytes = Array(line.text.utf8)
-        if !isSeen, let printed = line.base64.map({ Array($0.utf8) }) {
+        if !isTerminal, let printed = line.base64.map({ Array($0.utf8) }) {
             bytes = Base64Codec.bytes(printed[...]) ?? bytes
         }
         if line.stream == .note {
@@ -268,7 +269,7 @@ final class LogWriter: Sendable {
         if hasTime, let at = line.time {
             bytes = Array((styler.apply(.dim, session.times.iso(at)) + " ").utf8) + bytes
         }
-        state.isLineOpen = line.isOpen && !isSeen && !hasTime
+        state.isLineOpen = line.isOpen && !isTerminal && !hasTime
         return state.isLineOpen ? bytes : bytes + [0x0A]
     }
 }

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Measures the encoded size of manifests, and splits oversized sets into batches; pure.
 enum ApplySize {
     /// The size limit of a batch, in bytes, which fits etcd's default configuration.
-    private static let partBytes = 512 << 10
+    private static let batchBytes = 512 << 10
     /// The approximate bytes stored per object besides its manifest: keys, uid, author and times.
     private static let recordBytes = 256
 
@@ -33,35 +33,35 @@ enum ApplySize {
     }
 
     /// Splits an export into batches to apply in order; none refers to an object in a later batch.
-    static func parts(of manifests: [Value]) -> [[Value]] {
+    static func batches(of manifests: [Value]) -> [[Value]] {
         let isJob = { (manifest: Value) in Manifest.Subject(of: manifest) == .object(.job) }
         let named = manifests.filter(isJob).map { ($0[.name]?.string ?? "", $0) }
         let jobs = Dictionary(named) { first, _ in first }
-        let after = jobs.mapValues { DeletionOrder.followed(by: SpecTree($0[.spec] ?? [:])) }
+        let after = jobs.mapValues { DeletionOrder.dependencies(by: SpecTree($0[.spec] ?? [:])) }
         let sizes = jobs.mapValues(size)
-        let followersFirst = DeletionOrder.of(jobs.keys.sorted(by: >), after: after)
-        var parts: [[Value]] = [[]]
+        let dependentsFirst = DeletionOrder.of(jobs.keys.sorted(by: >), after: after)
+        var batches: [[Value]] = [[]]
         var bytes = 0
         // The jobs that the current batch's commit writes.
         var written: Set<String> = []
         func add(_ manifest: Value, costing cost: () -> Int) {
-            if bytes + cost() > partBytes {
-                parts.append([])
+            if bytes + cost() > batchBytes {
+                batches.append([])
                 bytes = 0
                 written = []
             }
             bytes += cost()
-            parts[parts.count - 1].append(manifest)
+            batches[batches.count - 1].append(manifest)
         }
         for manifest in manifests where !isJob(manifest) { add(manifest) { size(of: manifest) } }
-        for name in followersFirst.reversed() {
+        for name in dependentsFirst.reversed() {
             guard let job = jobs[name] else { continue }
             // A job records its dependents, so adding a dependent also rewrites that job.
             let touched = [name] + after[name, default: []]
             add(job) { Set(touched).subtracting(written).reduce(0) { $0 + (sizes[$1] ?? 0) } }
             written.formUnion(touched)
         }
-        return parts.filter { !$0.isEmpty }
+        return batches.filter { !$0.isEmpty }
     }
 
     private static func size(of manifest: Value) -> Int { Wire.bytes(manifest).count + recordBytes }

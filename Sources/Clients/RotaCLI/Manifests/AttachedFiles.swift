@@ -25,21 +25,21 @@ struct AttachedFiles {
     }
 
     /// Returns a job's `spec` with each file reference replaced by the file's contents.
-    mutating func filling(_ spec: Value) throws(Failure) -> Value {
-        let (filled, failures) = surveying(spec)
+    mutating func resolve(_ spec: Value) throws(Failure) -> Value {
+        let (filled, failures) = tryResolve(spec)
         if let first = failures.first { throw first }
         return filled
     }
 
     /// Resolves file references and collects all errors; after any, the spec may only be validated.
-    mutating func surveying(_ spec: Value) -> (spec: Value, failures: [Failure]) {
-        var room = TaskFile.Limits.bytes
+    mutating func tryResolve(_ spec: Value) -> (spec: Value, failures: [Failure]) {
+        var remainingBytes = TaskFile.Limits.bytes
         var failures: [Failure] = []
         let filled = FileReference.resolving(in: spec) { reference in
             do throws(Failure) {
                 let path = try path(of: reference)
-                let bytes = try read(path, limit: room)
-                room -= bytes.count
+                let bytes = try read(path, limit: remainingBytes)
+                remainingBytes -= bytes.count
                 paths.insert(path)
                 return try Self.text(bytes, of: path)
             } catch {

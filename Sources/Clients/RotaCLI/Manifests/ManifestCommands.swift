@@ -11,14 +11,14 @@ internal import Vocabulary
 /// The commands `apply` and `diff`.
 enum ManifestCommands {
     static func apply(_ session: Session) async throws(Failure) -> ExitCode {
-        if session.invocation.flag("check") { return try ManifestChecking.run(session) }
+        if session.invocation.flag("check") { return try ManifestCheckReport.run(session) }
         guard session.invocation.flag("plan") else {
             return try await apply(try ManifestFiles.read(session), session)
         }
         do throws(Failure) {
             return try await apply(try ManifestFiles.read(session), session)
         } catch {
-            throw error.asTrouble
+            throw error.withUsageExitCode
         }
     }
 
@@ -36,15 +36,15 @@ enum ManifestCommands {
         if session.settings.format.isForPeople {
             session.print(plan.content.text(session.settings.styler))
         }
-        plan.content.noteWarnings(session)
+        plan.content.printWarnings(session)
         let count = plan.content.changed.count
         guard count > 0 else {
-            let answer = plan.value.with(more).with([AppliedView.name(of: \.isDryRun): false])
-            session.report("nothing to change", revision: nil, object: answer, as: [])
+            let response = plan.value.with(more).with([AppliedView.name(of: \.isDryRun): false])
+            session.report("nothing to change", revision: nil, object: response, as: [])
             return .done
         }
         let deleted = plan.content.count(of: .delete)
-        if deleted > 0 || session.canAsk {
+        if deleted > 0 || session.canPrompt {
             let tail = deleted > 0 ? ", \(deleted) of them deleting" : ""
             let tenant = session.settings.cluster.tenant.map { " to tenant \($0)" } ?? ""
             try session.confirm("Apply \(count.counted("change"))\(tail)\(tenant)")
@@ -52,14 +52,14 @@ enum ManifestCommands {
         let change = try await session.api.change(
             Endpoints.apply(query: query, body: ApplyRequest(items))
         )
-        let changed = change.answer.content.changed
+        let changed = change.response.content.changed
         session.report(
             "\(changed.count) changed",
             revision: change.revision,
-            object: change.answer.value.with(more),
+            object: change.response.value.with(more),
             as: changed
         )
-        session.notePreviews(in: change.answer.content)
+        session.printPreviews(in: change.response.content)
         return .done
     }
 
@@ -71,7 +71,7 @@ enum ManifestCommands {
                 session
             )
         } catch {
-            throw error.asTrouble
+            throw error.withUsageExitCode
         }
     }
 
@@ -88,7 +88,7 @@ enum ManifestCommands {
         let plan: Encoded<AppliedView>
         do throws(Failure) {
             let question = Endpoints.apply(query: query, body: ApplyRequest(items))
-            plan = try await session.api.change(question).answer
+            plan = try await session.api.change(question).response
         } catch {
             throw error.naming(items)
         }
@@ -110,8 +110,8 @@ enum ManifestCommands {
             session.settings.format.text(of: plan.value, as: changed)
                 ?? plan.content.text(session.settings.styler)
         )
-        plan.content.noteWarnings(session)
-        session.notePreviews(in: plan.content)
+        plan.content.printWarnings(session)
+        session.printPreviews(in: plan.content)
         return changed.isEmpty ? .done : .failed
     }
 }
@@ -140,14 +140,14 @@ extension Invocation {
 
 extension AppliedView {
     /// Prints each distinct warning once, with the objects that it applies to.
-    func noteWarnings(_ session: Session) {
+    func printWarnings(_ session: Session) {
         let all = results.flatMap { result in
             result.warnings.map { (text: $0, title: result.title) }
         }
         var groups = Dictionary(grouping: all, by: \.text)
         for (text, _) in all {
             guard let group = groups.removeValue(forKey: text) else { continue }
-            session.noteWarnings([text], about: group.map(\.title).listed(atMost: 10))
+            session.printWarnings([text], about: group.map(\.title).listed(atMost: 10))
         }
     }
 

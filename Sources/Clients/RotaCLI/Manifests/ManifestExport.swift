@@ -27,21 +27,21 @@ struct ManifestExport {
                 // The first release lacks these kinds, and not every token may read them.
                 guard named.isEmpty, !subject.isWork, [.notFound, .notAllowed].contains(error.code)
                 else { throw error }
-                session.note("Not exported: the kind \(subject.kindName). \(error.what)")
+                session.printNote("Not exported: the kind \(subject.kindName). \(error.what)")
             }
         }
         if let applySet = export.applySet, export.manifests.isEmpty, named.isEmpty {
             throw Failure(.notFound, "Nothing is in the set \(applySet)", next: "rota export")
         }
         if named.isEmpty {
-            session.note(
+            session.printNote(
                 "Not exported: users, tokens, silences, executors entered by hand, and the values "
                     + "of sealed secrets."
             )
         }
         let written = export.manifests.map(\.encoded)
         if let folder = session.invocation.text("split") {
-            try export.write(ApplySize.parts(of: written), into: folder)
+            try export.write(ApplySize.batches(of: written), into: folder)
             return .done
         }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
@@ -53,7 +53,7 @@ struct ManifestExport {
     }
 
     /// Writes each batch to a file in `folder`, with names that sort in apply order.
-    private func write(_ parts: [[Value]], into folder: String) throws(Failure) {
+    private func write(_ batches: [[Value]], into folder: String) throws(Failure) {
         guard !folder.isEmpty else { throw .usage("--split names no folder. Write one like parts") }
         let files = session.world.files
         // Treat an unreadable folder as not empty.
@@ -65,14 +65,14 @@ struct ManifestExport {
                 why: "What is there would be applied with the parts. Name a new folder."
             )
         }
-        let width = String(parts.count).count
-        for (number, part) in zip(1..., parts) {
+        let width = String(batches.count).count
+        for (number, batch) in zip(1..., batches) {
             let zeros = String(repeating: "0", count: width - String(number).count)
-            let text = OutputFormat.yaml.text(ofAll: part, as: OutputFormat.title) ?? ""
+            let text = OutputFormat.yaml.text(ofAll: batch, as: OutputFormat.title) ?? ""
             try session.write(text, to: "\(folder)/part-\(zeros)\(number).yaml")
         }
-        session.note(
-            "Wrote \(parts.count.counted("part")). To apply them in turn: for part in "
+        session.printNote(
+            "Wrote \(batches.count.counted("part")). To apply them in turn: for part in "
                 + "\(folder.plain)/*.yaml; do rota apply -f \"$part\" || break; done"
         )
     }
@@ -104,7 +104,7 @@ struct ManifestExport {
         }
         settings = tenant.read()
         if !settings.quotas.isEmpty {
-            session.note(
+            session.printNote(
                 "Not exported: quotas. To see them: rota tenant show \(name.plain) -o yaml"
             )
         }
@@ -122,12 +122,12 @@ struct ManifestExport {
         let status = kind == .job ? JobView(lenient: object.value).status : nil
         manifest.pause = status?.pause?.pause
         if status?.plannedPauses.isEmpty == false {
-            session.noteWarnings(["its planned pauses are not exported"], about: manifest.title)
+            session.printWarnings(["its planned pauses are not exported"], about: manifest.title)
         }
         // A job that predates a tenant default would otherwise acquire it when recreated.
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.placeholder {
-            session.noteWarnings(
+            session.printWarnings(
                 ["ping.uuid is hidden from readers; write it before you apply this elsewhere"],
                 about: manifest.title
             )

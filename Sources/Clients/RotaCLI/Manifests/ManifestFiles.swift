@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Reads manifests, and records every skipped file so that it can be reported.
 struct ManifestFiles {
-    private static let endings = [".yaml", ".yml", ".json"]
+    private static let extensions = [".yaml", ".yml", ".json"]
     /// The maximum number of paths that a note lists.
     private static let shownNames = 10
 
@@ -20,7 +20,7 @@ struct ManifestFiles {
     /// The errors from reading manifests, each with its file.
     private(set) var refusals: [(path: String, failure: Failure)] = []
     /// Files in the given folders that lack a manifest extension.
-    private var leftOut: [String] = []
+    private var skipped: [String] = []
     /// The paths of the files attached to jobs.
     private var attached: Set<String> = []
     /// The file in which each manifest first appeared, keyed by the manifest's title.
@@ -29,13 +29,13 @@ struct ManifestFiles {
     /// Returns the manifests of every `-f`, each checked for the fields that identify it to the
     /// API.
     static func read(_ session: Session) throws(Failure) -> [Value] {
-        let files = try survey(session)
+        let files = try load(session)
         if let first = files.refusals.first { throw first.failure }
         return files.manifests
     }
 
     /// Reads the manifests of every `-f`, collecting errors instead of stopping at the first.
-    static func survey(_ session: Session) throws(Failure) -> Self {
+    static func load(_ session: Session) throws(Failure) -> Self {
         let paths = session.invocation.texts("file")
         guard !paths.isEmpty else {
             throw .usage(
@@ -50,8 +50,8 @@ struct ManifestFiles {
             }
         }
         files.refuseAttachedManifests()
-        files.excuseAttached(except: paths)
-        if files.refusals.isEmpty { files.tellLeftOut() }
+        files.dropAttachedFileErrors(except: paths)
+        if files.refusals.isEmpty { files.reportSkipped() }
         return files
     }
 
@@ -67,17 +67,17 @@ struct ManifestFiles {
             }
         }
         // Accidentally empty input must not be taken as a request for an empty job list.
-        guard manifests.count + refusals.count > before else { throw nothing(in: path) }
+        guard manifests.count + refusals.count > before else { throw noManifestsFailure(in: path) }
     }
 
-    private func nothing(in path: String) -> Failure {
+    private func noManifestsFailure(in path: String) -> Failure {
         let source = path == "-" ? "standard input" : path.plain
         let isPruning = session.invocation.flag("prune")
-        let danger = isPruning ? ", and --prune would delete every job that is not named" : ""
+        let pruneWarning = isPruning ? ", and --prune would delete every job that is not named" : ""
         return Failure(
             .failed,
             "\(source) has no manifest; nothing was sent",
-            why: "It is empty or all comments\(danger).",
+            why: "It is empty or all comments\(pruneWarning).",
             next: "rota export, to see what manifests look like; rota job rm, to delete jobs"
         )
     }
@@ -87,13 +87,13 @@ struct ManifestFiles {
             .map { $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0 }
             .map(Manifest.removingEmptyTenantName)
         for (index, manifest) in found.enumerated() {
-            do throws(Failure) { try take(manifest, document: index + 1, of: path) } catch {
+            do throws(Failure) { try addManifest(manifest, document: index + 1, of: path) } catch {
                 refusals.append((path, error))
             }
         }
     }
 
-    private mutating func take(_ manifest: Value, document: Int, of path: String) throws(Failure) {
+    private mutating func addManifest(_ manifest: Value, document: Int, of path: String) throws(Failure) {
         let isNamed = manifest[.name]?.string != nil || Manifest.Subject(of: manifest) == .tenant
         guard manifest[.kind]?.string != nil, isNamed, manifest[.spec]?.object != nil else {
             throw Failure(
@@ -109,7 +109,7 @@ struct ManifestFiles {
         }
         sources[title] = path
         var beside = AttachedFiles(beside: path, in: session.world)
-        let (spec, failures) = beside.surveying(manifest[.spec] ?? .null)
+        let (spec, failures) = beside.tryResolve(manifest[.spec] ?? .null)
         attached.formUnion(beside.paths)
         for failure in failures {
             let what = "\(title.plain): \(failure.what)"
@@ -136,14 +136,14 @@ struct ManifestFiles {
     /// Drops the errors for attached files that were read only because of their extension.
     ///
     /// Each is still reported, since it may be a broken manifest. `given` holds the paths of `-f`.
-    private mutating func excuseAttached(except given: [String]) {
+    private mutating func dropAttachedFileErrors(except given: [String]) {
         let excused = attached.subtracting(sources.values).subtracting(given)
         let unread = excused.intersection(refusals.map(\.path)).sorted()
         refusals.removeAll { excused.contains($0.path) }
-        leftOut.removeAll(where: excused.contains)
+        skipped.removeAll(where: excused.contains)
         guard !unread.isEmpty else { return }
-        let danger = session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
-        session.note("Brought by jobs, and not taken as manifests\(danger): \(Self.list(unread))")
+        let pruneWarning = session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
+        session.printNote("Brought by jobs, and not taken as manifests\(pruneWarning): \(Self.list(unread))")
     }
 
     /// Explains an invalid manifest; indenting with lookalike spaces puts all fields on one level.
@@ -183,10 +183,10 @@ struct ManifestFiles {
             let full = "\(base)/\(name)"
             if files.isFolder(full) {
                 found += try self.files(under: full, depth: depth + 1)
-            } else if Self.endings.contains(where: { name.lowercased().hasSuffix($0) }) {
+            } else if Self.extensions.contains(where: { name.lowercased().hasSuffix($0) }) {
                 found.append(full)
             } else {
-                leftOut.append(full)
+                skipped.append(full)
             }
         }
         guard depth > 0 || !found.isEmpty else {
@@ -200,17 +200,17 @@ struct ManifestFiles {
     }
 
     /// Reports skipped files, starting with likely manifests whose jobs `--prune` would delete.
-    private func tellLeftOut() {
-        let alike = leftOut.filter { path in
+    private func reportSkipped() {
+        let alike = skipped.filter { path in
             let name = path.split(separator: "/").last.map { $0.lowercased() } ?? ""
-            return Self.endings.contains { name.contains($0) }
+            return Self.extensions.contains { name.contains($0) }
         }
         let isPruning = session.invocation.flag("prune")
         if isPruning, !alike.isEmpty {
-            session.note("Not read, so that --prune deletes their jobs: \(Self.list(alike))")
+            session.printNote("Not read, so that --prune deletes their jobs: \(Self.list(alike))")
         }
-        let others = isPruning ? leftOut.filter { !alike.contains($0) } : leftOut
-        if !others.isEmpty { session.note("Not read: \(Self.list(others))") }
+        let others = isPruning ? skipped.filter { !alike.contains($0) } : skipped
+        if !others.isEmpty { session.printNote("Not read: \(Self.list(others))") }
     }
 
     private static func list(_ paths: [String]) -> String {

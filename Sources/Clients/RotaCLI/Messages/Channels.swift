@@ -7,7 +7,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-extension ChannelSpec: CommandedSpec {
+extension ChannelSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "Ways to reach people"
         noun.example = ("ops", ["language=zh"])
@@ -18,13 +18,13 @@ extension ChannelSpec: CommandedSpec {
             "channel test",
             "Send a test, and show the request and the answer",
             arguments: [noun.name],
-            options: [RotaTable.recipients, RotaTable.patience],
+            options: [RotaTable.recipients, RotaTable.timeout],
             examples: [Example("rota channel test ops", "")]
         )
-        noun.afterList = { _, session in await Channels.warnOfTroubles(session) }
+        noun.afterList = { _, session in await Channels.warnOfFailures(session) }
         noun.afterObject = { await Channels.warnIfUnused($0.head.name, $0.spec, $1) }
         noun.ownVerbs = [
-            Verb(Channels.addCommand(noun), action: Channels.add), Verb(test, action: Sending.test),
+            Verb(Channels.addCommand(noun), action: Channels.add), Verb(test, action: MessageCommands.test),
         ]
     }
 }
@@ -54,9 +54,9 @@ enum Channels {
             "channel add",
             "Add a way to reach people",
             details: """
-                Types: \(ChannelSpec.listedWords(of: \.type)). The first channel is offered a \
+                Types: \(ChannelSpec.listedValues(of: \.type)). The first channel is offered a \
                 policy. Here --url is the channel's; masters are found by the context or ROTA_URL.
-                Write other fields as for channel set, or give a manifest. \(noun.fieldsInWords)
+                Write other fields as for channel set, or give a manifest. \(noun.fieldsHelp)
                 """,
             arguments: [noun.newName, noun.edits],
             options: fieldOptions + [noun.file, RotaTable.confirmed],
@@ -70,7 +70,7 @@ enum Channels {
         let noun = ObjectNoun(.channel)
         let given = session.invocation
         var (name, spec) = try noun.draft(session) { () throws(Failure) in
-            Value.null.patched(by: try SpecPatch(of: noun).make(given.words(noun.edits)))
+            Value.null.patched(by: try SpecPatch(of: noun).make(given.values(noun.edits)))
         }
         for option in fieldOptions where given.has(option) {
             let value =
@@ -95,7 +95,7 @@ enum Channels {
             return code
         }
         if let present { return try await send(basedOn: Version(present.head.version)) }
-        return try await ManifestWriter(kind: .channel).making(name, session, by: send)
+        return try await ManifestWriter(kind: .channel).create(name, session, by: send)
     }
 
     /// Warns if no policy uses the channel, and shows how to add one.
@@ -113,14 +113,14 @@ enum Channels {
             edits.map { "rota policy add \(name) " + $0.sorted().joined(separator: " ") }
             ?? "rota policy add \(name) channel=\(name) when=failed,lost to=WHO"
         let next = command.inTenant(session.invocation.text(GlobalOption.tenant))
-        session.noteWarnings(
+        session.printWarnings(
             ["no policy sends alerts there. For one: \(next)"],
             about: ObjectNoun(.channel).title(name)
         )
     }
 
     /// Warns about channels that fail to deliver messages, ignoring errors from the lookup.
-    fileprivate static func warnOfTroubles(_ session: Session) async {
+    fileprivate static func warnOfFailures(_ session: Session) async {
         guard session.settings.format == .table else { return }
         let incidents =
             await ifAvailable { try await session.api.list(Endpoints.incidents()) } ?? []
@@ -143,7 +143,7 @@ enum Channels {
         guard ifSuccessful({ try session.confirm(offer) }) != nil else { return nil }
         let kinds = try await PolicyOffer.kinds(session)
         if channel.type?.medium == .mail, channel.recipients.isEmpty {
-            session.note("Without --to, alerts go to each job's owner.")
+            session.printNote("Without --to, alerts go to each job's owner.")
         }
         return PolicySpec.suggested(for: channel, called: name, kinds: kinds)
     }
@@ -175,11 +175,11 @@ enum Channels {
         session.report(
             titles.joined(separator: " and ") + " saved",
             revision: change.revision,
-            object: change.answer.value,
+            object: change.response.value,
             as: titles
         )
-        change.answer.content.noteWarnings(session)
-        session.note(next)
+        change.response.content.printWarnings(session)
+        session.printNote(next)
         return .done
     }
 }

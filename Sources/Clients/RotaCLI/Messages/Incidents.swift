@@ -14,7 +14,7 @@ enum Incidents {
         from: Noun.incident.source
     )
     static let start = TimeOption.since("Only those that began since then, as in 2h")
-    static let term = TermOptions(standard: "1d")
+    static let term = PeriodOptions(defaultValue: "1d")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let since = try session.time(start)
@@ -22,14 +22,14 @@ enum Incidents {
             $0.since >= since ?? .epoch
         }
         // Machine-readable output and filters need ungrouped incidents.
-        let isFolded =
+        let isGrouped =
             session.settings.format == .table && !session.invocation.has(RowFilter.option)
-        let ids = Set(isFolded ? all.map(\.id) : [])
+        let ids = Set(isGrouped ? all.map(\.id) : [])
         let others = Dictionary(
             grouping: all.filter { $0.listedAs.map(ids.contains) == true },
             by: \.listedAs
         )
-        var columns = columns(session.times.near)
+        var columns = columns(session.times.relative)
         if session.settings.cluster.tenant == "*" {
             columns.insert(ListColumn(.fixed("TENANT")) { $0.tenant }, at: 1)
         }
@@ -42,14 +42,14 @@ enum Incidents {
         try session.list(
             all.filter { $0.listedAs.map(ids.contains) != true },
             as: \.title,
-            orSay: since == nil ? "No incident is open." : "No open incident has begun since then.",
+            ifEmpty: since == nil ? "No incident is open." : "No open incident has begun since then.",
             columns: columns
         )
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let word = session.invocation.word(incident)
+        let word = session.invocation.value(incident)
         let incidents = try await incidents(calledBy: word, session)
         guard let first = incidents.first else { throw Noun.incident.missing(word) }
         let format = session.settings.format
@@ -65,8 +65,8 @@ enum Incidents {
     }
 
     static func acknowledge(_ session: Session) async throws(Failure) -> ExitCode {
-        let body = try Silences.quiet(for: term, session)
-        let word = session.invocation.word(incident)
+        let body = try Silences.request(for: term, session)
+        let word = session.invocation.value(incident)
         let open = try await incidents(calledBy: word, session)
         // A resolved incident whose resolution is still to be sent is not listed, so try the id.
         let wanted =
@@ -74,7 +74,7 @@ enum Incidents {
         var report = ChangeReport(of: wanted.count, session)
         defer { report.finish() }
         for (id, about) in wanted {
-            let silence = try await session.api.change(Endpoints.acknowledge(id, body: body)).answer
+            let silence = try await session.api.change(Endpoints.acknowledge(id, body: body)).response
             let end = session.times.inFull(silence.until)
             report.add(
                 "incident/\(id)\(about) is acknowledged until \(end)",
@@ -95,11 +95,11 @@ enum Incidents {
         }
     }
 
-    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<IncidentView>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<IncidentView>] {
         [
             ListColumn(.fixed("INCIDENT")) { $0.id },
             ListColumn(.fixed("KIND").of(Incident.Kind.allCases.map(\.word))) { incident in
-                (incident.silence == nil ? StateSign.bad : .over).cell(incident.kind.text)
+                (incident.silence == nil ? StateSign.bad : .ended).cell(incident.kind.text)
             },
             ListColumn(.fixed("OF")) { Cell($0.subject, .bold) },
             ListColumn(.fixed("SINCE")) { time($0.since) },
@@ -124,12 +124,12 @@ enum Incidents {
         facts.add("in a row", "\(incident.count)")
         for (name, value) in incident.facts.sorted(by: { $0.key < $1.key })
         where name != Incident.reasonFact {
-            facts.add(name, times.fact(value))
+            facts.add(name, times.formatIfTimestamp(value))
         }
         for listener in incident.notified {
-            facts.add("alert for", "\(listener.words), \(times.inFull(listener.since))")
+            facts.add("alert for", "\(listener.summary), \(times.inFull(listener.since))")
         }
-        for listener in incident.unnotified { facts.add("alert for", listener.words) }
+        for listener in incident.unnotified { facts.add("alert for", listener.summary) }
         let isFromMemory = [Incident.nodesSubject, Incident.storeSubject].contains(incident.subject)
         if !incident.notified.isEmpty {
             facts.add("arrived?", "rota message list")
@@ -145,7 +145,7 @@ extension IncidentView {
 }
 
 extension IncidentView.Listener {
-    fileprivate var words: String {
+    fileprivate var summary: String {
         (recipient.isEmpty ? "" : "\(recipient) on ") + "channel/\(channel) by policy/\(policy)"
     }
 }

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-extension PolicySpec: CommandedSpec {
+extension PolicySpec: CommandCustomizingSpec {
     private static let start = TimeOption.since("How far back (7d)")
 
     static func describe(_ noun: inout ObjectNoun) {
@@ -21,7 +21,7 @@ extension PolicySpec: CommandedSpec {
             options: [start.option],
             examples: [Example("rota policy simulate --since 7d", "")]
         )
-        noun.afterList = { PolicyOffer.offer(among: $0, $1) }
+        noun.afterList = { PolicyOffer.suggestUpdate(among: $0, $1) }
         noun.ownVerbs = [Verb(command, action: simulate)]
     }
 
@@ -33,16 +33,16 @@ extension PolicySpec: CommandedSpec {
             simulation.items,
             as: { "channel/\($0.channel)" },
             under: ["CHANNEL", "ALERTS", "MESSAGES"],
-            orSay: "0 messages would have been sent.",
+            ifEmpty: "0 messages would have been sent.",
             row: { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
         )
         let runs = simulation.runs.counted("run")
-        session.note("By the failures and losses among \(runs), if nobody had acknowledged.")
+        session.printNote("By the failures and losses among \(runs), if nobody had acknowledged.")
         if simulation.uncoveredCount > 0 {
             let more = simulation.uncoveredCount > simulation.uncoveredJobs.count ? ", …" : ""
             let names = simulation.uncoveredJobs.joined(separator: ", ").plain + more
             let jobs = simulation.uncoveredCount.counted("job")
-            session.note("Nobody is told of the failures of \(jobs): \(names)")
+            session.printNote("Nobody is told of the failures of \(jobs): \(names)")
         }
         return .done
     }

@@ -16,7 +16,7 @@ enum PolicyOffer {
     }
 
     /// Prints how to widen a default policy from release 0.2.0, unless another covers the gap.
-    static func offer(among policies: [ObjectNoun.Object], _ session: Session) {
+    static func suggestUpdate(among policies: [ObjectNoun.Object], _ session: Session) {
         let specs = policies.map { PolicySpec(lenient: $0.spec) }
         guard let policy = PolicySpec.outdated(among: specs).map({ policies[$0] }) else { return }
         let kinds = Incident.Kind.standard.map(\.rawValue).joined(separator: ",")
@@ -24,7 +24,7 @@ enum PolicyOffer {
             "\(PolicySpec.name(of: \.kinds))=\(kinds)",
             "\(PolicySpec.name(of: \.lateBy))=\(DurationText.format(Incident.lateThreshold))",
         ]
-        session.note(
+        session.printNote(
             "This policy tells of no dead node, store or start that waits. To hear of all:\n"
                 + "  rota policy set \(policy.head.name.plain) \(edits.joined(separator: " "))"
         )

@@ -14,7 +14,7 @@ enum Silences {
         "A job or node; a last * stands for any rest",
         from: Noun.job.source
     )
-    static let term = TermOptions(standard: "1h", isPlannable: true)
+    static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
     static let reason = Option.text("reason", "TEXT", "Why")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -22,14 +22,14 @@ enum Silences {
         try session.list(
             silences,
             as: \.title,
-            orSay: "Nothing is silenced.",
-            columns: try await columns(for: silences, session.times.near, session)
+            ifEmpty: "Nothing is silenced.",
+            columns: try await columns(for: silences, session.times.relative, session)
         )
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
+        let id = session.invocation.value(id)
         let silences = try await session.api.list(Endpoints.silences())
         guard let silence = silences.first(where: { $0.id == id }) else {
             throw Noun.silence.missing(id)
@@ -45,15 +45,15 @@ enum Silences {
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
         var body = SilenceRequest()
-        body.subject = session.invocation.word(subject)
+        body.subject = session.invocation.value(subject)
         body.start = try session.start(of: term)
-        body.quiet = try quiet(for: term, from: body.start, session)
-        let fitsAnything = try await fitsAnything(body.subject, session)
+        body.quiet = try request(for: term, from: body.start, session)
+        let matchesAnything = try await matchesAnything(body.subject, session)
         // A pattern may be meant for jobs that do not exist yet.
-        guard fitsAnything || body.subject.contains("*") else {
+        guard matchesAnything || body.subject.contains("*") else {
             throw Failure(.notFound, "There is no job or node \(body.subject.quoted)")
         }
-        let silence = try await session.api.change(Endpoints.addSilence(body: body)).answer
+        let silence = try await session.api.change(Endpoints.addSilence(body: body)).response
         let end = session.times.inFull(silence.until)
         let start = silence.start.map { "from \(session.times.inFull($0)) " } ?? ""
         session.report(
@@ -62,20 +62,20 @@ enum Silences {
             object: silence.value,
             as: [silence.title]
         )
-        if !fitsAnything { session.warn("No job or node is called \(body.subject.quoted) now.") }
+        if !matchesAnything { session.warn("No job or node is called \(body.subject.quoted) now.") }
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
-        try await session.demand(.silence, called: id)
+        let id = session.invocation.value(id)
+        try await session.requireExisting(.silence, called: id)
         try await session.delete("silence/\(id)", by: Endpoints.endSilence(id))
         return .done
     }
 
     /// Returns the duration and reason of a silence, from the command's options.
-    static func quiet(
-        for term: TermOptions,
+    static func request(
+        for term: PeriodOptions,
         from start: Instant? = nil,
         _ session: Session
     ) throws(Failure) -> QuietRequest {
@@ -88,7 +88,7 @@ enum Silences {
     }
 
     /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
-    private static func fitsAnything(
+    private static func matchesAnything(
         _ subject: String,
         _ session: Session
     ) async throws(Failure) -> Bool {
@@ -106,14 +106,14 @@ enum Silences {
         let nodes =
             await ifAvailable { try await session.api.list(Endpoints.nodes()).map(\.name.text) }
             ?? []
-        let troubled = try await session.api.list(Endpoints.incidents()).map(\.subject)
-        return (nodes + troubled).contains { $0.matchesPattern(subject) }
+        let incidentSubjects = try await session.api.list(Endpoints.incidents()).map(\.subject)
+        return (nodes + incidentSubjects).contains { $0.matchesPattern(subject) }
     }
 
     /// Returns the columns, looking up each acknowledgement's subject by its incident id.
     private static func columns(
         for silences: [Encoded<SilenceView>],
-        _ time: @escaping TimeText.Writing,
+        _ time: @escaping TimeText.Formatter,
         _ session: Session
     ) async throws(Failure) -> [ListColumn<SilenceView>] {
         let needsIncidents = silences.contains { $0.incident != nil }

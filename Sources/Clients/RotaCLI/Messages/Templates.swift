@@ -6,7 +6,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-extension TemplateSpec: CommandedSpec {
+extension TemplateSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "What messages say"
         noun.example = ("alert", ["title=News of {{job}}"])
@@ -23,14 +23,14 @@ extension TemplateSpec: CommandedSpec {
 
     private static func preview(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let name = given.word(ObjectNoun(.template).name)
+        let name = given.value(ObjectNoun(.template).name)
         var query = FillingQuery()
         query.run = RunID(given.run)
         query.language = given.text(RotaTable.language) ?? MessageLanguage.english.rawValue
         let filled = try await session.api.get(Endpoints.previewTemplate(name, query: query))
         session.print(
             session.settings.format.text(of: filled.value, as: ["template/\(name)"])
-                ?? filled.text.lines(behind: "")
+                ?? filled.text.lines(prefixedBy: "")
         )
         return .done
     }

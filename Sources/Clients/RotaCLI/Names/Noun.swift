@@ -23,7 +23,7 @@ package enum Noun: Hashable, Sendable {
             .token, .context, .backfill, .window,
         ]
     /// The number of recent items fetched for numerous kinds, such as runs and messages.
-    private static let recent = 50
+    private static let recentLimit = 50
 
     /// The noun that has this ``source``.
     package init?(_ source: ValueSource) {
@@ -110,7 +110,7 @@ package enum Noun: Hashable, Sendable {
             let all = Endpoints.objects(of: kind).list()
             return try await names(all, limit: limit) { ($0.head.name, $0.purpose) }
         case .runOrJob(let choice):
-            let runs = try await names(choice.runs(of: nil), limit: Self.recent) { run in
+            let runs = try await names(choice.runs(of: nil), limit: Self.recentLimit) { run in
                 (run.id.text, "\(run.job) \(run.state.text)")
             }
             return try await runs + Self.job.names(with: text, limit: limit, session)
@@ -126,7 +126,7 @@ package enum Noun: Hashable, Sendable {
                 name(of: $0.content)
             }
         case .message:
-            return try await names(Endpoints.messages(), limit: Self.recent) { ($0.id, $0.title) }
+            return try await names(Endpoints.messages(), limit: Self.recentLimit) { ($0.id, $0.title) }
         case .incident:
             return try await api.list(Endpoints.incidents(), limit: limit).flatMap { incident in
                 [incident.id, incident.subject].map {

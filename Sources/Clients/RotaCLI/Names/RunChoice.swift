@@ -14,7 +14,7 @@ package enum RunChoice: CaseIterable, Sendable {
     case waiting
 
     /// The number of runs to search for a failure that newer backfill runs hide.
-    private static let searched = 1_000
+    private static let searchLimit = 1_000
 
     /// Resolves `given`, a run id or a job name, to a run id.
     ///
@@ -23,7 +23,7 @@ package enum RunChoice: CaseIterable, Sendable {
         let prefixes = ["", Noun.run.word + "/", WaitingStarts.word + "/"].filter(given.hasPrefix)
         let rest = String(given.dropFirst(prefixes.last?.count ?? 0))
         if isID(rest), !given.hasPrefix(Noun.job.word + "/") { return rest }
-        let word = try await session.plain(given, of: .job)
+        let word = try await session.bareName(given, of: .job)
         var runs = try await candidates(of: word, session)
         if runs.isEmpty, self == .underWay {
             runs = try await Self.newest.candidates(of: word, session)
@@ -88,10 +88,10 @@ package enum RunChoice: CaseIterable, Sendable {
         _ session: Session
     ) async throws(Failure) -> Encoded<RunView>? {
         // With these options, the user may well mean a successful run.
-        guard ![Repairs.again, Running.graph].contains(where: session.invocation.has),
+        guard ![Repairs.again, StartCommands.graph].contains(where: session.invocation.has),
             newest.wentWell, newest.shards?.failedRun == nil
         else { return nil }
-        let runs = try await candidates(of: newest.job, limit: Self.searched, session)
+        let runs = try await candidates(of: newest.job, limit: Self.searchLimit, session)
         let latest = runs.map(\.content.scheduledTime).max()
         guard latest != newest.scheduledTime,
             let last = runs.first(where: { $0.content.scheduledTime == latest })

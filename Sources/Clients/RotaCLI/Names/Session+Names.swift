@@ -6,16 +6,16 @@ internal import Manifests
 internal import Vocabulary
 
 extension Session {
-    /// Returns the session with names normalized by ``plain(_:of:)``, and runs resolved to ids.
-    func understandingNames() async throws(Failure) -> Self {
-        var meanings: [NameArgument: String] = [:]
-        for (given, noun) in namingWords {
-            meanings[given] =
+    /// Returns the session with names normalized by ``bareName(_:of:)``, and runs resolved to ids.
+    func resolvingNames() async throws(Failure) -> Self {
+        var resolved: [NameArgument: String] = [:]
+        for (given, noun) in nameArguments {
+            resolved[given] =
                 if case .runOrJob(let choice) = noun {
                     try await choice.id(for: given.word, self)
-                } else { try await plain(given.word, of: noun) }
+                } else { try await bareName(given.word, of: noun) }
         }
-        return with(invocation.mappingNames(in: RotaTable.table) { meanings[$0] ?? $0.word })
+        return with(invocation.mappingNames(in: RotaTable.table) { resolved[$0] ?? $0.word })
     }
 
     /// Returns `word` without the kind prefix that `-o name` adds, as in `job/etl/orders`.
@@ -23,7 +23,7 @@ extension Session {
     /// The prefix stays if an object has that full name, or matches it as a pattern.
     ///
     /// - Throws: If the lookup of such an object fails.
-    func plain(_ word: String, of noun: Noun) async throws(Failure) -> String {
+    func bareName(_ word: String, of noun: Noun) async throws(Failure) -> String {
         guard let name = Self.withoutPrefix(word, of: noun) else { return word }
         guard noun.hasChosenNames else { return name }
         // `pool/db*` must not start matching other pools once no name begins with `pool/`. Only job
@@ -51,14 +51,14 @@ extension Session {
 
     /// Adds the closest existing name to `failure` as a suggestion, if it is a not-found error.
     func suggesting(on failure: Failure) async -> Failure {
-        guard failure.code == .notFound, !failure.next.hasPrefix(Self.question) else {
+        guard failure.code == .notFound, !failure.next.hasPrefix(Self.suggestionPrefix) else {
             return failure
         }
-        let said = "\(failure.what) \(failure.why)".lowercased()
-        let words = namingWords
+        let message = "\(failure.what) \(failure.why)".lowercased()
+        let words = nameArguments
         for (given, noun) in words {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word
-            guard words.count == 1 || said.contains(name.lowercased()) else { continue }
+            guard words.count == 1 || message.contains(name.lowercased()) else { continue }
             let alike = String(name.prefix(3))
             guard
                 let names = await ifAvailable({
@@ -67,18 +67,18 @@ extension Session {
                 !names.contains(where: { $0.word == name })
             else { continue }
             if let near = name.nearest(among: names.map(\.word)) {
-                return failure.advising("\(Self.question) \(near.plain)?")
+                return failure.withHint("\(Self.suggestionPrefix) \(near.plain)?")
             }
-            if failure.next.isEmpty { return failure.advising(noun.listCommand) }
+            if failure.next.isEmpty { return failure.withHint(noun.listCommand) }
         }
         return failure
     }
 
     /// The opening words of a suggestion, which masters use too.
-    private static let question = "Did you mean"
+    private static let suggestionPrefix = "Did you mean"
 
     /// The object names on the command line with their kinds, in a deterministic order.
-    private var namingWords: [(given: NameArgument, noun: Noun)] {
+    private var nameArguments: [(given: NameArgument, noun: Noun)] {
         invocation.nameArguments(in: RotaTable.table).sorted {
             ($0.kind, $0.word) < ($1.kind, $1.word)
         }

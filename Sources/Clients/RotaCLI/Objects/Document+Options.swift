@@ -12,13 +12,13 @@ extension Document {
     }
 
     /// Returns a field's allowed values, writing `allow(N)` as the shell-safe `allow:N`.
-    static func words(of path: PartialKeyPath<Self>) -> [String] {
-        (field(path)?.shape.forms ?? []).map { $0.replacing(Shape.numberMark, with: ":N") }
+    static func allowedValues(of path: PartialKeyPath<Self>) -> [String] {
+        (field(path)?.shape.forms ?? []).map { $0.replacing(Shape.numberPlaceholder, with: ":N") }
     }
 
     /// Returns a field's allowed values as a comma-separated list for help.
-    static func listedWords(of path: PartialKeyPath<Self>) -> String {
-        words(of: path).joined(separator: ", ")
+    static func listedValues(of path: PartialKeyPath<Self>) -> String {
+        allowedValues(of: path).joined(separator: ", ")
     }
 
     /// A field's default for a line of help: "10s if not given".
@@ -34,7 +34,7 @@ extension Document {
 }
 
 extension Shape {
-    fileprivate static let numberMark = "(N)"
+    fileprivate static let numberPlaceholder = "(N)"
 
     /// The allowed keywords and phrase forms.
     fileprivate var forms: [String] {
@@ -49,9 +49,9 @@ extension Shape {
     ///
     /// `allow:3` and `allow=3` become `allow(3)`.
     func word(typedAs text: String) -> String? {
-        if forms.contains(text), !text.hasSuffix(Self.numberMark) { return text }
+        if forms.contains(text), !text.hasSuffix(Self.numberPlaceholder) { return text }
         var parts = text.split(omittingEmptySubsequences: false) { ":=(".contains($0) }
-        guard parts.count == 2, forms.contains(parts[0] + Self.numberMark) else { return nil }
+        guard parts.count == 2, forms.contains(parts[0] + Self.numberPlaceholder) else { return nil }
         if parts[1].hasSuffix(")") { parts[1].removeLast() }
         guard let number = Int(parts[1]), number > 0 else { return nil }
         return "\(parts[0])(\(number))"

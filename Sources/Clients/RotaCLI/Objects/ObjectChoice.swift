@@ -27,25 +27,25 @@ struct NamePattern: Equatable, Sendable {
     /// - Complexity: O(name · pattern), because it backtracks only to the last star.
     func matches(_ name: String) -> Bool {
         let name = Array(name.utf8)
-        var (place, letter) = (0, 0)
+        var (position, nameIndex) = (0, 0)
         var star: (place: Int, letter: Int)?
-        while letter < name.count {
-            if place < characters.count, characters[place] == UInt8(ascii: "*") {
-                star = (place, letter)
-                place += 1
-            } else if place < characters.count,
-                characters[place] == name[letter] || characters[place] == UInt8(ascii: "?")
+        while nameIndex < name.count {
+            if position < characters.count, characters[position] == UInt8(ascii: "*") {
+                star = (position, nameIndex)
+                position += 1
+            } else if position < characters.count,
+                characters[position] == name[nameIndex] || characters[position] == UInt8(ascii: "?")
             {
-                place += 1
-                letter += 1
+                position += 1
+                nameIndex += 1
             } else if let last = star {
                 star = (last.place, last.letter + 1)
-                (place, letter) = (last.place + 1, last.letter + 1)
+                (position, nameIndex) = (last.place + 1, last.letter + 1)
             } else {
                 return false
             }
         }
-        return characters[place...].allSatisfy { $0 == UInt8(ascii: "*") }
+        return characters[position...].allSatisfy { $0 == UInt8(ascii: "*") }
     }
 }
 
@@ -61,10 +61,10 @@ extension ObjectNoun {
     ///
     /// - Throws: If any of several objects does not exist, so that a command does all or nothing.
     func chosenNames(_ session: Session) async throws(Failure) -> [String] {
-        let words = session.invocation.words(names)
-        let chosen = try await chosenNames(by: words, session)
+        let arguments = session.invocation.values(names)
+        let chosen = try await chosenNames(by: arguments, session)
         guard chosen.count > 1 else { return chosen }
-        for name in words where NamePattern(name) == nil {
+        for name in arguments where NamePattern(name) == nil {
             _ = try await session.object(kind, name)
         }
         return chosen
@@ -72,11 +72,11 @@ extension ObjectNoun {
 
     /// Fetches the objects that `words` and the ``selectors`` select, and throws if any is missing.
     func objects(
-        calledBy words: [String],
+        calledBy arguments: [String],
         _ session: Session
     ) async throws(Failure) -> [(name: String, object: Object)] {
         var found: [(name: String, object: Object)] = []
-        for name in try await chosenNames(by: words, session) {
+        for name in try await chosenNames(by: arguments, session) {
             found.append((name, try await session.object(kind, name)))
         }
         return found
@@ -86,21 +86,21 @@ extension ObjectNoun {
     func titles(_ names: [String]) -> String { names.map(title).listed(atMost: 20) }
 
     /// Returns the error for a selection that matched nothing.
-    func nothing(_ what: String) -> Failure { Failure(.notFound, what, next: "rota \(word) list") }
+    func noMatchFailure(_ what: String) -> Failure { Failure(.notFound, what, next: "rota \(word) list") }
 
     /// Returns the selected names without duplicates, in the order of `words`.
     ///
     /// - Throws: If nothing is named, or a pattern or selector matches no object.
     func chosenNames(
-        by words: [String],
+        by arguments: [String],
         _ session: Session
     ) async throws(Failure) -> [String] {
         let given = selectors.filter { session.invocation.has($0.option) }
-        guard !words.isEmpty || !given.isEmpty else {
+        guard !arguments.isEmpty || !given.isEmpty else {
             throw .usage("\(names.name) is missing: \(names.summary)")
         }
         var chosen: [String] = []
-        for word in words {
+        for word in arguments {
             guard let pattern = NamePattern(word) else {
                 chosen.append(word)
                 continue
@@ -110,7 +110,7 @@ extension ObjectNoun {
             ).filter(
                 pattern.matches
             )
-            guard !found.isEmpty else { throw nothing("No \(self.word) is called \(word.quoted)") }
+            guard !found.isEmpty else { throw noMatchFailure("No \(self.word) is called \(word.quoted)") }
             chosen += found
         }
         for selector in given {

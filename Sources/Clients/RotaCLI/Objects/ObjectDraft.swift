@@ -11,7 +11,7 @@ internal import Platform
 /// The base keeps an old draft from reverting changes that others have made since.
 struct ObjectDraft {
     /// The prefix of a conflict marker line, which the user deletes after resolving the conflict.
-    fileprivate static let mark = "# CONFLICT "
+    fileprivate static let conflictMarker = "# CONFLICT "
 
     let path: String
     private let kind: ManifestKind
@@ -31,7 +31,7 @@ struct ObjectDraft {
         try Failure.reading { [path] () throws(SystemError) in try session.world.files.remove(path)
         }
         try writeBase()
-        try session.write(lead(object) + Wire.yaml(["spec": base]), to: path)
+        try session.write(header(object) + Wire.yaml(["spec": base]), to: path)
     }
 
     /// Loads the draft that was kept after a failed save.
@@ -69,7 +69,7 @@ struct ObjectDraft {
     }
 
     /// The command that resumes editing the draft.
-    var resumption: String { "rota \(kind.rawValue) edit \(name) --from-saved" }
+    var resumeCommand: String { "rota \(kind.rawValue) edit \(name) --from-saved" }
 
     private var basePath: String { path + ".base" }
 
@@ -79,34 +79,34 @@ struct ObjectDraft {
         do throws(Failure) {
             manifests = try Wire.manifests(session.world.input(path), from: path)
         } catch {
-            throw Failure(error.code, error.what, why: error.why, next: resumption)
+            throw Failure(error.code, error.what, why: error.why, next: resumeCommand)
         }
         guard manifests.count == 1, let manifest = manifests.first, let spec = manifest[.spec]
         else {
-            throw Failure(.failed, "\(path) is not one mapping with a spec", next: resumption)
+            throw Failure(.failed, "\(path) is not one mapping with a spec", next: resumeCommand)
         }
-        try Wire.checkNames(in: manifest, from: path, next: resumption)
+        try Wire.checkNames(in: manifest, from: path, next: resumeCommand)
         return spec
     }
 
     /// Merges into the draft the changes that others have made to `object` since its base.
     ///
     /// A field that only one side changed takes that side's value. On a conflict the draft keeps
-    /// its own value, and gets a marker line that shows the other and makes ``checkDecided()``
+    /// its own value, and gets a marker line that shows the other and makes ``checkResolved()``
     /// throw. A draft that cannot be parsed is left for the user to fix.
-    mutating func takeOver(_ object: AnyObjectView) throws(Failure) {
+    mutating func mergeChanges(_ object: AnyObjectView) throws(Failure) {
         let theirs = object.spec
         guard theirs != base, let mine = ifSuccessful({ try spec() }) else { return }
         var merge = SpecMerge()
         let merged = merge.merge(base: base, mine: mine, theirs: theirs) ?? .null
         let author = object.head.author.isEmpty ? "somebody" : object.head.author.plain
-        var text = lead(object)
+        var text = header(object)
         text += "# \(author) has changed it since; what you left alone is as they made it.\n"
-        for line in try undecided() where !merge.conflicts.contains(where: { $0.isOld(in: line) }) {
+        for line in try conflictLines() where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
             text += line + "\n"
         }
         for conflict in merge.conflicts {
-            text += "\(Self.mark)\(conflict.words(author)) Decide, then delete this line.\n"
+            text += "\(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n"
         }
         // Write the draft first: if the base is not updated, the same merge is simply repeated.
         try session.write(text + Wire.yaml(["spec": merged]), to: path)
@@ -115,14 +115,14 @@ struct ObjectDraft {
     }
 
     /// Throws if the draft still has conflict markers.
-    func checkDecided() throws(Failure) {
-        let undecided = try undecided()
-        guard let first = undecided.first else { return }
+    func checkResolved() throws(Failure) {
+        let conflictLines = try conflictLines()
+        guard let first = conflictLines.first else { return }
         throw Failure(
             .conflict,
-            "Both of you changed \(undecided.count.counted("member")) of \(kind.rawValue)/\(name)",
+            "Both of you changed \(conflictLines.count.counted("member")) of \(kind.rawValue)/\(name)",
             why: "Delete the lines on it in \(path) once you have decided: \(first.plain)",
-            next: resumption
+            next: resumeCommand
         )
     }
 
@@ -131,17 +131,17 @@ struct ObjectDraft {
         bestEffort { try session.world.files.remove(basePath) }
     }
 
-    private func undecided() throws(Failure) -> [String] {
+    private func conflictLines() throws(Failure) -> [String] {
         let bytes = try session.world.input(path)
         // `spec()` has already rejected a file that is not valid text.
         let lines = ifValid { try SavedText.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.
         let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
         return (opening.map { String($0.trimmed) } + lines[opening.endIndex...].map { String($0) })
-            .filter { $0.hasPrefix(Self.mark) }
+            .filter { $0.hasPrefix(Self.conflictMarker) }
     }
 
-    private func lead(_ object: AnyObjectView) -> String {
+    private func header(_ object: AnyObjectView) -> String {
         "# \(kind.rawValue)/\(name), version \(object.head.version). Save to change it.\n"
     }
 
@@ -162,10 +162,10 @@ struct SpecMerge {
         let theirs: Value?
 
         /// Whether `line` is an earlier conflict marker for the same field.
-        func isOld(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.mark)\(path.plain): ") }
+        func hasMarker(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.plain): ") }
 
         /// Describes the field's value on each side.
-        func words(_ author: String) -> String {
+        func describe(_ author: String) -> String {
             let other = theirs.map { "made it \(Wire.json($0))" } ?? "took it away"
             let own = mine.map { "here it is \(Wire.json($0))" } ?? "here it is gone"
             return "\(path): \(author) \(other); \(own).".plain

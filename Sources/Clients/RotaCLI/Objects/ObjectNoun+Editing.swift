@@ -26,7 +26,7 @@ extension ObjectNoun {
         _ session: Session,
         orAs typed: () throws(Failure) -> Value
     ) throws(Failure) -> (name: String, spec: Value) {
-        var name = session.invocation.words(newName).first
+        var name = session.invocation.values(newName).first
         let spec: Value
         if let path = session.invocation.text(file) {
             let manifest = try manifest(at: path, session)
@@ -35,10 +35,10 @@ extension ObjectNoun {
             for key in [Manifest.Key.set, .pause, .renamedFrom] where manifest[key] != nil {
                 session.warn("\(key.rawValue) is left out; rota apply -f \(path.plain) takes it.")
             }
-            var beside = AttachedFiles(beside: path, in: session.world)
-            let written = try beside.filling(manifest[.spec] ?? .null)
+            var attachments = AttachedFiles(beside: path, in: session.world)
+            let written = try attachments.resolve(manifest[.spec] ?? .null)
             let patch = try SpecPatch(of: self).make(
-                session.invocation.words(edits),
+                session.invocation.values(edits),
                 warn: session.warn
             )
             spec = patch == [:] ? written : written.patched(by: patch)
@@ -58,24 +58,24 @@ extension ObjectNoun {
     }
 
     func edit(_ session: Session) async throws(Failure) -> ExitCode {
-        let name = session.invocation.word(name)
+        let name = session.invocation.value(name)
         let object = try await session.object(kind, name)
         var draft =
             session.invocation.has(Self.fromSaved)
             ? try ObjectDraft(keptFor: name, of: kind, session)
             : try ObjectDraft(of: object.content, kind, named: name, session)
-        try draft.takeOver(object.content)
+        try draft.mergeChanges(object.content)
         try openEditor(on: draft.path, session)
         // Merge again, in case the draft could not be parsed before it was edited.
-        try draft.takeOver(object.content)
+        try draft.mergeChanges(object.content)
         let spec = try draft.spec()
         guard spec != object.spec else {
-            session.note("\(title(name)) is unchanged")
+            session.printNote("\(title(name)) is unchanged")
             draft.remove()
             session.print(object.value, as: title(name)) { "" }
             return .done
         }
-        try draft.checkDecided()
+        try draft.checkResolved()
         do throws(Failure) {
             let change = try await writer.replace(object, named: name, by: spec, session)
             draft.remove()
@@ -86,7 +86,7 @@ extension ObjectNoun {
                 error.what,
                 why: (error.why.isEmpty ? "" : "\(error.why) ")
                     + "Your text is kept in \(draft.path).",
-                next: draft.resumption,
+                next: draft.resumeCommand,
                 requestID: error.requestID
             )
         }
@@ -94,19 +94,19 @@ extension ObjectNoun {
     }
 
     func set(_ session: Session) async throws(Failure) -> ExitCode {
-        let words = session.invocation.words(name) + session.invocation.words(edits)
+        let arguments = session.invocation.values(name) + session.invocation.values(edits)
         // No name has an equals sign. If no word has one, all but the first were meant as edits.
-        let firstEdit = words.firstIndex { $0.contains("=") } ?? 1
-        let edits = Array(words[firstEdit...])
+        let firstEdit = arguments.firstIndex { $0.contains("=") } ?? 1
+        let edits = Array(arguments[firstEdit...])
         guard !edits.isEmpty else {
             throw .usage("KEY=VALUE is missing: \(self.edits.summary)", next: exampleOf(.set))
         }
         let patching = SpecPatch(of: self)
         let patch = try patching.make(edits, warn: session.warn)
-        var names = Array(words[..<firstEdit])
+        var names = Array(arguments[..<firstEdit])
         // The command table declares only the first word as a name, so normalize the others here.
         for index in names.indices.dropFirst() {
-            names[index] = try await session.plain(names[index], of: .object(kind))
+            names[index] = try await session.bareName(names[index], of: .object(kind))
         }
         let objects = try await objects(calledBy: names, session)
         var report = ChangeReport(of: objects.count, session)
@@ -120,14 +120,14 @@ extension ObjectNoun {
             let whole = patching.completing(own, by: edits, of: object.spec)
             let change = try await writer.patch(object, named: name, with: whole, session)
             report.add(title(name), "changed", change)
-            session.noteWarnings(in: change.answer.value, about: title(name))
+            session.printWarnings(in: change.response.value, about: title(name))
             if kind == .job { session.warnOfDisplayZone(in: own, of: object.spec, named: name) }
         }
         return .done
     }
 
     func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let objects = try await objects(calledBy: session.invocation.words(names), session)
+        let objects = try await objects(calledBy: session.invocation.values(names), session)
         try session.confirm("Delete \(titles(objects.map(\.name)))")
         // Do a dry run first, so that nothing is deleted if any object is in use.
         for (name, object) in objects where objects.count > 1 {
@@ -147,8 +147,8 @@ extension ObjectNoun {
     ///
     /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
     func dryRunDelete(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
-        let trial = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isDryRun: true))
-        _ = try await session.api.change(trial, ifVersion: version)
+        let dryRun = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isDryRun: true))
+        _ = try await session.api.change(dryRun, ifVersion: version)
     }
 
     /// The first example in the help of `verb`.
@@ -157,7 +157,7 @@ extension ObjectNoun {
     }
 
     private func specOfEdits(_ session: Session) throws(Failure) -> Value {
-        let edits = session.invocation.words(edits)
+        let edits = session.invocation.values(edits)
         guard !edits.isEmpty else {
             throw .usage(
                 "what is the \(word) to be? Give KEY=VALUE or -f FILE",

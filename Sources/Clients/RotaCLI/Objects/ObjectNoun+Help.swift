@@ -9,11 +9,11 @@ extension ObjectNoun {
     static let fromSaved = Option.flag("from-saved", "Start from the text that was kept")
 
     /// The kind of names that completion offers for ``edits``.
-    var keysWord: String { "\(word) key" }
+    var keysKind: String { "\(word) key" }
 
     /// The `KEY=VALUE`s of `add` and `set`.
     var edits: Argument {
-        Argument("KEY=VALUE", "A field and its value", count: .any, from: .names(of: keysWord))
+        Argument("KEY=VALUE", "A field and its value", count: .any, from: .names(of: keysKind))
     }
 
     /// The argument that takes any number of object names or patterns.
@@ -43,7 +43,7 @@ extension ObjectNoun {
     }
 
     /// A help sentence that lists the fields of the kind's spec.
-    var fieldsInWords: String {
+    var fieldsHelp: String {
         let names = kind.shape.fields.map(\.name)
         return "The fields of a \(word): \(names.joined(separator: ", "))."
     }
@@ -67,7 +67,7 @@ extension ObjectNoun {
             "\(word) show",
             "Show one \(word)",
             arguments: [name],
-            examples: [Example(line(.show, ["-o yaml"]), "All there is to know.")]
+            examples: [Example(exampleLine(.show, ["-o yaml"]), "All there is to know.")]
         )
     }
 
@@ -75,11 +75,11 @@ extension ObjectNoun {
         Command(
             "\(word) add",
             "Add a \(word)",
-            details: "Write its fields as for \(word) set, or give a manifest. \(fieldsInWords)",
+            details: "Write its fields as for \(word) set, or give a manifest. \(fieldsHelp)",
             arguments: [newName, edits],
             options: [file],
             examples: [
-                Example(line(.add, exampleEdits), ""),
+                Example(exampleLine(.add, exampleEdits), ""),
                 Example("rota \(word) add -f \(word).yaml", "From a manifest."),
             ]
         )
@@ -96,12 +96,12 @@ extension ObjectNoun {
                 """,
             arguments: [name],
             options: [Self.fromSaved],
-            examples: [Example(line(.edit), "")]
+            examples: [Example(exampleLine(.edit), "")]
         )
     }
 
     private var setCommand: Command {
-        setCommand(examples: [Example(line(.set, exampleEdits.suffix(2)), "")])
+        setCommand(examples: [Example(exampleLine(.set, exampleEdits.suffix(2)), "")])
     }
 
     /// Returns the definition of `set`, with `more` appended to its details.
@@ -128,7 +128,7 @@ extension ObjectNoun {
             "Delete \(kind.plural)",
             arguments: [names],
             options: selectors.map(\.option) + [RotaTable.confirmed],
-            examples: [Example(line(.remove, ["--yes"]), "")]
+            examples: [Example(exampleLine(.remove, ["--yes"]), "")]
         )
     }
 }

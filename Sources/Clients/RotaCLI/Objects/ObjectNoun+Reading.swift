@@ -8,7 +8,7 @@ internal import Vocabulary
 
 extension ObjectNoun {
     /// The response fields that `show` prints separately or omits.
-    private static let placedFields = Set(
+    private static let handledFields = Set(
         ObjectDocument.readOnlyFields + Manifest.Key.allCases.map(\.rawValue)
     )
 
@@ -17,11 +17,11 @@ extension ObjectNoun {
         let isFiltered = session.invocation.has(RowFilter.option)
         let limit = isFiltered ? nil : session.invocation.number(RotaTable.limit)
         let all = try await session.api.objects(of: kind, limit: limit ?? .max)
-        let objects = try session.list(all, value: \.value, as: \.head.title, orSay: noneYet) {
+        let objects = try session.list(all, value: \.value, as: \.head.title, ifEmpty: emptyListMessage) {
             TextTable(columns, of: $0)
         }
         for object in objects {
-            noteWhatIsMissing(in: object, session)
+            warnOfMissingSecrets(in: object, session)
             await afterObject(object, session)
         }
         await afterList(all, session)
@@ -29,14 +29,14 @@ extension ObjectNoun {
     }
 
     func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let object = try await session.object(kind, session.invocation.word(name))
+        let object = try await session.object(kind, session.invocation.value(name))
         var facts = FactSheet([word: object.head.name])
         let status = object.value[AnyObjectView.name(of: \.status)]?.object ?? [:]
         for (label, value) in status.sorted(by: { $0.key < $1.key }) {
-            facts.add(label, session.times.fact(value.inOneLine))
+            facts.add(label, session.times.formatIfTimestamp(value.inOneLine))
         }
         Self.print(object, beginningWith: facts, session)
-        noteWhatIsMissing(in: object, session)
+        warnOfMissingSecrets(in: object, session)
         await afterObject(object, session)
         return .done
     }
@@ -58,24 +58,24 @@ extension ObjectNoun {
     static func addCommonFacts(of object: Object, to facts: inout FactSheet, _ session: Session) {
         let head = object.head
         facts.add("set", head.applySet)
-        let marks = (object.value.object ?? [:]).filter { !placedFields.contains($0.key) }
-        for (label, value) in marks.sorted(by: { $0.key < $1.key }) {
+        let extraFields = (object.value.object ?? [:]).filter { !handledFields.contains($0.key) }
+        for (label, value) in extraFields.sorted(by: { $0.key < $1.key }) {
             facts.add(label, value.inOneLine)
         }
         facts.add("version", "\(head.version), revision \(head.revision)")
         facts.add("edited", "\(session.times.absolute(head.updated)) by \(head.author)")
     }
 
-    private var noneYet: String {
-        let making = verbs.first { [.add, .set].contains($0.command.commonVerb) }
-        let advice = making?.command.examples.first.map { "\n  Try: \($0.line)" } ?? ""
+    private var emptyListMessage: String {
+        let addVerb = verbs.first { [.add, .set].contains($0.command.commonVerb) }
+        let advice = addVerb?.command.examples.first.map { "\n  Try: \($0.line)" } ?? ""
         return "There are no \(kind.plural) yet.\(advice)"
     }
 
-    private func noteWhatIsMissing(in object: Object, _ session: Session) {
+    private func warnOfMissingSecrets(in object: Object, _ session: Session) {
         let missing = object.status?.missingSecrets ?? []
-        session.noteWarnings(
-            missing.map { lackWarning(object.head.name, $0) },
+        session.printWarnings(
+            missing.map { missingSecretWarning(object.head.name, $0) },
             about: object.head.title
         )
     }

@@ -7,14 +7,15 @@ internal import Manifests
 internal import Vocabulary
 
 /// A spec type that customizes the commands generated from its field table.
-protocol CommandedSpec: Document {
+protocol CommandCustomizingSpec: Document {
     /// Customizes the kind's default commands.
     static func describe(_ noun: inout ObjectNoun)
 }
 
 /// The commands of one object kind: the six common verbs, and any kind-specific ones.
 ///
-/// Every ``ManifestKind`` has one, which its spec can customize by adopting ``CommandedSpec``.
+/// Every ``ManifestKind`` has one, which its spec can customize by adopting
+/// ``CommandCustomizingSpec``.
 struct ObjectNoun: Sendable {
     typealias Object = Encoded<AnyObjectView>
 
@@ -42,7 +43,7 @@ struct ObjectNoun: Sendable {
     /// A hook that prints notes on the whole list, after `list`.
     var afterList: @Sendable ([Object], Session) async -> Void = { _, _ in }
     /// Returns the warning for the object `name` when the encrypted value of `field` is missing.
-    var lackWarning: @Sendable (_ name: String, _ field: String) -> String = { _, field in
+    var missingSecretWarning: @Sendable (_ name: String, _ field: String) -> String = { _, field in
         "it sends nothing until its \(field) is written again"
     }
 
@@ -53,7 +54,7 @@ struct ObjectNoun: Sendable {
         let spec = Manifest.Subject.object(kind).exampleSpec.object ?? [:]
         example = ("main", spec.map { "\($0)=\($1.scalarText ?? Wire.json($1))" }.sorted())
         writer = ManifestWriter(kind: kind)
-        (kind.specType as? any CommandedSpec.Type)?.describe(&self)
+        (kind.specType as? any CommandCustomizingSpec.Type)?.describe(&self)
     }
 
     var word: String { kind.rawValue }
@@ -72,7 +73,7 @@ struct ObjectNoun: Sendable {
     func title(_ name: String) -> String { "\(word)/\(name)" }
 
     /// A command line for help: `verb`, the example's name, and the `rest`.
-    func line(_ verb: CommonVerb, _ rest: [String] = []) -> String {
+    func exampleLine(_ verb: CommonVerb, _ rest: [String] = []) -> String {
         (["rota", word, verb.rawValue, example.name] + rest).joined(separator: " ")
     }
 }
@@ -81,9 +82,9 @@ extension ListColumn<ObjectNoun.Object> {
     /// The column for one field of the spec, which is shown as it is written.
     static func field<Spec: Document>(_: Spec.Type, _ path: PartialKeyPath<Spec>) -> Self {
         let name = Spec.name(of: path)
-        let words = Spec.words(of: path)
+        let values = Spec.allowedValues(of: path)
         let heading = name.uppercased()
-        return Self(words.isEmpty ? .elastic(heading) : .fixed(heading).of(words)) { object in
+        return Self(values.isEmpty ? .elastic(heading) : .fixed(heading).of(values)) { object in
             object.spec[name]?.inOneLine
         }
     }

@@ -52,13 +52,13 @@ struct ManifestWriter: ObjectWriter {
         as name: String,
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
-        try await making(name, session) { version async throws(Failure) in
+        try await create(name, session) { version async throws(Failure) in
             try await save(spec, as: name, basedOn: version, session)
         }
     }
 
     /// Calls `send` to create the object `name` with version 0, which requires that it not exist.
-    func making<Answer>(
+    func create<Answer>(
         _ name: String,
         _ session: Session,
         by send: (Version?) async throws(Failure) -> Answer
@@ -93,12 +93,12 @@ struct ManifestWriter: ObjectWriter {
         } catch {
             throw error.naming(items)
         }
-        change.answer.content.noteWarnings(session)
+        change.response.content.printWarnings(session)
         // The change has succeeded even if the object cannot be read back.
         let saved =
             await session.settings.format.isForPeople
             ? nil : ifAvailable { try await session.object(kind, name) }
-        return Changed(answer: saved ?? Encoded(reading: .null), revision: change.revision)
+        return Changed(response: saved ?? Encoded(reading: .null), revision: change.revision)
     }
 }
 
@@ -130,10 +130,10 @@ struct JobWriter: ObjectWriter {
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
         let change = try await session.api.change(question, ifVersion: seen.head.version)
-        session.noteWarnings(
+        session.printWarnings(
             seen.head.applySet.map { [Reasons.warnings.setMayUndo($0).text] } ?? [],
             about: seen.head.title
         )
-        return Changed(answer: Encoded(reading: change.answer.value), revision: change.revision)
+        return Changed(response: Encoded(reading: change.response.value), revision: change.revision)
     }
 }

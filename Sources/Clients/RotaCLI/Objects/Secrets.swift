@@ -7,7 +7,7 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-extension SecretSpec: CommandedSpec {
+extension SecretSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
         noun.summary = "Passwords and keys for jobs and channels"
         noun.example = ("db", ["description=The shop's database"])
@@ -17,7 +17,7 @@ extension SecretSpec: CommandedSpec {
             },
             .field(Self.self, \.description),
         ]
-        noun.lackWarning = { name, _ in "it has no value here; rota secret set \(name)" }
+        noun.missingSecretWarning = { name, _ in "it has no value here; rota secret set \(name)" }
         noun.ownVerbs = [Verb(addCommand(noun), action: add), Verb(setCommand(noun), action: set)]
     }
 
@@ -69,11 +69,11 @@ extension SecretSpec: CommandedSpec {
     private static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let noun = ObjectNoun(.secret)
         guard try edits(of: noun, session).isEmpty else {
-            let name = session.invocation.word(noun.name)
+            let name = session.invocation.value(noun.name)
             let code: ExitCode
             do throws(Failure) { code = try await noun.set(session) } catch {
                 throw error.code == .notFound
-                    ? error.advising("rota secret add \(name.plain)") : error
+                    ? error.withHint("rota secret add \(name.plain)") : error
             }
             // Reading a value here would consume the standard input of a calling script's loop.
             if !session.world.terminal.isTerminal(.input) {
@@ -81,7 +81,7 @@ extension SecretSpec: CommandedSpec {
             }
             return code
         }
-        let name = session.invocation.word(noun.name)
+        let name = session.invocation.value(noun.name)
         guard ObjectKey.isValid(name: name) else {
             // Do not echo the argument: it may be NAME=VALUE, or the secret value itself.
             throw .usage("that cannot be a name. Write a-z 0-9 . _ / -", next: noun.exampleOf(.set))
@@ -92,17 +92,17 @@ extension SecretSpec: CommandedSpec {
 
     /// Returns the arguments after the name, rejecting any possible secret without echoing it.
     private static func edits(of noun: ObjectNoun, _ session: Session) throws(Failure) -> [String] {
-        let words = session.invocation.words(noun.edits)
+        let arguments = session.invocation.values(noun.edits)
         let description = name(of: \.description) + "="
-        let isPlain = words.last?.hasPrefix(description) != false
-        guard isPlain, !words.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
+        let isPlain = arguments.last?.hasPrefix(description) != false
+        guard isPlain, !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
         else {
             throw .usage(
                 "a value is read from standard input, since others can see a command line",
                 next: noun.exampleOf(.set)
             )
         }
-        return words
+        return arguments
     }
 
     private static func store(

@@ -36,7 +36,7 @@ extension Session {
         report(
             "\(title) \(done)",
             revision: change.revision,
-            object: change.answer.value,
+            object: change.response.value,
             as: [title]
         )
     }
@@ -51,7 +51,7 @@ extension Session {
 extension ChangeReport {
     /// Adds a change to the object `title`, described by `done`.
     mutating func add(_ title: String, _ done: String, _ change: Changed<some Payload>) {
-        add("\(title) \(done)", revision: change.revision, object: change.answer.value, as: title)
+        add("\(title) \(done)", revision: change.revision, object: change.response.value, as: title)
     }
 }
 

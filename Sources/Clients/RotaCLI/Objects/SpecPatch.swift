@@ -46,8 +46,8 @@ struct SpecPatch {
         for one in all {
             let hasInner = outer.contains(one.path[...])
             if hasInner, one.value.object != nil { continue }
-            let place = hasInner ? try place(ofShort: one) : one.path
-            patch.set(place[...], to: one.value)
+            let fullPath = hasInner ? try fullPath(ofShort: one) : one.path
+            patch.set(fullPath[...], to: one.value)
         }
         return patch
     }
@@ -68,10 +68,10 @@ struct SpecPatch {
         }
         var text = String(edit[edit.index(after: equals)...])
         if path == [JobSpec.scheduleField] {
-            text = try ScheduleQuestions.cron(of: text, warn: warn)
+            text = try JobNextCommand.cron(of: text, warn: warn)
         }
         try Self.refuseFileReference(text, at: path)
-        let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
+        let value = Self.legacyValue(of: text, at: path) ?? shape.value(typedAs: text)
         return Assignment(edit: edit, path: path, value: text.isEmpty ? .null : value)
     }
 
@@ -98,7 +98,7 @@ struct SpecPatch {
     /// Returns the full path for a shorthand value when another edit sets a key in the same field.
     ///
     /// This lets `retries=3 retries.backoff=5s` set both; a patch cannot express other overlaps.
-    private func place(ofShort short: Assignment) throws(Failure) -> [String] {
+    private func fullPath(ofShort short: Assignment) throws(Failure) -> [String] {
         guard short.path.count == 1, case .field(let inner) = shortForm(of: short.path[0]),
             short.value != .null
         else {
@@ -123,7 +123,7 @@ struct SpecPatch {
     }
 
     /// Parses `null` (removal) and quoted strings in the text fields that 0.2.0 read as JSON.
-    private static func formerValue(of text: String, at path: [String]) -> Value? {
+    private static func legacyValue(of text: String, at path: [String]) -> Value? {
         let paths = [
             ["message", "key"], ["message", "attach"], ["shell", "shell"], ["http", "tls"],
         ]
@@ -178,7 +178,7 @@ extension Shape {
         {
             return .string(DurationText.format(length))
         }
-        let literal = Wire.value(text, as: placeOfLiterals)
+        let literal = Wire.value(text, as: literalContext)
         if let literal, literal == .null || literal.array != nil || literal.object != nil {
             return literal
         }
@@ -221,7 +221,7 @@ extension Shape {
     }
 
     /// The JSON parsing context, which decides whether a literal such as `2.0` keeps its spelling.
-    private var placeOfLiterals: TextFields.Place {
+    private var literalContext: TextFields.Place {
         if case .data = self { return .data }
         // A map's keys are chosen by the user, and must not be mistaken for field names.
         return mapEntry != nil || entries.contains { $0.typing == .freeText } ? .texts : .other

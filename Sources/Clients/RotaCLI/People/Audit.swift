@@ -31,7 +31,7 @@ enum Audit {
         )
         print(entries, session)
         if entries.isEmpty, session.settings.format.isForPeople {
-            session.note("No entry matches.")
+            session.printNote("No entry matches.")
         }
         while given.has(follow), !Task.isCancelled {
             query.after = Int(max(head, entries.first?.id ?? 0))
@@ -64,11 +64,11 @@ enum Audit {
         }
         for entry in entries.reversed() {
             let tenant = entry.tenant == "*" ? "" : " in \(entry.tenant)"
-            let way = [entry.address, entry.via, entry.master].filter { !$0.isEmpty }
+            let origin = [entry.address, entry.via, entry.master].filter { !$0.isEmpty }
             session.printChange(
                 at: entry.time,
                 "\(entry.actor)  \(entry.action) \(entry.subject)\(tenant)",
-                aside: way.joined(separator: ", "),
+                aside: origin.joined(separator: ", "),
                 diff: entry.diff
             )
         }
@@ -77,10 +77,10 @@ enum Audit {
 
 extension Session {
     /// Prints one line that describes a change and its author, followed by the diff.
-    func printChange(at time: Instant, _ words: String, aside: String, diff: [String]) {
+    func printChange(at time: Instant, _ summary: String, aside: String, diff: [String]) {
         let styler = settings.styler
         let head = [
-            times.absolute(time), styler.apply(.bold, words.plain),
+            times.absolute(time), styler.apply(.bold, summary.plain),
             styler.apply(.dim, "(\(aside.plain))"),
         ]
         print(head.joined(separator: "  ") + "\n")

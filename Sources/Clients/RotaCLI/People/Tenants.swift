@@ -15,7 +15,7 @@ enum Tenants {
         try session.list(
             tenants,
             as: \.title,
-            orSay: "You belong to no tenant.",
+            ifEmpty: "You belong to no tenant.",
             columns: columns(for: tenants)
         )
         return .done
@@ -62,7 +62,7 @@ enum Tenants {
         }
         spec["defaults"] = defaults
         let body = TenantPatchRequest { $0.spec = SpecTree(.object(spec)) }
-        let tenant = try await session.api.change(Endpoints.patchTenant(name, body: body)).answer
+        let tenant = try await session.api.change(Endpoints.patchTenant(name, body: body)).response
         let title = "tenant/\(name)"
         session.report("\(title) set", revision: nil, object: tenant.value, as: [title])
         return .done
@@ -70,7 +70,7 @@ enum Tenants {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("TENANT") ?? ""
-        try await session.demand(.tenant, called: name)
+        try await session.requireExisting(.tenant, called: name)
         try await session.delete(
             "tenant/\(name)",
             with: "its \(plurals(of: .tenantSupporting)), messages and runs",

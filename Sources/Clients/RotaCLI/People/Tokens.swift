@@ -32,14 +32,14 @@ enum Tokens {
         try session.list(
             try await session.api.list(Endpoints.tokens()),
             as: \.title,
-            orSay: "There are no tokens.",
-            columns: columns(session.times.near)
+            ifEmpty: "There are no tokens.",
+            columns: columns(session.times.relative)
         )
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
+        let id = session.invocation.value(id)
         let tokens = try await session.api.list(Endpoints.tokens())
         guard let token = tokens.first(where: { $0.id == id }) else { throw Noun.token.missing(id) }
         var facts = FactSheet(columns(session.times.inFull), of: token.content)
@@ -48,7 +48,7 @@ enum Tokens {
         return .done
     }
 
-    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<TokenView>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TokenView>] {
         [
             ListColumn(.fixed("ID")) { $0.id }, ListColumn(.fixed("NAME")) { $0.name },
             ListColumn(.fixed("TENANT")) { $0.tenant },
@@ -63,27 +63,27 @@ enum Tokens {
     static func create(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         var body = TokenRequest()
-        body.name = given.words(name).first ?? given.text(nameOption) ?? given.text(app) ?? ""
+        body.name = given.values(name).first ?? given.text(nameOption) ?? given.text(app) ?? ""
         body.role = given.text(role).map(OpenEnum.init(text:))
         body.app = given.text(app)
         body.lifetime = given.duration(lifetime)
         body.tenant = given.has(isForCluster) ? "*" : nil
-        let token = try await session.api.change(Endpoints.createToken(body: body)).answer
+        let token = try await session.api.change(Endpoints.createToken(body: body)).response
         if body.lifetime == nil, let end = token.expires {
-            session.note("It runs out with your own token, at \(session.times.absolute(end)).")
+            session.printNote("It runs out with your own token, at \(session.times.absolute(end)).")
         }
         session.print(
             alone: token.text ?? "",
             of: token.value,
             as: token.title,
-            saying: "✓ \(token.title) is \(token.role?.text ?? ""). It is shown only this once:"
+            message: "✓ \(token.title) is \(token.role?.text ?? ""). It is shown only this once:"
         )
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(id)
-        try await session.demand(.token, called: id)
+        let id = session.invocation.value(id)
+        try await session.requireExisting(.token, called: id)
         try await session.delete("token/\(id)", by: Endpoints.removeToken(id))
         return .done
     }

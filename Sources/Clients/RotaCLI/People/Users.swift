@@ -9,22 +9,22 @@ enum Users {
     static func whoami(_ session: Session) async throws(Failure) -> ExitCode {
         let me = try await session.api.get(Endpoints.whoami())
         let facts = [
-            me.rights.words, me.app.map { "only for the app \($0)" },
+            me.rights.summary, me.app.map { "only for the app \($0)" },
             me.expires.map { "until \(session.times.absolute($0))" },
         ]
-        let words = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
+        let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
         let title = "\(me.kind.text)/\(me.name)"
-        session.print(session.settings.format.text(of: me.value, as: [title]) ?? words.plain + "\n")
+        session.print(session.settings.format.text(of: me.value, as: [title]) ?? summary.plain + "\n")
         return .done
     }
 
     static func console(_ session: Session) async throws(Failure) -> ExitCode {
-        let answer = try await session.api.change(Endpoints.linkSession()).answer
+        let response = try await session.api.change(Endpoints.linkSession()).response
         session.print(
-            alone: answer.link,
-            of: answer.value,
-            as: answer.link,
-            saying: "This link signs in once, within an hour:"
+            alone: response.link,
+            of: response.value,
+            as: response.link,
+            message: "This link signs in once, within an hour:"
         )
         return .done
     }
@@ -32,14 +32,14 @@ enum Users {
     private static let columns: [ListColumn<UserView>] = [
         ListColumn(.fixed("NAME")) { $0.name }, ListColumn(.fixed("MAIL")) { $0.mail },
         ListColumn(.fixed("SIGN-IN")) { $0.subject == nil ? "password" : "provider" },
-        ListColumn(.elastic("ROLES")) { $0.rights.words },
+        ListColumn(.elastic("ROLES")) { $0.rights.summary },
     ]
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         try session.list(
             try await session.api.list(Endpoints.users()),
             as: { "\($0.kind)/\($0.name)" },
-            orSay: "There are no users. Try: rota user add ada --role operator",
+            ifEmpty: "There are no users. Try: rota user add ada --role operator",
             columns: columns
         )
         return .done
@@ -60,8 +60,8 @@ enum Users {
             try await session.api.get(Endpoints.user(name(session))).sessions ?? [],
             as: { "session/\($0.id)" },
             under: ["SINCE", "FROM", "BROWSER"],
-            orSay: "No session is open.",
-            row: { [session.times.near($0.created), $0.address, $0.browser] }
+            ifEmpty: "No session is open.",
+            row: { [session.times.relative($0.created), $0.address, $0.browser] }
         )
         return .done
     }
@@ -70,12 +70,12 @@ enum Users {
         var body = NewUserRequest()
         body.name = name(session)
         body.fields = fields(session)
-        let user = try await session.api.change(Endpoints.addUser(body: body)).answer
+        let user = try await session.api.change(Endpoints.addUser(body: body)).response
         session.print(
             alone: user.link ?? "",
             of: user.value,
             as: title(session),
-            saying: "✓ \(title(session)) is \(user.rights.words). \(linkWords)"
+            message: "✓ \(title(session)) is \(user.rights.summary). \(linkHint)"
         )
         return .done
     }
@@ -90,25 +90,25 @@ enum Users {
         }
         let title = title(session)
         let user = try await session.api.change(Endpoints.changeUser(name(session), body: body))
-            .answer
+            .response
         if user.isUnchanged, session.settings.format.isForPeople {
-            session.note("\(title) is unchanged, and still \(user.rights.words)".plain)
+            session.printNote("\(title) is unchanged, and still \(user.rights.summary)".plain)
             return .done
         }
-        let change = "\(title) is \(user.rights.words)"
+        let change = "\(title) is \(user.rights.summary)"
         session.report(change, revision: nil, object: user.value, as: [title])
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
-        session.note("Ended, since they may come from somebody with fewer rights: \(ended.plain).")
+        session.printNote("Ended, since they may come from somebody with fewer rights: \(ended.plain).")
         if let link = user.link, session.settings.format.isForPeople {
-            session.print(alone: link, of: user.value, as: title, saying: linkWords)
+            session.print(alone: link, of: user.value, as: title, message: linkHint)
         }
         return .done
     }
 
     static func link(_ session: Session) async throws(Failure) -> ExitCode {
-        let answer = try await session.api.change(Endpoints.linkUser(name(session))).answer
-        session.print(alone: answer.link, of: answer.value, as: title(session), saying: linkWords)
+        let response = try await session.api.change(Endpoints.linkUser(name(session))).response
+        session.print(alone: response.link, of: response.value, as: title(session), message: linkHint)
         return .done
     }
 
@@ -141,15 +141,15 @@ enum Users {
             by: Endpoints.removeUser(name(session), query: query)
         ).tokens
         if let elsewhere {
-            session.note("\(name(session).plain) is no longer \(elsewhere) either.")
+            session.printNote("\(name(session).plain) is no longer \(elsewhere) either.")
         }
         guard !tokens.isEmpty else { return .done }
-        let fate = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
-        session.note("These tokens that \(name(session).plain) has made \(fate):")
+        let outcome = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
+        session.printNote("These tokens that \(name(session).plain) has made \(outcome):")
         for token in tokens {
-            let place = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
+            let scope = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
             let role = token.role?.text ?? ""
-            session.note("  \(token.id)  \(token.name ?? ""), \(role) \(place)".plain)
+            session.printNote("  \(token.id)  \(token.name ?? ""), \(role) \(scope)".plain)
         }
         return .done
     }
@@ -159,10 +159,10 @@ enum Users {
         guard let tenant = session.invocation.text(GlobalOption.tenant) else { return nil }
         var rights = try await session.api.get(Endpoints.user(name(session))).rights
         rights.roles[tenant] = nil
-        return rights == RightsView() ? nil : rights.words.plain
+        return rights == RightsView() ? nil : rights.summary.plain
     }
 
-    private static let linkWords = "Send this link; it works once, within three days:"
+    private static let linkHint = "Send this link; it works once, within three days:"
 
     private static func name(_ session: Session) -> String {
         session.invocation.argument("USER") ?? ""
@@ -172,21 +172,21 @@ enum Users {
 
     private static func fields(_ session: Session) -> UserChangeRequest {
         /// Returns the option's value, mapping `none` to a request to clear the field.
-        func said(_ option: String) -> String?? {
+        func optionValue(_ option: String) -> String?? {
             session.invocation.text(option).map { $0 == "none" ? nil : $0 }
         }
         var fields = UserChangeRequest()
-        fields.role = said("role").map { $0.map(OpenEnum.init(text:)) }
-        fields.clusterRole = said("cluster-role").map { $0.map(OpenEnum.init(text:)) }
-        fields.profile.mail = said("mail")
-        fields.profile.language = said("language")
-        fields.profile.zone = said("tz")
+        fields.role = optionValue("role").map { $0.map(OpenEnum.init(text:)) }
+        fields.clusterRole = optionValue("cluster-role").map { $0.map(OpenEnum.init(text:)) }
+        fields.profile.mail = optionValue("mail")
+        fields.profile.language = optionValue("language")
+        fields.profile.zone = optionValue("tz")
         return fields
     }
 }
 
 extension RightsView {
-    fileprivate var words: String {
+    fileprivate var summary: String {
         let own = roles.sorted { $0.key < $1.key }.map { "\($1.text) in \($0)" }
         let all = (clusterRole.map { ["\($0.text) of the cluster"] } ?? []) + own
         return all.isEmpty ? "without a role" : all.joined(separator: ", ")

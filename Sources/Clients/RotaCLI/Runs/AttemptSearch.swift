@@ -5,52 +5,52 @@ internal import Vocabulary
 
 /// Searches for a given attempt, or a later attempt, at one scheduled time of a job.
 struct AttemptSearch {
-    enum Finding {
+    enum SearchResult {
         case run(RunID)
         case start(TriggerView)
         /// The masters confirmed that there is no such run or start.
-        case nothing
+        case notFound
         /// A request got no response, or the response was inconclusive.
         case unknown
     }
 
     let job: String
-    let instant: Instant
+    let scheduledTime: Instant
     let attempt: Int
 
     /// Looks among the runs alone, which is cheaper and cannot rule the attempt out.
-    func amongRuns(_ asking: inout RetryingPoller) async throws(Failure) -> Finding {
-        try await runs(&asking).flatMap(firstRun) ?? .unknown
+    func searchRuns(_ poller: inout RetryingPoller) async throws(Failure) -> SearchResult {
+        try await runs(&poller).flatMap(firstRun) ?? .unknown
     }
 
     /// Looks among runs and starts.
     ///
     /// - Throws: `notFound` if the job is deleted, or the master is too old to list starts.
-    func everywhere(_ asking: inout RetryingPoller) async throws(Failure) -> Finding {
+    func searchRunsAndStarts(_ poller: inout RetryingPoller) async throws(Failure) -> SearchResult {
         // A start can become a run between the two requests, so check again if neither is found.
         for _ in 1...2 {
-            guard let runs = try await runs(&asking) else { return .unknown }
+            guard let runs = try await runs(&poller) else { return .unknown }
             if let run = firstRun(in: runs) { return run }
             let question = Endpoints.triggers(query: TriggersQuery { $0.job = job })
-            guard let page = try await asking.get(question) else { return .unknown }
-            let start = page.items.first { $0.scheduledTime == instant && $0.attempt >= attempt }
+            guard let page = try await poller.get(question) else { return .unknown }
+            let start = page.items.first { $0.scheduledTime == scheduledTime && $0.attempt >= attempt }
             if let start { return .start(start.content) }
             guard covers(page.content) else { return .unknown }
         }
-        return .nothing
+        return .notFound
     }
 
-    private func runs(_ asking: inout RetryingPoller) async throws(Failure) -> RunListing? {
-        let query = RunFilterQuery { $0.scheduledTime = instant }
-        return try await asking.get(Endpoints.runsOfJob(job, query: query))?.content
+    private func runs(_ poller: inout RetryingPoller) async throws(Failure) -> RunListing? {
+        let query = RunFilterQuery { $0.scheduledTime = scheduledTime }
+        return try await poller.get(Endpoints.runsOfJob(job, query: query))?.content
     }
 
-    private func firstRun(in runs: RunListing) -> Finding? {
+    private func firstRun(in runs: RunListing) -> SearchResult? {
         runs.items.first { $0.attempt >= attempt }.map { .run($0.id) }
     }
 
     /// Whether a page of starts, sorted by scheduled time, includes all starts for `scheduledTime`.
     private func covers(_ page: TriggerListing) -> Bool {
-        !page.more.hasMore || page.items.last.map { $0.scheduledTime > instant } == true
+        !page.more.hasMore || page.items.last.map { $0.scheduledTime > scheduledTime } == true
     }
 }

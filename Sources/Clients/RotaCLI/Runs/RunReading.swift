@@ -23,7 +23,7 @@ enum RunReading {
         "Only runs on this node",
         from: Noun.node.source
     )
-    static let eachPart = Option.flag("parts", "A line for each part, not one for its instant")
+    static let eachShard = Option.flag("parts", "A line for each part, not one for its instant")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -31,13 +31,13 @@ enum RunReading {
         guard !given.texts(states).contains(TriggerView.waiting) else {
             return try await WaitingStarts.list(session)
         }
-        var trimming: Set<String> = []
+        var retentionSettings: Set<String> = []
         // State and node filters apply to single shards, and machine output lists every run.
-        let foldsParts =
+        let groupsShards =
             session.settings.format.isForPeople
-            && ![eachPart, states, failed, nodes].contains(where: given.has)
-        let rows = { table($0, foldingParts: foldsParts, session) }
-        var instants: Set<String> = []
+            && ![eachShard, states, failed, nodes].contains(where: given.has)
+        let rows = { table($0, groupingShards: groupsShards, session) }
+        var seenTimes: Set<String> = []
         let wantsOnlyApprovals =
             given.texts(states).contains(RunView.approvalWord)
             && !given.texts(states).contains { OpenEnum<RunState>(text: $0) == .open }
@@ -48,25 +48,25 @@ enum RunReading {
             keeping: session.filter(over: rows),
             folding: { run in
                 if wantsOnlyApprovals, run.state == .open { return run.approval == nil }
-                return foldsParts && run.shards != nil
-                    && !instants.insert("\(run.scheduledTime) \(run.job)").inserted
+                return groupsShards && run.shards != nil
+                    && !seenTimes.insert("\(run.scheduledTime) \(run.job)").inserted
             },
-            atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
+            atEnd: { if let setting = $0.setting { retentionSettings.insert(setting) } }
         )
         // Ids begin with a timestamp, so this matches the order in which the API lists runs.
         let runs = Array(found.sorted { $0.id > $1.id }.prefix(limit))
-        session.print(runs, as: \.title, orSay: "There are no such runs.") { rows($0) }
+        session.print(runs, as: \.title, ifEmpty: "There are no such runs.") { rows($0) }
         if runs.isEmpty, session.settings.format.isForPeople {
-            await NodeNotice.tell(nodes: given.texts(nodes), session)
+            await NodeNotice.warnIfUnknown(nodes: given.texts(nodes), session)
         }
         if given.texts(states) == [RunState.failed.word], !given.has(failed),
             session.settings.format.isForPeople
         {
-            session.note("To include runs that timed out or were lost, use --failed.")
+            session.printNote("To include runs that timed out or were lost, use --failed.")
         }
-        for setting in trimming.sorted() {
-            let words = setting.split(separator: "=").joined(separator: " is ")
-            session.note("Older runs are no longer kept: \(words).")
+        for setting in retentionSettings.sorted() {
+            let summary = setting.split(separator: "=").joined(separator: " is ")
+            session.printNote("Older runs are no longer kept: \(summary).")
         }
         return .done
     }
@@ -84,18 +84,18 @@ enum RunReading {
     /// Returns the filter for `--state`, `--failed` and the time options.
     static func statesAndTimes(_ session: Session) throws(Failure) -> RunFilterQuery {
         let given = session.invocation
-        let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
+        let failedStates = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
         var query = RunFilterQuery()
-        query.states = (given.texts(states) + troubles).map { word in
+        query.states = (given.texts(states) + failedStates).map { word in
             word == RunView.approvalWord ? OpenEnum(.open) : OpenEnum(text: word)
         }
-        query.from = try beginning(session)
+        query.from = try startTime(session)
         query.to = try session.time(end, from: query.from)
         return query
     }
 
     /// Returns the earliest scheduled time to include, from `--since` or `--from`.
-    static func beginning(_ session: Session) throws(Failure) -> Instant? {
+    static func startTime(_ session: Session) throws(Failure) -> Instant? {
         guard !session.invocation.has(since.option) || !session.invocation.has(start.option) else {
             throw .usage("--since and --from exclude each other. Give one of them")
         }
@@ -107,20 +107,20 @@ enum RunReading {
         let run = try await session.api.get(Endpoints.run(RunID(id)))
         session.print(
             session.settings.format.text(of: run.value, as: ["run/\(id)"])
-                ?? page(run.content, session)
+                ?? render(run.content, session)
         )
         return .done
     }
 
-    /// Returns a table of `runs`; with `foldingParts`, a shard's row summarizes all shards of its
+    /// Returns a table of `runs`; with `groupingShards`, a shard's row summarizes all shards of its
     /// scheduled time and shows the id of a failed one.
     static func table(
         _ runs: [RunView],
-        foldingParts: Bool = false,
+        groupingShards: Bool = false,
         _ session: Session
     ) -> TextTable {
         let isWide = session.settings.format == .wide
-        let namesParts = !foldingParts && runs.contains { $0.shard != Shard.whole.description }
+        let showsShards = !groupingShards && runs.contains { $0.shard != Shard.whole.description }
         var table = TextTable(
             [
                 .fixed("RUN"), .elastic("JOB"),
@@ -129,41 +129,41 @@ enum RunReading {
             ]
                 + (isWide
                     ? [.fixed("CAUSE"), .fixed("DUE"), .fixed("FENCE"), .elastic("REASON")] : [])
-                + (namesParts ? [.fixed("PART")] : [])
+                + (showsShards ? [.fixed("PART")] : [])
         )
         for run in runs {
             var row = [
                 Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.stateWord),
-                Cell(run.node.text), Cell(session.times.near(run.claimed)), Cell(run.took),
-                Cell(run.exitWords),
+                Cell(run.node.text), Cell(session.times.relative(run.claimed)), Cell(run.durationText),
+                Cell(run.exitText),
             ]
-            if foldingParts, let parts = run.shards {
+            if groupingShards, let shards = run.shards {
                 row = [
-                    Cell((parts.failedRun ?? run.id).text), row[1], parts.state.cell, Cell("-"),
-                    row[4], Cell("-"), Cell(parts.words),
+                    Cell((shards.failedRun ?? run.id).text), row[1], shards.state.cell, Cell("-"),
+                    row[4], Cell("-"), Cell(shards.summary),
                 ]
             }
             if isWide {
                 row += [
-                    Cell(run.origin.words), Cell(session.times.iso(run.scheduledTime)),
+                    Cell(run.origin.summary), Cell(session.times.iso(run.scheduledTime)),
                     Cell("\(run.fence)"), Cell(run.reason),
                 ]
             }
-            table.rows.append(row + (namesParts ? [Cell(run.shard)] : []))
+            table.rows.append(row + (showsShards ? [Cell(run.shard)] : []))
         }
         return table
     }
 
-    private static func page(_ run: RunView, _ session: Session) -> String {
+    private static func render(_ run: RunView, _ session: Session) -> String {
         let times = session.times
         var lines = [
             ("run", run.id.text), ("job", run.job), ("state", run.stateWord),
-            ("reason", run.reason), ("exit", run.exitWords), ("node", run.node.text),
-            ("cause", run.origin.words), ("due", times.withWeekday(run.scheduledTime)),
+            ("reason", run.reason), ("exit", run.exitText), ("node", run.node.text),
+            ("cause", run.origin.summary), ("due", times.withWeekday(run.scheduledTime)),
             ("started", times.withWeekday(run.claimed)),
         ]
         if let end = run.finished { lines.append(("ended", times.withWeekday(end))) }
-        lines.append(("took", run.took))
+        lines.append(("took", run.durationText))
         if let progress = run.progress {
             let text = progress.text.isEmpty ? "" : " \(progress.text)"
             lines.append(("progress", "\(progress.percent)%\(text)"))
@@ -174,9 +174,9 @@ enum RunReading {
                 ("try", "rota run approve \(run.id), or refuse"),
             ]
         }
-        let handedOn = run.startParameters.filter { run.parameters[$0.key] != $0.value }
+        let inherited = run.startParameters.filter { run.parameters[$0.key] != $0.value }
         let values = [
-            ("parameter", run.parameters), ("chain", handedOn), ("given", run.givenResults),
+            ("parameter", run.parameters), ("chain", inherited), ("given", run.givenResults),
             ("result", run.results),
         ]
         for (label, values) in values {
@@ -188,15 +188,15 @@ enum RunReading {
         }
         lines.append(("attempt", "\(run.attempt)"))
         if run.shard != Shard.whole.description { lines.append(("shard", run.shard)) }
-        if let parts = run.shards {
-            let other = parts.failedRun.flatMap { $0 == run.id ? nil : ": rota run show \($0)" }
-            lines.append(("parts", parts.words + (other ?? "")))
+        if let shards = run.shards {
+            let other = shards.failedRun.flatMap { $0 == run.id ? nil : ": rota run show \($0)" }
+            lines.append(("parts", shards.summary + (other ?? "")))
         }
         lines += [("fence", "\(run.fence)"), ("revision", run.revision.description)]
         if let pod = run.pod { lines.append(("pod", pod)) }
         if let trace = run.traceID { lines.append(("trace id", trace)) }
         if let kill = run.kill { lines.append(("kill", "ordered by \(kill.author)")) }
-        if let doubt = EndInDoubt(run) {
+        if let doubt = UnconfirmedEndWarning(run) {
             lines += [("warning", doubt.detail), ("try", doubt.hint)]
         }
         var facts = FactSheet()
@@ -210,10 +210,10 @@ extension RunView {
     var title: String { "run/\(id)" }
 
     /// The run's duration, or a dash.
-    var took: String { durationMilliseconds.map { TimeText.took(milliseconds: $0) } ?? "-" }
+    var durationText: String { durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-" }
 
     /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
-    var exitWords: String {
+    var exitText: String {
         guard let exit else { return "-" }
         return switch exit.kind.known {
         case .code: "exit \(exit.number)"
@@ -226,5 +226,5 @@ extension RunView {
 
 extension CauseView {
     /// The cause with its detail, such as `manual ada`.
-    var words: String { detail.isEmpty ? word : "\(word) \(detail)" }
+    var summary: String { detail.isEmpty ? word : "\(word) \(detail)" }
 }

@@ -9,8 +9,8 @@ enum StartOutcome {
     case run(Encoded<RunView>)
     /// The graph of the start's shards or downstream jobs.
     case chain(Encoded<GraphView>, wentWell: Bool)
-    /// The start succeeded without a run; `words` is the message for the user.
-    case nothingToRun(step: Value, words: String)
+    /// The start succeeded without a run; `message` is the message for the user.
+    case nothingToRun(step: Value, message: String)
 
     var wentWell: Bool {
         switch self {
@@ -21,27 +21,27 @@ enum StartOutcome {
     }
 
     /// Prints the outcome for humans immediately, or adds it to `report` for machine output.
-    func tell(about job: String, to report: inout ChangeReport, _ session: Session) {
+    func emit(about job: String, to report: inout ChangeReport, _ session: Session) {
         let isForPeople = session.settings.format.isForPeople
         switch self {
         case .run(let run) where isForPeople:
-            let lead = report.isOfOne ? "" : "job/\(job.plain) "
-            Self.note(run.content, lead: lead, session)
+            let prefix = report.isSingle ? "" : "job/\(job.plain) "
+            Self.printResult(run.content, prefix: prefix, session)
         case .run(let run): report.add("", revision: nil, object: run.value, as: run.title)
-        case .chain(let tree, _) where isForPeople || report.isOfOne: Chains.show(tree, session)
+        case .chain(let tree, _) where isForPeople || report.isSingle: Chains.show(tree, session)
         case .chain(let tree, _):
             report.add("", revision: nil, object: tree.value, as: "job/\(job)")
-        case .nothingToRun(let step, let words):
-            report.add(words, revision: nil, object: step, as: "job/\(job)")
+        case .nothingToRun(let step, let message):
+            report.add(message, revision: nil, object: step, as: "job/\(job)")
         }
     }
 
-    private static func note(_ run: RunView, lead: String, _ session: Session) {
+    private static func printResult(_ run: RunView, prefix: String, _ session: Session) {
         let isGood = run.wentWell
         var line = session.settings.stderrStyler.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
-        line += " \(lead)\(run.state.text.plain) in \(run.took)"
-        if !isGood, run.exit != nil { line += ", \(run.exitWords.plain)" }
-        session.note(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))
-        if let doubt = EndInDoubt(run) { session.note(doubt.warning) }
+        line += " \(prefix)\(run.state.text.plain) in \(run.durationText)"
+        if !isGood, run.exit != nil { line += ", \(run.exitText.plain)" }
+        session.printNote(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))
+        if let doubt = UnconfirmedEndWarning(run) { session.printNote(doubt.warning) }
     }
 }

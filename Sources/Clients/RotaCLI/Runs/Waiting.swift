@@ -6,31 +6,31 @@ internal import Vocabulary
 /// A budget of consecutive connection failures, which applies once a master has responded.
 struct RetryBudget {
     /// Whether any master has responded yet; until one has, failures are not retried.
-    enum Beginning { case unreached, reached }
+    enum Reachability { case unreached, reached }
 
     /// The limit on consecutive failures, which at one per second gives a master time to restart.
     private static let limit = 60
     static let pause = Duration.seconds(1)
 
-    private var beginning: Beginning
+    private var reachability: Reachability
     private var failures = 0
 
-    init(_ beginning: Beginning) {
-        self.beginning = beginning
+    init(_ reachability: Reachability) {
+        self.reachability = reachability
     }
 
     /// Records that a master responded, without resetting the failure count.
-    mutating func reach() { beginning = .reached }
+    mutating func markReached() { reachability = .reached }
 
-    mutating func renew() {
-        beginning = .reached
+    mutating func reset() {
+        reachability = .reached
         failures = 0
     }
 
     /// Counts `failure`, and throws it if it cannot be retried or the budget is spent.
-    mutating func bear(_ failure: Failure) throws(Failure) {
+    mutating func recordFailure(_ failure: Failure) throws(Failure) {
         failures += 1
-        guard failure.code == .unreachable, beginning == .reached, failures < Self.limit else {
+        guard failure.code == .unreachable, reachability == .reached, failures < Self.limit else {
             throw failure
         }
     }
@@ -41,7 +41,7 @@ struct RetryingPoller {
     private let session: Session
     private let deadline: Deadline
     /// One retry budget per path, so that a working request does not mask one that keeps failing.
-    private var patience: [String: RetryBudget] = [:]
+    private var budgets: [String: RetryBudget] = [:]
     private var hasFailed = false
 
     init(_ session: Session, _ deadline: Deadline) {
@@ -54,19 +54,19 @@ struct RetryingPoller {
         _ question: EndpointRequest<Answer>
     ) async throws(Failure) -> Encoded<Answer>? {
         do throws(Failure) {
-            let answer = try await session.api.get(question, until: deadline)
-            patience[question.path] = nil
+            let response = try await session.api.get(question, until: deadline)
+            budgets[question.path] = nil
             hasFailed = false
-            return answer
+            return response
         } catch {
-            try patience[question.path, default: RetryBudget(.reached)].bear(error)
+            try budgets[question.path, default: RetryBudget(.reached)].recordFailure(error)
             hasFailed = true
             return nil
         }
     }
 
     /// Sleeps until the next poll, for longer after a failure.
-    func pause(_ pace: Duration, while why: String) async throws(Failure) {
-        try await deadline.pause(hasFailed ? RetryBudget.pause : pace, while: why)
+    func pause(_ interval: Duration, while why: String) async throws(Failure) {
+        try await deadline.pause(hasFailed ? RetryBudget.pause : interval, while: why)
     }
 }

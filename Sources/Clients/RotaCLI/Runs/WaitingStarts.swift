@@ -21,7 +21,7 @@ enum WaitingStarts {
         }
         let limit = given.number(RotaTable.limit) ?? 50
         let terms = try session.filter { table($0, session) }
-        let from = try RunReading.beginning(session)
+        let from = try RunReading.startTime(session)
         let end = try session.time(RunReading.end, from: from)
         let filter = { (start: TriggerView) in
             start.scheduledTime >= from ?? start.scheduledTime && start.scheduledTime <= end ?? start.scheduledTime
@@ -38,7 +38,7 @@ enum WaitingStarts {
         session.print(
             Array(found.prefix(limit)),
             as: { "\(word)/\($0.id)" },
-            orSay: "Nothing waits to be started.",
+            ifEmpty: "Nothing waits to be started.",
             table: { table($0, session) }
         )
         return .done
@@ -51,8 +51,8 @@ enum WaitingStarts {
         table.rows = starts.map { start in
             [
                 Cell("\(start.id)"), Cell(start.job, .bold),
-                Cell(session.times.near(start.scheduledTime)),
-                Cell(start.origin.words), Cell(start.waits),
+                Cell(session.times.relative(start.scheduledTime)),
+                Cell(start.origin.summary), Cell(start.waits),
             ]
         }
         return table

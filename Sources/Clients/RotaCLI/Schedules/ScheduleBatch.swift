@@ -25,7 +25,7 @@ struct ScheduleBatch {
     private var rest: [UInt8] = []
     private var lineCount = 0
     /// The unknown fields seen so far, which callers may include for their own use.
-    private(set) var passedOver: Set<String> = []
+    private(set) var ignoredFields: Set<String> = []
 
     /// Creates a batch that starts from `now` when a query has neither `after` nor `before`.
     init(zones: ZoneCatalog, now: Instant) {
@@ -34,12 +34,12 @@ struct ScheduleBatch {
     }
 
     /// Consumes `bytes`, and returns the results for all lines that are now complete.
-    mutating func answer(_ bytes: [UInt8]) -> [UInt8] {
+    mutating func evaluate(_ bytes: [UInt8]) -> [UInt8] {
         var output: [UInt8] = []
         rest += bytes
         var start = rest.startIndex
         while let end = rest[start...].firstIndex(of: 0x0A) {
-            answer(line: rest[start..<end], into: &output)
+            evaluate(line: rest[start..<end], into: &output)
             start = end + 1
         }
         rest.removeSubrange(..<start)
@@ -51,53 +51,53 @@ struct ScheduleBatch {
     /// Returns the result for a final line without a newline, if there is one.
     mutating func finish() -> [UInt8] {
         var output: [UInt8] = []
-        if !rest.isEmpty { answer(line: rest[...], into: &output) }
+        if !rest.isEmpty { evaluate(line: rest[...], into: &output) }
         rest = []
         return output
     }
 
-    private mutating func answer(line: ArraySlice<UInt8>, into output: inout [UInt8]) {
+    private mutating func evaluate(line: ArraySlice<UInt8>, into output: inout [UInt8]) {
         lineCount += 1
         guard line.count <= Self.lineLimit else {
             return Self.refuse("the line is longer than \(Self.lineLimit) bytes", into: &output)
         }
-        let question: BatchQuestion
-        do throws(BatchQuestion.ValidationError) {
-            question = try BatchQuestion(line, isFirst: lineCount == 1)
+        let query: ScheduleBatchQuery
+        do throws(ScheduleBatchQuery.ValidationError) {
+            query = try ScheduleBatchQuery(line, isFirst: lineCount == 1)
         } catch {
             return Self.refuse(error.sentence, into: &output)
         }
-        passedOver.formUnion(question.passedOver)
-        if question.after != nil, question.before != nil {
+        ignoredFields.formUnion(query.ignoredFields)
+        if query.after != nil, query.before != nil {
             return Self.refuse("give after or before, not both", into: &output)
         }
-        guard let start = instant(question.after ?? question.before, ifAbsent: now),
-            let anchor = instant(question.anchor, ifAbsent: .epoch)
+        guard let start = parseTime(query.after ?? query.before, ifAbsent: now),
+            let anchor = parseTime(query.anchor, ifAbsent: .epoch)
         else {
             return Self.refuse(
                 "after, before and anchor are times such as 2026-11-21T03:00:00Z",
                 into: &output
             )
         }
-        let count = question.n ?? 1
+        let count = query.n ?? 1
         guard (1...Self.countLimit).contains(count) else {
             return Self.refuse("n is \(count); write 1 to \(Self.countLimit)", into: &output)
         }
         let key = CacheKey(
-            expr: question.expr,
-            zone: question.tz ?? "UTC",
-            seed: question.seed,
+            expr: query.expr,
+            zone: query.tz ?? "UTC",
+            seed: query.seed,
             anchor: anchor,
-            rules: question.rules
+            rules: query.rules
         )
         switch schedule(key) {
         case .failure(let error): Self.write(error, into: &output)
         case .success(let schedule):
-            output += (question.before == nil ? "{\"next\":[" : "{\"previous\":[").utf8
+            output += (query.before == nil ? "{\"next\":[" : "{\"previous\":[").utf8
             var last = start
             for index in 0..<count {
                 let found =
-                    question.before == nil
+                    query.before == nil
                     ? schedule.next(after: last) : schedule.previous(before: last)
                 guard let found else { break }
                 if index > 0 { output.append(UInt8(ascii: ",")) }
@@ -108,7 +108,7 @@ struct ScheduleBatch {
         }
     }
 
-    private func instant(_ text: String?, ifAbsent standard: Instant) -> Instant? {
+    private func parseTime(_ text: String?, ifAbsent standard: Instant) -> Instant? {
         guard let text else { return standard }
         return Instant(rfc3339: text)
     }

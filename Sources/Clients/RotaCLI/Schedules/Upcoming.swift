@@ -22,7 +22,7 @@ enum Upcoming {
     private typealias Start = UpcomingView.Start
 
     /// The maximum number of requests while a master is still scanning up to millions of jobs.
-    private static let patience = 20
+    private static let requestLimit = 20
 
     static func next(_ session: Session) async throws(Failure) -> ExitCode {
         if let name = session.invocation.argument("JOB") {
@@ -36,11 +36,11 @@ enum Upcoming {
             return .done
         }
         if !isComplete {
-            session.note("Not all jobs have been looked at: there may be others before these.")
+            session.printNote("Not all jobs have been looked at: there may be others before these.")
         }
         guard !starts.isEmpty else {
-            session.note("Nothing is due.")
-            await NodeNotice.tell(nodes: session.invocation.texts(onNode), session)
+            session.printNote("Nothing is due.")
+            await NodeNotice.warnIfUnknown(nodes: session.invocation.texts(onNode), session)
             return .done
         }
         session.print(table(starts.map(\.content), session))
@@ -49,7 +49,7 @@ enum Upcoming {
 
     static func why(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        if let key = session.invocation.text(Timers.asked) {
+        if let key = session.invocation.text(Timers.whyOption) {
             return try await Timers.show(key, of: name, session)
         }
         var query = WhyQuery()
@@ -70,12 +70,12 @@ enum Upcoming {
         let jobWidth = starts.map(\.job.plain.displayWidth).max() ?? 0
         let timeWidth = starts.map { absolute($0.scheduledTime, session).displayWidth }.max() ?? 0
         for start in starts {
-            var cells = [absolute(start.scheduledTime, session).filled(to: timeWidth)]
+            var cells = [absolute(start.scheduledTime, session).rightPadded(to: timeWidth)]
             if session.times.isRelative {
-                cells.append(session.times.near(start.scheduledTime).filled(to: 8))
+                cells.append(session.times.relative(start.scheduledTime).rightPadded(to: 8))
             }
             cells += [
-                start.job.plain.filled(to: jobWidth), words(of: start.content, session).plain,
+                start.job.plain.rightPadded(to: jobWidth), scheduleText(of: start.content, session).plain,
             ]
             session.print("  \(cells.joined(separator: "  "))\n")
         }
@@ -99,9 +99,9 @@ enum Upcoming {
         var seen: Set<String> = []
         var isComplete = true
         for query in queries {
-            let answer = try await soonest(query, session)
-            if !answer.isComplete { isComplete = false }
-            starts += answer.items.filter { seen.insert("\($0.job) \($0.scheduledTime)").inserted }
+            let response = try await soonest(query, session)
+            if !response.isComplete { isComplete = false }
+            starts += response.items.filter { seen.insert("\($0.job) \($0.scheduledTime)").inserted }
         }
         // A single response is already sorted; merged responses are not.
         if queries.count > 1 { starts.sort { $0.scheduledTime < $1.scheduledTime } }
@@ -115,15 +115,15 @@ enum Upcoming {
         _ query: UpcomingQuery,
         _ session: Session
     ) async throws(Failure) -> UpcomingView {
-        var answer = UpcomingView()
-        var lookedAt: Int?
-        for _ in 0..<patience {
-            answer = try await session.api.get(Endpoints.upcoming(query: query)).content
-            guard !answer.isComplete, answer.jobs != lookedAt else { break }
-            lookedAt = answer.jobs
-            session.note("\(answer.jobs.counted("job")) looked at so far")
+        var response = UpcomingView()
+        var scanned: Int?
+        for _ in 0..<requestLimit {
+            response = try await session.api.get(Endpoints.upcoming(query: query)).content
+            guard !response.isComplete, response.jobs != scanned else { break }
+            scanned = response.jobs
+            session.printNote("\(response.jobs.counted("job")) looked at so far")
         }
-        return answer
+        return response
     }
 
     private static func table(_ starts: [Start], _ session: Session) -> TextTable {
@@ -140,7 +140,7 @@ enum Upcoming {
                 start.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning),
             ]
             if isWide { row.append(Cell(others.isEmpty ? "-" : others)) }
-            table.rows.append(row + [Cell(start.job, .bold), Cell(words(of: start, session))])
+            table.rows.append(row + [Cell(start.job, .bold), Cell(scheduleText(of: start, session))])
         }
         return table
     }
@@ -159,7 +159,7 @@ enum Upcoming {
             return .done
         }
         guard !due.items.isEmpty else {
-            session.note("Nothing is due.")
+            session.printNote("Nothing is due.")
             return .done
         }
         let times = session.times(in: job.spec.read().timeZone)
@@ -174,11 +174,11 @@ enum Upcoming {
         return .done
     }
 
-    private static func words(of start: Start, _ session: Session) -> String {
+    private static func scheduleText(of start: Start, _ session: Session) -> String {
         session.times.schedule(start.scheduleDescription, in: start.timeZone)
     }
 
-    private static func absolute(_ instant: Instant, _ session: Session) -> String {
-        session.times.isRelative ? session.times.withWeekday(instant) : session.times.iso(instant)
+    private static func absolute(_ time: Instant, _ session: Session) -> String {
+        session.times.isRelative ? session.times.withWeekday(time) : session.times.iso(time)
     }
 }

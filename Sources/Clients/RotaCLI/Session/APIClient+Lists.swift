@@ -23,15 +23,15 @@ extension APIClient {
         repeat {
             let lacking = leavesOut ? .max : limit - items.count
             let page = PageQuery(limit: min(PageLimits.items, lacking), cursor: cursor)
-            let answer = try await get(question.adding(page))
-            let within = answer.items.prefix { !isBeyond($0.content) }
+            let response = try await get(question.adding(page))
+            let within = response.items.prefix { !isBeyond($0.content) }
             let unfolded = within.filter { !isFolded($0.content) }
             leavesOut = leavesOut || unfolded.count < within.count
             items += unfolded.filter { isWanted?($0.content) ?? true }
-            guard within.count == answer.items.count else { break }
-            if answer.next == nil { atEnd(answer.more) }
+            guard within.count == response.items.count else { break }
+            if response.next == nil { atEnd(response.more) }
             // Stop if the cursor does not advance, to avoid an endless loop.
-            cursor = answer.next == cursor ? nil : answer.next
+            cursor = response.next == cursor ? nil : response.next
         } while cursor != nil && items.count < limit
         return Array(items.prefix(limit))
     }

@@ -8,8 +8,8 @@ internal import Synchronization
 internal import Vocabulary
 
 /// The response to a write request.
-struct Changed<Answer: Payload> {
-    let answer: Encoded<Answer>
+struct Changed<Response: Payload> {
+    let response: Encoded<Response>
     /// The revision of the job list that the change created, if any.
     let revision: String?
 }
@@ -24,7 +24,7 @@ package final class APIClient: Sendable {
     }
 
     /// Whether to ask the user before a change that would create a tenant.
-    enum NewTenantRule { case ask, make }
+    enum NewTenantRule { case confirm, create }
 
     private static let newTenantHeader = "Rota-New-Tenant"
     /// The body bytes that add one second to the timeout, since a timeout leaves a write in doubt.
@@ -35,7 +35,7 @@ package final class APIClient: Sendable {
     private let settings: Settings
     private let world: World
     private let transport: any APITransport
-    private let memory: RevisionMemory
+    private let memory: RevisionCache
     private let state: Mutex<State>
 
     /// Creates a client; `timeout` applies per master, and is extended for large requests.
@@ -51,7 +51,7 @@ package final class APIClient: Sendable {
         self.world = world
         transport =
             settings.verbosity == .verbose ? TracingTransport(world: world) : world.transport
-        memory = RevisionMemory(settings: settings, world: world)
+        memory = RevisionCache(settings: settings, world: world)
         state = Mutex(State(minimumRevision: memory.recall()))
     }
 
@@ -62,21 +62,21 @@ package final class APIClient: Sendable {
     func forgetMissingTenant() { state.withLock { $0.missingTenantNote = nil } }
 
     /// Fetches one page or object, waiting no longer than `deadline`.
-    func get<Answer>(
-        _ question: EndpointRequest<Answer>,
+    func get<Response>(
+        _ question: EndpointRequest<Response>,
         until deadline: Deadline? = nil
-    ) async throws(Failure) -> Encoded<Answer> {
+    ) async throws(Failure) -> Encoded<Response> {
         try read(await request(question, until: deadline))
     }
 
     /// Sends a write request, whose revision later reads will wait for.
     ///
     /// `key` is an idempotency key: the change takes effect once, however often it is sent.
-    func change<Answer>(
-        _ question: EndpointRequest<Answer>,
+    func change<Response>(
+        _ question: EndpointRequest<Response>,
         ifVersion version: Int64? = nil,
         key: String? = nil
-    ) async throws(Failure) -> Changed<Answer> {
+    ) async throws(Failure) -> Changed<Response> {
         var headers: [(name: String, value: String)] = []
         if let version { headers.append(("If-Match", "\"\(version)\"")) }
         if let key { headers.append(("Idempotency-Key", key)) }
@@ -87,18 +87,18 @@ package final class APIClient: Sendable {
     }
 
     /// Sends a replace request on the condition that the object does not exist yet.
-    func make<Answer>(_ question: EndpointRequest<Answer>) async throws(Failure) -> Changed<Answer> {
+    func create<Response>(_ question: EndpointRequest<Response>) async throws(Failure) -> Changed<Response> {
         try await change(question, headers: [("If-None-Match", "*")])
     }
 
-    private func change<Answer>(
-        _ question: EndpointRequest<Answer>,
+    private func change<Response>(
+        _ question: EndpointRequest<Response>,
         headers: [(name: String, value: String)]
-    ) async throws(Failure) -> Changed<Answer> {
-        let answer = try await askingForNewTenant { more async throws(Failure) in
+    ) async throws(Failure) -> Changed<Response> {
+        let response = try await confirmingNewTenant { more async throws(Failure) in
             try await request(question, headers: headers + more)
         }
-        if let tenant = answer.header(Self.newTenantHeader), settings.verbosity != .quiet {
+        if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
             let isDryRun = question.query.contains { $0.name == TrialQuery.name }
             let verb = isDryRun ? "This would make" : "Made"
             world.terminal.write(
@@ -106,21 +106,21 @@ package final class APIClient: Sendable {
                 to: .errors
             )
         }
-        let revision = answer.header("Rota-Revision")
+        let revision = response.header("Rota-Revision")
         if let revision, Revision(revision) != nil {
             state.withLock { $0.minimumRevision = revision }
             memory.remember(revision)
         }
-        let written: Encoded<Answer> =
-            answer.body.isEmpty ? Encoded(reading: .null) : try read(answer, mayBeEmpty: true)
-        return Changed(answer: written, revision: revision ?? written.value["rev"]?.string)
+        let written: Encoded<Response> =
+            response.body.isEmpty ? Encoded(reading: .null) : try read(response, mayBeEmpty: true)
+        return Changed(response: written, revision: revision ?? written.value["rev"]?.string)
     }
 
     /// Calls `send` with any extra headers, asking the user before the change creates a tenant.
-    private func askingForNewTenant(
-        _ send: ([(name: String, value: String)]) async throws(Failure) -> APIAnswer
-    ) async throws(Failure) -> APIAnswer {
-        guard newTenants == .ask else { return try await send([]) }
+    private func confirmingNewTenant(
+        _ send: ([(name: String, value: String)]) async throws(Failure) -> ClientResponse
+    ) async throws(Failure) -> ClientResponse {
+        guard newTenants == .confirm else { return try await send([]) }
         do throws(Failure) {
             return try await send([(name: Self.newTenantHeader, value: "refuse")])
         } catch {
@@ -145,46 +145,46 @@ package final class APIClient: Sendable {
         _ question: EndpointRequest<Nothing>,
         until deadline: Deadline,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(Failure) -> APIAnswer? {
+    ) async throws(Failure) -> ClientResponse? {
         var reasons: [String] = []
-        var lastAnswer: APIAnswer?
+        var lastResponse: ClientResponse?
         for (index, url) in candidates() {
             let call = try call(question, at: url, []) { _ in deadline.remaining }
-            let answer: APIAnswer
+            let response: ClientResponse
             do throws(APITransportError) {
-                answer = try await transport.stream(call, receive: receive)
+                response = try await transport.stream(call, receive: receive)
             } catch {
                 reasons.append("\(url.withoutCredentials): \(error.reason)")
                 if case .cut = error { return nil }
                 continue
             }
-            if (200..<300).contains(answer.status) {
+            if (200..<300).contains(response.status) {
                 state.withLock { $0.preferred = index }
-                return answer
+                return response
             }
-            guard (502...504).contains(answer.status) else { throw Failure(answer: answer) }
-            lastAnswer = answer
+            guard (502...504).contains(response.status) else { throw Failure(response: response) }
+            lastResponse = response
         }
-        if let lastAnswer { throw Failure(answer: lastAnswer) }
+        if let lastResponse { throw Failure(response: lastResponse) }
         throw unreachable(reasons)
     }
 
-    private func request<Answer>(
-        _ question: EndpointRequest<Answer>,
+    private func request<Response>(
+        _ question: EndpointRequest<Response>,
         headers: [(name: String, value: String)] = [],
         until deadline: Deadline? = nil
-    ) async throws(Failure) -> APIAnswer {
+    ) async throws(Failure) -> ClientResponse {
         var reasons: [String] = []
-        var lastAnswer: APIAnswer?
+        var lastResponse: ClientResponse?
         var isCut = false
         for (index, url) in candidates() {
             let call = try call(question, at: url, headers) { bodyBytes in
                 let limit = timeout + .seconds(bodyBytes / Self.bodyBytesPerSecond)
                 return min(limit, deadline?.remaining ?? limit)
             }
-            let answer: APIAnswer
+            let response: ClientResponse
             do throws(APITransportError) {
-                answer = try await send(call)
+                response = try await send(call)
             } catch {
                 reasons.append("\(url.withoutCredentials): \(error.reason)")
                 if case .cut(let reason) = error, question.method != .get {
@@ -199,18 +199,18 @@ package final class APIClient: Sendable {
                 continue
             }
             state.withLock { $0.preferred = index }
-            hearOfTenant(in: answer)
-            if (200..<300).contains(answer.status) { return answer }
+            recordTenantHeaders(in: response)
+            if (200..<300).contains(response.status) { return response }
             // A 400 for a GET can come only from the user's arguments, so it is a usage error.
-            if question.method == .get, answer.status == 400 {
-                throw Failure(answer: answer).asTrouble
+            if question.method == .get, response.status == 400 {
+                throw Failure(response: response).withUsageExitCode
             }
-            guard question.method == .get, (502...504).contains(answer.status) else {
-                throw Failure(answer: answer)
+            guard question.method == .get, (502...504).contains(response.status) else {
+                throw Failure(response: response)
             }
-            lastAnswer = answer
+            lastResponse = response
         }
-        if let lastAnswer { throw Failure(answer: lastAnswer) }
+        if let lastResponse { throw Failure(response: lastResponse) }
         guard isCut else { throw unreachable(reasons) }
         throw Failure(
             .unreachable,
@@ -220,23 +220,23 @@ package final class APIClient: Sendable {
         )
     }
 
-    private func hearOfTenant(in answer: APIAnswer) {
-        if answer.header(Self.newTenantHeader) != nil {
+    private func recordTenantHeaders(in response: ClientResponse) {
+        if response.header(Self.newTenantHeader) != nil {
             state.withLock { $0.missingTenantNote = nil }
-        } else if let name = answer.header("Rota-No-Tenant") {
-            let next = answer.header("Rota-Near-Tenant").map { ": did you mean \($0)?" }
+        } else if let name = response.header("Rota-No-Tenant") {
+            let next = response.header("Rota-Near-Tenant").map { ": did you mean \($0)?" }
             let note = "note: there is no tenant \(name)\(next ?? "; see rota tenant list")"
             state.withLock { $0.missingTenantNote = note.plain }
         }
     }
 
     /// Sends `call`, retrying up to five times on a 429 with a `Retry-After` of a few seconds.
-    private func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+    private func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         for _ in 0..<5 {
-            let answer = try await transport.send(call)
-            guard answer.status == 429, let wait = Int(answer.header("Retry-After") ?? ""),
+            let response = try await transport.send(call)
+            guard response.status == 429, let wait = Int(response.header("Retry-After") ?? ""),
                 (0...5).contains(wait)
-            else { return answer }
+            else { return response }
             await world.clock.wait(.seconds(wait))
         }
         return try await transport.send(call)
@@ -249,8 +249,8 @@ package final class APIClient: Sendable {
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
 
-    private func call<Answer>(
-        _ question: EndpointRequest<Answer>,
+    private func call<Response>(
+        _ question: EndpointRequest<Response>,
         at master: String,
         _ headers: [(name: String, value: String)],
         timeout: (_ bodyBytes: Int) -> Duration?
@@ -290,13 +290,13 @@ package final class APIClient: Sendable {
     }
 
     /// - Throws: If the response is not from Rota; its default values would suggest all is well.
-    private func read<Answer>(
-        _ answer: APIAnswer,
+    private func read<Response>(
+        _ response: ClientResponse,
         mayBeEmpty: Bool = false
-    ) throws(Failure) -> Encoded<Answer> {
-        let value = Wire.value(answer.body)
-        let isMarked = answer.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
-        guard let value, isMarked || Answer.resembles(value) || mayBeEmpty && value == [:] else {
+    ) throws(Failure) -> Encoded<Response> {
+        let value = Wire.value(response.body)
+        let hasRotaHeader = response.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
+        guard let value, hasRotaHeader || Response.resembles(value) || mayBeEmpty && value == [:] else {
             throw Failure(
                 .failed,
                 value == nil ? "The master's answer is no JSON" : "The answer is not one of Rota's",

@@ -58,25 +58,25 @@ package struct Failure: Error, Equatable, Sendable {
     /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
     package let requestID: String
     /// The validation errors in the request, each with its location.
-    package let faults: [Fault]
+    package let errors: [Fault]
     /// Whether the command line itself is at fault.
     package let isUsage: Bool
     /// The tenant that a refused change would have made.
     private(set) var newTenant: String?
 
     /// The master's error response as received; `nil` if the failure has another origin.
-    private(set) var answer: Value?
+    private(set) var response: Value?
 
     /// A validation error in a request's body, as reported by the master.
     package struct Fault: Equatable, Sendable {
         /// The path of the invalid field, as in `items/3/spec/owner`.
-        package let place: String
+        package let path: String
         package let detail: String
     }
 
     /// The maximum number of validation errors listed in a message.
-    private static let shownFaults = 5
-    private static let updating = "update the master, whose release does not have this yet"
+    private static let shownErrorLimit = 5
+    private static let updateMasterHint = "update the master, whose release does not have this yet"
 
     package init(
         _ code: ExitCode,
@@ -84,10 +84,10 @@ package struct Failure: Error, Equatable, Sendable {
         why: String = "",
         next: String = "",
         requestID: String = "",
-        faults: [Fault] = []
+        errors: [Fault] = []
     ) {
         isUsage = false
-        self.faults = faults
+        self.errors = errors
         self.code = code
         self.what = what
         self.why = why
@@ -106,64 +106,64 @@ package struct Failure: Error, Equatable, Sendable {
         why = ""
         next = example
         requestID = ""
-        faults = []
+        errors = []
         isUsage = true
     }
 
     /// Creates a failure from a non-2xx response, whether or not it is `application/problem+json`.
-    package init(answer: APIAnswer) {
-        let document = Wire.value(answer.body)
+    package init(response: ClientResponse) {
+        let document = Wire.value(response.body)
         let problem = ProblemView(lenient: document ?? .null)
         let title =
-            problem.title.isEmpty ? "The master answered HTTP \(answer.status)" : problem.title
+            problem.title.isEmpty ? "The master answered HTTP \(response.status)" : problem.title
         self.init(
-            Self.code(ofStatus: answer.status),
+            Self.code(ofStatus: response.status),
             title.plain,
             why: Self.reason(in: problem).plain,
-            next: Self.isTooNew(for: problem) ? Self.updating : problem.hint.plain,
+            next: Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.plain,
             requestID: problem.requestID.plain,
-            faults: Self.faults(in: problem)
+            errors: Self.errors(in: problem)
         )
         newTenant = problem.newTenant
-        if !problem.detail.isEmpty { self.answer = document }
+        if !problem.detail.isEmpty { self.response = document }
     }
 
     /// Returns a copy that refers to `items` by name, as in `job/etl`, rather than as `items/3`.
     package func naming(_ items: [Value]) -> Self {
-        func item(at place: Substring) -> (index: Int, title: String)? {
-            let steps = place.split(separator: "/", maxSplits: 2)
+        func item(at path: Substring) -> (index: Int, title: String)? {
+            let steps = path.split(separator: "/", maxSplits: 2)
             guard steps.count > 1, steps[0] == "items", let index = Int(steps[1]),
                 items.indices.contains(index)
             else { return nil }
             return (index, OutputFormat.title(of: items[index]))
         }
         var why = why
-        for (index, title) in faults.compactMap({ item(at: $0.place[...]) }) {
+        for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
             why = why.replacing("items/\(index)/", with: "\(title.plain): ")
         }
-        var named = Self(code, what, why: why, next: next, requestID: requestID, faults: faults)
-        named.answer = answer
+        var named = Self(code, what, why: why, next: next, requestID: requestID, errors: errors)
+        named.response = response
         let field = ProblemView.name(of: \.errors)
-        guard let written = answer?[field]?.array else { return named }
+        guard let written = response?[field]?.array else { return named }
         // Add the `object` field, to match the output of `apply --check`.
-        let titled = written.map { fault in
-            let place = ProblemView.Fault(lenient: fault).pointer.dropFirst("#/".count)
-            return item(at: place).map { fault.with(["object": .string($0.title)]) } ?? fault
+        let titled = written.map { fieldError in
+            let path = ProblemView.Fault(lenient: fieldError).pointer.dropFirst("#/".count)
+            return item(at: path).map { fieldError.with(["object": .string($0.title)]) } ?? fieldError
         }
-        named.answer = answer?.with([field: .array(titled)])
+        named.response = response?.with([field: .array(titled)])
         return named
     }
 
     /// Returns the problem's detail, followed by its first few validation errors.
     static func reason(in problem: ProblemView) -> String {
         let why = problem.detail
-        let all = faults(in: problem).map { fault in
-            fault.place.isEmpty ? fault.detail : "\(fault.place): \(fault.detail)"
+        let all = errors(in: problem).map { fieldError in
+            fieldError.path.isEmpty ? fieldError.detail : "\(fieldError.path): \(fieldError.detail)"
         }
         if all.count == 1, let only = all.first, only.hasSuffix(": " + why) { return only }
         if all.isEmpty || all.allSatisfy({ why.contains($0) }) { return why }
-        let further = all.count > shownFaults ? "; and \(all.count - shownFaults) more" : ""
-        let list = all.prefix(shownFaults).joined(separator: "; ") + further
+        let further = all.count > shownErrorLimit ? "; and \(all.count - shownErrorLimit) more" : ""
+        let list = all.prefix(shownErrorLimit).joined(separator: "; ") + further
         return why + (why.isEmpty ? "" : " ") + "(\(list))"
     }
 
@@ -175,10 +175,10 @@ package struct Failure: Error, Equatable, Sendable {
             )
     }
 
-    private static func faults(in problem: ProblemView) -> [Fault] {
-        problem.errors.filter { !$0.detail.isEmpty }.map { fault in
-            let place = fault.pointer.dropFirst(fault.pointer.hasPrefix("#/") ? 2 : 0)
-            return Fault(place: String(place), detail: fault.detail)
+    private static func errors(in problem: ProblemView) -> [Fault] {
+        problem.errors.filter { !$0.detail.isEmpty }.map { fieldError in
+            let path = fieldError.pointer.dropFirst(fieldError.pointer.hasPrefix("#/") ? 2 : 0)
+            return Fault(path: String(path), detail: fieldError.detail)
         }
     }
 
@@ -206,7 +206,7 @@ package struct Failure: Error, Equatable, Sendable {
     /// Returns `nil` for a usage error, which is printed like the parser's errors.
     package func document(in format: OutputFormat) -> String? {
         guard format != .name, !isUsage else { return nil }
-        return format.text(of: answer ?? asProblem, as: [])
+        return format.text(of: response ?? asProblem, as: [])
     }
 
     /// The failure as a problem document, with the fields that the client can fill in itself.
@@ -222,21 +222,21 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// Returns a copy with `next` as the suggested next step.
-    func advising(_ next: String) -> Self {
-        var advised = Self(code, what, why: why, next: next, requestID: requestID, faults: faults)
-        advised.answer = answer
+    func withHint(_ next: String) -> Self {
+        var advised = Self(code, what, why: why, next: next, requestID: requestID, errors: errors)
+        advised.response = response
         return advised
     }
 
     /// Returns a copy whose suggested commands include `--tenant`, if `tenant` is set.
-    func inTenant(_ tenant: String?) -> Self { isUsage ? self : advising(next.inTenant(tenant)) }
+    func inTenant(_ tenant: String?) -> Self { isUsage ? self : withHint(next.inTenant(tenant)) }
 
     /// The failure with exit code 1 changed to 2, as in diff(1), where 1 means that inputs differ.
-    package var asTrouble: Self {
+    package var withUsageExitCode: Self {
         guard code == .failed else { return self }
-        var trouble = Self(.usage, what, why: why, next: next, requestID: requestID)
-        trouble.answer = answer
-        return trouble
+        var failure = Self(.usage, what, why: why, next: next, requestID: requestID)
+        failure.response = response
+        return failure
     }
 }
 

@@ -8,16 +8,16 @@ internal import Vocabulary
 package final class HTTPTransport: APITransport {
     private static let connectTimeout = Duration.seconds(5)
     /// The maximum bytes kept of an error response to a streaming request.
-    private static let refusalBytes = 1 << 20
+    private static let errorBodyLimit = 1 << 20
 
     private let client = HTTPClient()
 
     package init() {}
 
-    package func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+    package func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         do throws(HTTPClientError) {
-            let answer = try await client.send(Self.translated(call))
-            return APIAnswer(status: answer.status, headers: answer.headers, body: answer.body)
+            let response = try await client.send(Self.translated(call))
+            return ClientResponse(status: response.status, headers: response.headers, body: response.body)
         } catch {
             throw Self.translated(error)
         }
@@ -26,39 +26,39 @@ package final class HTTPTransport: APITransport {
     package func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(APITransportError) -> APIAnswer {
-        let refusal = Mutex(Refusal())
-        var order = Self.translated(call)
-        order.maximumResponse = .max
+    ) async throws(APITransportError) -> ClientResponse {
+        let refusal = Mutex(ResponseCollector())
+        var request = Self.translated(call)
+        request.maximumResponse = .max
         do throws(HTTPClientError) {
-            try await client.stream(order) { event in
+            try await client.stream(request) { event in
                 switch event {
                 case .head(let status, let headers):
-                    refusal.withLock { $0 = Refusal(status: status, headers: headers) }
+                    refusal.withLock { $0 = ResponseCollector(status: status, headers: headers) }
                 case .chunk(let bytes):
-                    if refusal.withLock({ $0.take(bytes) }) == .isFeed { receive(bytes) }
+                    if refusal.withLock({ $0.append(bytes) }) == .stream { receive(bytes) }
                 }
             }
         } catch {
             throw Self.translated(error)
         }
         return refusal.withLock { refusal in
-            APIAnswer(status: refusal.status, headers: refusal.headers, body: refusal.body)
+            ClientResponse(status: refusal.status, headers: refusal.headers, body: refusal.body)
         }
     }
 
     /// Collects a streaming response's status and headers, and its body if it is an error.
-    private struct Refusal {
-        enum Meaning { case isFeed, isRefusal }
+    private struct ResponseCollector {
+        enum ChunkKind { case stream, errorBody }
 
         var status = 0
         var headers: [(name: String, value: String)] = []
         var body: [UInt8] = []
 
-        mutating func take(_ bytes: [UInt8]) -> Meaning {
-            if (200..<300).contains(status) { return .isFeed }
-            body += bytes.prefix(refusalBytes - body.count)
-            return .isRefusal
+        mutating func append(_ bytes: [UInt8]) -> ChunkKind {
+            if (200..<300).contains(status) { return .stream }
+            body += bytes.prefix(errorBodyLimit - body.count)
+            return .errorBody
         }
     }
 

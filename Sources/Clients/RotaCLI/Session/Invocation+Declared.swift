@@ -17,11 +17,11 @@ extension Invocation {
     func duration(_ option: Option) -> Duration? { duration(option.name) }
 
     /// Returns the value of a required `argument`.
-    func word(_ argument: Argument) -> String { words(argument).first ?? "" }
+    func value(_ argument: Argument) -> String { values(argument).first ?? "" }
 
     /// The id of the command's run, already resolved if the user gave a job's name.
-    var run: String { word(RotaTable.runID) }
+    var run: String { value(RotaTable.runID) }
 
     /// All words for `argument`.
-    func words(_ argument: Argument) -> [String] { arguments(argument.name) }
+    func values(_ argument: Argument) -> [String] { arguments(argument.name) }
 }

@@ -8,7 +8,7 @@ extension Session {
     /// Throws if no `noun` is called `name`, so that the user is not asked to confirm in vain.
     ///
     /// With `--yes`, or if the names cannot be listed, the check is left to the request itself.
-    func demand(_ noun: Noun, called name: String) async throws(Failure) {
+    func requireExisting(_ noun: Noun, called name: String) async throws(Failure) {
         guard !invocation.has(RotaTable.confirmed),
             let names = await ifSuccessful({ try await noun.names(with: name, self) }),
             !names.contains(where: { $0.word == name })
@@ -39,9 +39,9 @@ extension Session {
         report(
             "\(title) deleted",
             revision: change.revision,
-            object: change.answer.value,
+            object: change.response.value,
             as: [title]
         )
-        return change.answer.content
+        return change.response.content
     }
 }

@@ -10,23 +10,23 @@ extension Session {
     private static let previewLimit = 10
 
     /// Shows the next starts of one saved job, and the notes on its schedule.
-    func notePreview(_ preview: ScheduleView) {
-        if settings.format.isForPeople { note("  " + nextStarts(in: preview)) }
-        for text in preview.notes { note("  note: \(text.plain)") }
+    func printPreview(_ preview: ScheduleView) {
+        if settings.format.isForPeople { printNote("  " + nextStarts(in: preview)) }
+        for text in preview.notes { printNote("  note: \(text.plain)") }
     }
 
     /// Shows the next starts and schedule notes of applied jobs, printing shared notes once.
-    func notePreviews(in applied: AppliedView) {
+    func printPreviews(in applied: AppliedView) {
         let jobs = applied.results.compactMap { result in
             result.preview.map { (title: result.title, preview: $0) }
         }
-        notePreviews(of: jobs)
+        printPreviews(of: jobs)
     }
 
     /// Shows the next starts and schedule notes for an import plan, without contacting a cluster.
-    func notePreviews(ofPlanned manifests: [Value]) {
+    func printPreviews(ofPlanned manifests: [Value]) {
         guard settings.format.isForPeople else { return }
-        notePreviews(
+        printPreviews(
             of: manifests.compactMap { manifest in
                 preview(ofPlanned: manifest["spec"] ?? [:]).map {
                     (title: "job/" + manifest.text("name"), preview: $0)
@@ -64,19 +64,19 @@ extension Session {
         return view
     }
 
-    private func notePreviews(of jobs: [(title: String, preview: ScheduleView)]) {
+    private func printPreviews(of jobs: [(title: String, preview: ScheduleView)]) {
         if settings.format.isForPeople {
             for (title, preview) in jobs.prefix(Self.previewLimit) {
-                note("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".plain)
+                printNote("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".plain)
             }
             if jobs.count > Self.previewLimit {
-                note("  For the other jobs, once saved: rota job list")
+                printNote("  For the other jobs, once saved: rota job list")
             }
         }
         let notes = jobs.flatMap { job in job.preview.notes.map { (text: $0, title: job.title) } }
         for (text, group) in Dictionary(grouping: notes, by: \.text).sorted(by: { $0.key < $1.key })
         {
-            note("  note: \(group.map(\.title).listed(atMost: 3)): \(text)".plain)
+            printNote("  note: \(group.map(\.title).listed(atMost: 3)): \(text)".plain)
         }
     }
 

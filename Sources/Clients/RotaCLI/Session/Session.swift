@@ -21,9 +21,9 @@ package struct Session: Sendable {
         self.invocation = invocation
         self.world = world
         settings = try Settings(invocation, world: world)
-        let isMeant =
+        let isIntended =
             invocation.has(RotaTable.confirmed) || invocation.path.first == Noun.tenant.word
-        newTenants = world.canAsk && !isMeant ? .ask : .make
+        newTenants = world.canPrompt && !isIntended ? .confirm : .create
         api = APIClient(settings: settings, world: world, newTenants: newTenants)
         let files = world.files
         zones = ZoneCatalog { files.zone(named: $0) }
@@ -32,7 +32,7 @@ package struct Session: Sendable {
             zone: try Self.zone(invocation, world, zones),
             catalog: zones,
             form: invocation.has(GlobalOption.iso)
-                ? .iso : world.terminal.isTerminal(.output) ? .relative : .whole
+                ? .iso : world.terminal.isTerminal(.output) ? .relative : .absolute
         )
     }
 
@@ -72,7 +72,7 @@ package struct Session: Sendable {
     }
 
     /// Writes an informational line to standard error, unless `--quiet` is set.
-    package func note(_ text: String) {
+    package func printNote(_ text: String) {
         guard settings.verbosity != .quiet else { return }
         world.terminal.write(Array((text + "\n").utf8), to: .errors)
     }
@@ -86,40 +86,40 @@ package struct Session: Sendable {
     /// Reports a change: as one line with its revision for humans, as `titles` for `-o name`, and
     /// otherwise as `object`.
     package func report(_ change: String, revision: String?, object: Value, as titles: [String]) {
-        let object = object == .null ? Self.bare(titles.first ?? "") : object
+        let object = object == .null ? Self.stubObject(titles.first ?? "") : object
         if let text = settings.format.text(of: object, as: titles) {
             print(text)
         } else {
-            tell(change, revision: revision)
+            printSuccess(change, revision: revision)
         }
-        noteWarnings(in: object, about: titles.first ?? "")
+        printWarnings(in: object, about: titles.first ?? "")
     }
 
     /// Prints the schedule preview and the warnings in the status of `object`, named `title`.
-    func noteWarnings(in object: Value, about title: String) {
+    func printWarnings(in object: Value, about title: String) {
         let status = object[JobView.name(of: \.status)]
         if let preview = status?[JobView.Status.name(of: \.preview)] {
-            notePreview(ScheduleView(lenient: preview))
+            printPreview(ScheduleView(lenient: preview))
         }
         let warnings = status?[JobView.Status.name(of: \.warnings)]
-        noteWarnings(warnings?.allTexts ?? [], about: title)
+        printWarnings(warnings?.allTexts ?? [], about: title)
     }
 
     /// Prints the master's `warnings` about the object named `title`.
-    package func noteWarnings(_ warnings: [String], about title: String) {
+    package func printWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
-            note(settings.styler.apply(.warning, "!") + " \(title): \(warning)".plain)
+            printNote(settings.styler.apply(.warning, "!") + " \(title): \(warning)".plain)
         }
     }
 
-    fileprivate func tell(_ change: String, revision: String?) {
+    fileprivate func printSuccess(_ change: String, revision: String?) {
         guard settings.verbosity != .quiet else { return }
         let tail = revision.map { settings.styler.apply(.dim, " · revision \($0)") } ?? ""
         print(settings.styler.apply(.good, "✓") + " \(change.plain)\(tail)\n")
     }
 
     /// Returns an object with only a kind and a name, for when no response describes it.
-    fileprivate static func bare(_ title: String) -> Value {
+    fileprivate static func stubObject(_ title: String) -> Value {
         let parts = title.split(separator: "/", maxSplits: 1).map(String.init)
         guard parts.count == 2 else { return [:] }
         return ["kind": .string(parts[0]), "name": .string(parts[1])]
@@ -135,10 +135,10 @@ package struct Session: Sendable {
         _ items: [Encoded<Item>],
         as title: (Item) -> String,
         under headings: [String],
-        orSay none: String,
+        ifEmpty none: String,
         row: (Item) -> [String]
     ) {
-        print(items, as: title, orSay: none) { items in
+        print(items, as: title, ifEmpty: none) { items in
             var table = TextTable(
                 headings.dropLast().map { .fixed($0) } + headings.suffix(1).map { .elastic($0) }
             )
@@ -151,11 +151,11 @@ package struct Session: Sendable {
     func print<Item>(
         _ items: [Encoded<Item>],
         as title: (Item) -> String,
-        orSay none: String,
+        ifEmpty none: String,
         table: ([Item]) -> TextTable
     ) {
         if let text = settings.format.text(ofAll: items, as: title) { return print(text) }
-        guard !items.isEmpty else { return note(none) }
+        guard !items.isEmpty else { return printNote(none) }
         print(table(items.map(\.content)))
     }
 
@@ -169,20 +169,20 @@ package struct Session: Sendable {
         print(object, as: title) { facts.text(styler: settings.styler) }
     }
 
-    /// Prints only `part` of `object` to stdout, for scripts to capture, and `words` to stderr.
-    func print(alone part: String, of object: Value, as title: String, saying words: String) {
+    /// Prints only `part` of `object` to stdout, for scripts to capture, and `note` to stderr.
+    func print(alone part: String, of object: Value, as title: String, message note: String) {
         if let text = settings.format.text(of: object, as: [title]) { return print(text) }
-        note(words.plain)
+        printNote(note.plain)
         print(part.plain + "\n")
     }
 
     /// Whether the user can be prompted interactively.
-    package var canAsk: Bool { world.canAsk }
+    package var canPrompt: Bool { world.canPrompt }
 
     /// Throws unless `effect` is confirmed by `--yes` or at an interactive prompt.
     package func confirm(_ effect: String) throws(Failure) {
         if invocation.has(RotaTable.confirmed) { return }
-        guard canAsk else {
+        guard canPrompt else {
             throw Failure(
                 .refused,
                 "Not done: \(effect)",
@@ -195,7 +195,7 @@ package struct Session: Sendable {
 }
 
 extension World {
-    fileprivate var canAsk: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
+    fileprivate var canPrompt: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
 
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
     func requireYes(to effect: String) throws(Failure) {
@@ -229,12 +229,12 @@ package struct ChangeReport {
         self.session = session
     }
 
-    var isOfOne: Bool { count == 1 }
+    var isSingle: Bool { count == 1 }
 
     package mutating func add(_ change: String, revision: String?, object: Value, as title: String)
     {
-        if session.settings.format.isForPeople { session.tell(change, revision: revision) }
-        done.append((object == .null ? Session.bare(title) : object, title))
+        if session.settings.format.isForPeople { session.printSuccess(change, revision: revision) }
+        done.append((object == .null ? Session.stubObject(title) : object, title))
     }
 
     /// Prints the completed changes, even if a later change failed.
@@ -242,7 +242,7 @@ package struct ChangeReport {
         let format = session.settings.format
         let titles = done.map(\.title)
         let text: String?
-        if isOfOne, let only = done.first {
+        if isSingle, let only = done.first {
             text = format.text(of: only.object, as: titles)
         } else if format == .name {
             text = format.text(of: .null, as: titles)

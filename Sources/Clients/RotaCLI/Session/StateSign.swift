@@ -6,14 +6,14 @@ internal import Vocabulary
 
 /// The symbol and colour of a state, so that colour is never the only cue.
 enum StateSign {
-    case active, good, bad, over, doubtful, paused, other
+    case active, good, bad, ended, warning, paused, other
 
     /// The cell of a run's, a job's or a member's state.
     static func cell(_ word: String) -> Cell {
         let others: [String: Self] = [
-            "alive": .good, "dead": .bad, "left": .bad, "suspect": .doubtful, "draining": .doubtful,
-            "stale": .doubtful, "paused": .paused, RunState.runningWord: .active,
-            RunView.approvalWord: .doubtful,
+            "alive": .good, "dead": .bad, "left": .bad, "suspect": .warning, "draining": .warning,
+            "stale": .warning, "paused": .paused, RunState.runningWord: .active,
+            RunView.approvalWord: .warning,
         ]
         return (RunState(rawValue: word)?.sign ?? others[word] ?? .other).cell(word)
     }
@@ -24,8 +24,8 @@ enum StateSign {
         case .active: Cell(word, .active, sign: "▶")
         case .good: Cell(word, .good, sign: "✓")
         case .bad: Cell(word, .bad, sign: "✕")
-        case .over: Cell(word, .dim, sign: "–")
-        case .doubtful: Cell(word, .warning, sign: "!")
+        case .ended: Cell(word, .dim, sign: "–")
+        case .warning: Cell(word, .warning, sign: "!")
         case .paused: Cell(word, .warning, sign: "‖")
         case .other: Cell(word, .dim, sign: "·")
         }
@@ -33,68 +33,68 @@ enum StateSign {
 }
 
 /// A state type whose values each have a display symbol.
-protocol Signed: WireEnum {
+protocol DisplayableState: WireEnum {
     var sign: StateSign { get }
 }
 
-extension Signed {
+extension DisplayableState {
     /// The state names that a list can show and a filter accepts.
     static var words: [String] { exposedCases.map(\.word) }
 }
 
-extension OpenEnum where Known: Signed {
+extension OpenEnum where Known: DisplayableState {
     var cell: Cell { (known?.sign ?? .other).cell(text) }
 }
 
-extension RunState: Signed {
+extension RunState: DisplayableState {
     var sign: StateSign {
         switch self {
         case .open: .active
         case .succeeded: .good
         case .failed, .timedOut, .killed: .bad
-        case .skipped, .returned: .over
-        case .lost: .doubtful
+        case .skipped, .returned: .ended
+        case .lost: .warning
         }
     }
 }
 
-extension Message.State: Signed {
+extension Message.State: DisplayableState {
     var sign: StateSign {
         switch self {
         case .waiting: .other
         case .sending: .active
         case .sent: .good
         case .refused, .expired: .bad
-        case .unknown: .doubtful
-        case .withdrawn: .over
+        case .unknown: .warning
+        case .withdrawn: .ended
         }
     }
 }
 
-extension WorkerView.State: Signed {
+extension WorkerView.State: DisplayableState {
     var sign: StateSign {
         switch self {
         case .idle, .registered: .good
         case .working: .active
-        case .draining, .leaving: .doubtful
+        case .draining, .leaving: .warning
         case .drained: .paused
         case .silent: .bad
         }
     }
 }
 
-extension BackfillStatusView.State: Signed {
+extension BackfillStatusView.State: DisplayableState {
     var sign: StateSign {
         switch self {
         case .running: .active
         case .succeeded: .good
         case .failed: .bad
-        case .cancelled: .over
+        case .cancelled: .ended
         }
     }
 }
 
-extension BackfillStatusView.ItemState: Signed {
+extension BackfillStatusView.ItemState: DisplayableState {
     var sign: StateSign {
         switch self {
         case .waiting, .unknown: .other
@@ -102,7 +102,7 @@ extension BackfillStatusView.ItemState: Signed {
         case .succeeded: .good
         case .failed: .bad
         case .cut: .paused
-        case .notRun: .over
+        case .notRun: .ended
         }
     }
 }

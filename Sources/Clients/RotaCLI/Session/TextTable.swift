@@ -25,12 +25,12 @@ package struct TextTable {
         /// Whether the column may be dropped if the table is still too wide after truncation.
         let isOptional: Bool
         /// The possible values of the column, or `nil` if any value is possible.
-        private(set) var words: [String]?
+        private(set) var allowedValues: [String]?
 
-        /// Returns a copy restricted to `words`, so that a filter can reject other values.
-        func of(_ words: [String]) -> Self {
+        /// Returns a copy restricted to `allowedValues`, so that a filter can reject other values.
+        func of(_ allowedValues: [String]) -> Self {
             var column = self
-            column.words = words
+            column.allowedValues = allowedValues
             return column
         }
 
@@ -69,11 +69,11 @@ package struct TextTable {
     private func withoutOptional(within limit: Int) -> TextTable? {
         let widths = fittedWidths(to: limit)
         guard widths.reduce(0, +) + 2 * (widths.count - 1) > limit,
-            let place = columns.lastIndex(where: \.isOptional)
+            let index = columns.lastIndex(where: \.isOptional)
         else { return nil }
         var narrower = self
-        narrower.columns.remove(at: place)
-        for row in rows.indices { narrower.rows[row].remove(at: place) }
+        narrower.columns.remove(at: index)
+        for row in rows.indices { narrower.rows[row].remove(at: index) }
         return narrower
     }
 
@@ -130,13 +130,13 @@ extension String {
         guard displayWidth > width, width > 1 else { return self }
         var head = ""
         var tail = ""
-        var room = width - 1
+        var remaining = width - 1
         var rest = self[...]
         var takesHead = true
         while let next = takesHead ? rest.first : rest.last {
             let size = String(next).displayWidth
-            guard size <= room else { break }
-            room -= size
+            guard size <= remaining else { break }
+            remaining -= size
             if takesHead {
                 head.append(rest.removeFirst())
             } else {

@@ -15,10 +15,10 @@ extension World {
             users: MachineUsers(),
             transport: transport
         )
-        world.output = { program, words in
+        world.output = { program, arguments in
             // Prefer the program next to this one, because it is from the same release.
             let path = OwnProgram.sibling(program) ?? program
-            let line = ([path] + words).map(\.shellQuoted).joined(separator: " ")
+            let line = ([path] + arguments).map(\.shellQuoted).joined(separator: " ")
             return ifAvailable { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         }
         world.devCluster = { [world] in DevContextFile.context(in: world) }

@@ -9,7 +9,7 @@ internal import Vocabulary
 struct TracingTransport: APITransport {
     let world: World
 
-    func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+    func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         try await trace(call) { () async throws(APITransportError) in
             try await world.transport.send(call)
         }
@@ -18,7 +18,7 @@ struct TracingTransport: APITransport {
     func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(APITransportError) -> APIAnswer {
+    ) async throws(APITransportError) -> ClientResponse {
         try await trace(call) { () async throws(APITransportError) in
             try await world.transport.stream(call, receive: receive)
         }
@@ -26,8 +26,8 @@ struct TracingTransport: APITransport {
 
     private func trace(
         _ call: APICall,
-        _ request: () async throws(APITransportError) -> APIAnswer
-    ) async throws(APITransportError) -> APIAnswer {
+        _ request: () async throws(APITransportError) -> ClientResponse
+    ) async throws(APITransportError) -> ClientResponse {
         write("> \(call.method) \(call.url.withoutCredentials)")
         let began = world.clock.monotonic
         var outcome = ""
@@ -35,10 +35,10 @@ struct TracingTransport: APITransport {
             write("< \(outcome) (\(began.duration(to: world.clock.monotonic).milliseconds) ms)")
         }
         do throws(APITransportError) {
-            let answer = try await request()
-            let revision = answer.header("Rota-Revision").map { ", revision \($0)" } ?? ""
-            outcome = "HTTP \(answer.status)\(revision)"
-            return answer
+            let response = try await request()
+            let revision = response.header("Rota-Revision").map { ", revision \($0)" } ?? ""
+            outcome = "HTTP \(response.status)\(revision)"
+            return response
         } catch {
             outcome = "no answer: \(error.reason)"
             throw error

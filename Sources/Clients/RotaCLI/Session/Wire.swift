@@ -36,8 +36,8 @@ package enum Wire {
     }
 
     /// Parses `text` as the JSON value of a field, returning `nil` if it is invalid.
-    package static func value(_ text: String, as place: TextFields.Place) -> Value? {
-        ifValid { try JSON.parse(Array(text.utf8), texts: .ofManifests, as: place) }
+    package static func value(_ text: String, as context: TextFields.Place) -> Value? {
+        ifValid { try JSON.parse(Array(text.utf8), texts: .ofManifests, as: context) }
     }
 
     /// Parses a manifest file, as JSON if it starts with a brace or bracket and otherwise as YAML.
@@ -51,7 +51,7 @@ package enum Wire {
             let first = text.first { !" \t\r\n".utf8.contains($0) }
             let isJSON = first == UInt8(ascii: "{") || first == UInt8(ascii: "[")
             do throws(DocumentError) {
-                documents = isJSON ? try braced(text) : try yamlDocuments(text)
+                documents = isJSON ? try parseJSONOrFlowYAML(text) : try yamlDocuments(text)
             } catch { throw error.hidingSecrets(in: text) }
         } catch {
             throw Failure(.failed, "\(source) cannot be read", why: "\(error)".plain)
@@ -66,10 +66,10 @@ package enum Wire {
     /// Throws if `manifest` has an unknown top-level field, which sending only the spec would lose.
     static func checkNames(in manifest: Value, from source: String, next: String) throws(Failure) {
         let names = (manifest.object ?? [:]).keys.filter { !Manifest.knownNames.contains($0) }
-        guard let stranger = names.min() else { return }
+        guard let unknown = names.min() else { return }
         throw Failure(
             .failed,
-            "\(source) has \(stranger.quoted) beside its spec",
+            "\(source) has \(unknown.quoted) beside its spec",
             why: "The fields of a spec are indented under \"spec:\".",
             next: next
         )
@@ -80,7 +80,7 @@ package enum Wire {
     }
 
     /// Parses `text` as JSON, falling back to flow-style YAML such as `{kind: job, …}`.
-    private static func braced(_ text: [UInt8]) throws(DocumentError) -> [Value] {
+    private static func parseJSONOrFlowYAML(_ text: [UInt8]) throws(DocumentError) -> [Value] {
         do throws(DocumentError) {
             return [try JSON.parse(text, limit: byteLimit, texts: .ofManifests)]
         } catch {

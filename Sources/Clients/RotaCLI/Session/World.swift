@@ -105,7 +105,7 @@ package protocol CommandUsers: Sendable {
 
 /// How requests reach a master.
 package protocol APITransport: Sendable {
-    func send(_ call: APICall) async throws(APITransportError) -> APIAnswer
+    func send(_ call: APICall) async throws(APITransportError) -> ClientResponse
     /// Sends `call`, and streams the body of a successful response to `receive`.
     ///
     /// The returned response has a body only if its status is outside 200 to 299. A connection lost
@@ -113,7 +113,7 @@ package protocol APITransport: Sendable {
     func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
-    ) async throws(APITransportError) -> APIAnswer
+    ) async throws(APITransportError) -> ClientResponse
 }
 
 /// One request to one master.
@@ -149,7 +149,7 @@ package struct APICall: Sendable {
 }
 
 /// An HTTP response from a master.
-package struct APIAnswer: Sendable {
+package struct ClientResponse: Sendable {
     package let status: Int
     package let headers: [(name: String, value: String)]
     package let body: [UInt8]

@@ -9,7 +9,7 @@ enum GlobalOption {
         short: "o",
         "FORMAT",
         "How to print",
-        from: .choices(OutputFormat.allCases.map(\.rawValue) + RotaTable.pictureFormats)
+        from: .choices(OutputFormat.allCases.map(\.rawValue) + RotaTable.graphFormats)
     )
     static let json = Option.flag("json", "The same as --output json")
     static let context = Option.text(

@@ -10,7 +10,7 @@ extension RotaTable {
             details: "Shows what became of the chain's newest instant. Besides the usual formats, "
                 + "-o takes text, dot and svg.",
             arguments: [Argument("JOB", "Any job of the graph", from: Noun.job.source)],
-            options: [Chains.instant.option],
+            options: [Chains.scheduledTime.option],
             examples: [Example("rota job graph extract -o svg", "A picture.")]
         ),
         Command(
@@ -23,7 +23,7 @@ extension RotaTable {
             "run mark",
             "Record that a step was done by hand",
             details: "The jobs after it go on. The audit log and the run say who did it.",
-            arguments: [runID, Repairs.end],
+            arguments: [runID, Repairs.outcome],
             options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
             examples: [Example("rota run mark etl/load succeeded --set rows=1200", "")]
         ),
@@ -32,7 +32,7 @@ extension RotaTable {
             "backfill show",
             "Show how far each instant of a backfill is",
             arguments: [Backfills.id],
-            options: [Backfills.wait, Running.timeout],
+            options: [Backfills.wait, StartCommands.timeout],
             examples: [Example("rota backfill show 5f0c9a41d2 --wait", "")]
         ),
         Command(
@@ -43,11 +43,11 @@ extension RotaTable {
             options: [confirmed],
             examples: [Example("rota backfill cancel 5f0c9a41d2", "")]
         ),
-        answer("approve", "Let a run that waits for a person succeed"),
-        answer("refuse", "Let a run that waits for a person fail"),
+        approvalCommand("approve", "Let a run that waits for a person succeed"),
+        approvalCommand("refuse", "Let a run that waits for a person fail"),
     ]
 
-    private static func answer(_ verb: String, _ summary: String) -> Command {
+    private static func approvalCommand(_ verb: String, _ summary: String) -> Command {
         Command(
             "run \(verb)",
             summary,

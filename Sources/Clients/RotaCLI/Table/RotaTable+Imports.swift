@@ -4,14 +4,14 @@ internal import CommandTable
 
 extension RotaTable {
     static let imports: [Command] = [
-        importing(
+        importCommand(
             "systemd",
             "systemd timers",
             "A .timer beside its .service, a folder of them, or what systemctl cat prints",
             "systemctl cat backup.timer backup.service",
             more: [withoutImage]
         ),
-        importing(
+        importCommand(
             "kubernetes",
             "Kubernetes CronJobs",
             "Their YAML or JSON",
@@ -21,19 +21,19 @@ extension RotaTable {
                 .flag("container", "Make containers on the nodes"), withoutImage,
             ]
         ),
-        importing(
+        importCommand(
             "dkron",
             "the jobs of Dkron",
             "What GET /v1/jobs answers",
             "curl -s dkron:8080/v1/jobs"
         ),
-        importing(
+        importCommand(
             "cronicle",
             "the events of Cronicle",
             "Its export, or what get_schedule answers",
             "bin/control.sh export"
         ),
-        importing(
+        importCommand(
             "xxl-job",
             "the jobs of XXL-JOB",
             "An SQL dump, or what the two pageList routes answer",
@@ -54,7 +54,7 @@ extension RotaTable {
         "The same as --accept image"
     )
 
-    private static func importing(
+    private static func importCommand(
         _ kind: String,
         _ what: String,
         _ file: String,

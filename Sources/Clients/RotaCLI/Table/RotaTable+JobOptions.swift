@@ -8,7 +8,7 @@ internal import Vocabulary
 extension RotaTable {
     /// The options of `job add`.
     static let jobOptions =
-        scheduleOptions + ScheduleQuestions.ruleOptions + [SpecDocument.cooldownOption]
+        scheduleOptions + JobNextCommand.ruleOptions + [SpecDocument.cooldownOption]
         + shellOptions + ContainerOptions.all + httpOptions + sqlOptions
         + policyOptions
 
@@ -49,7 +49,7 @@ extension RotaTable {
             "POLICY",
             "What to do with processes that outlive the command; "
                 + ShellTask.ifNotGiven(\.leftovers),
-            from: .choices(ShellTask.words(of: \.leftovers))
+            from: .choices(ShellTask.allowedValues(of: \.leftovers))
         ).ofHostProcess,
     ]
 
@@ -92,12 +92,12 @@ extension RotaTable {
     static let overlapOption = Option.text(
         "overlap",
         "POLICY",
-        "If a run is still under way: \(JobSpec.listedWords(of: \.overlap))"
+        "If a run is still under way: \(JobSpec.listedValues(of: \.overlap))"
     )
     static let misfireOption = Option.text(
         "misfire",
         "POLICY",
-        "Starts that were missed: \(JobSpec.listedWords(of: \.misfire))"
+        "Starts that were missed: \(JobSpec.listedValues(of: \.misfire))"
     )
     static let onTag = Option.repeated(
         "on-tag",
@@ -121,12 +121,12 @@ extension RotaTable {
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
         .duration("backoff", "DURATION", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
-        .text("node-loss", "POLICY", "When its node dies: \(JobSpec.listedWords(of: \.nodeLoss))"),
+        .text("node-loss", "POLICY", "When its node dies: \(JobSpec.listedValues(of: \.nodeLoss))"),
         .text(
             "store-loss",
             "POLICY",
             "What to do with starts that are due while the store is away",
-            from: .choices(JobSpec.words(of: \.storeLoss))
+            from: .choices(JobSpec.allowedValues(of: \.storeLoss))
         ),
         .duration("start-deadline", "DURATION", "A start later than this counts as missed"),
         .duration("catch-up", "DURATION", "Missed starts older than this are never made up"),
@@ -134,7 +134,7 @@ extension RotaTable {
         .text(
             "route",
             "POLICY",
-            "Which node goes first: \(JobSpec.listedWords(of: \.route))"
+            "Which node goes first: \(JobSpec.listedValues(of: \.route))"
         ),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run when this job has succeeded", from: Noun.job.source),

@@ -38,7 +38,7 @@ extension RotaTable {
             "Run jobs now",
             details: "All of them are started before any is waited for.",
             arguments: [someJobs],
-            options: jobSelectors + waiting + [Running.parameter, Running.graph],
+            options: jobSelectors + waitOptions + [StartCommands.parameter, StartCommands.graph],
             examples: [
                 Example("rota job run hello --follow", "And watch it."),
                 Example("rota job run backup --wait --timeout 1h", "For scripts."),
@@ -52,12 +52,12 @@ extension RotaTable {
                 + "may have run is left out. A chain takes one backfilled instant at a time.",
             arguments: [jobName],
             options: [
-                Backfilling.start.option,
-                Backfilling.end.option,
+                BackfillCommand.start.option,
+                BackfillCommand.end.option,
                 .number("limit", short: "n", "N", "The oldest N only", in: 1...10_000),
                 .flag("again", "Include instants that have run, or may have run"),
-                Backfilling.parallel, .flag("plan", "Only show what would be run"), Backfills.wait,
-                Running.timeout, confirmed,
+                BackfillCommand.parallel, .flag("plan", "Only show what would be run"), Backfills.wait,
+                StartCommands.timeout, confirmed,
             ],
             examples: [
                 Example("rota job backfill etl/orders --from 2026-11-20 --plan", "Look first."),
@@ -74,11 +74,11 @@ extension RotaTable {
                 + "a JSON object with the field expr. Optional fields are tz, jitter, dst, "
                 + "after or before, n, seed and anchor. The command answers each line with one "
                 + "line that has next, previous or error.",
-            arguments: [ScheduleQuestions.jobName],
-            options: [ScheduleQuestions.expressionOption, ScheduleQuestions.zoneOption]
-                + ScheduleQuestions.ruleOptions + [
-                    ScheduleQuestions.count, ScheduleQuestions.start.option,
-                    ScheduleQuestions.end.option, ScheduleQuestions.batchFile,
+            arguments: [JobNextCommand.jobName],
+            options: [JobNextCommand.expressionOption, JobNextCommand.zoneOption]
+                + JobNextCommand.ruleOptions + [
+                    JobNextCommand.count, JobNextCommand.start.option,
+                    JobNextCommand.end.option, JobNextCommand.batchFile,
                 ],
             examples: [
                 Example("rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3", "Offline."),
@@ -96,7 +96,7 @@ extension RotaTable {
                 Argument("EXPR|JOB", "An expression, or a job's name", from: Noun.job.source)
             ],
             options: [.text("tz", "ZONE", "The zone an expression is in")]
-                + ScheduleQuestions.ruleOptions,
+                + JobNextCommand.ruleOptions,
             examples: [
                 Example("rota job explain '30 2 * * *' --tz Europe/Berlin", "Offline."),
                 Example("rota job explain etl/orders", "As the cluster has it."),
@@ -108,7 +108,7 @@ extension RotaTable {
             details:
                 "A job that is paused twice, for two reasons, runs when both pauses have ended.",
             arguments: [someJobs],
-            options: jobSelectors + [Pausing.reason] + Pausing.term.options,
+            options: jobSelectors + [PauseCommands.reason] + PauseCommands.term.options,
             examples: [
                 Example("rota job pause etl/orders --reason 'schema change'", ""),
                 Example("rota job pause '*' --reason maintenance", "All jobs."),
@@ -121,7 +121,7 @@ extension RotaTable {
             "End pauses",
             details: "Names the instants of a chain that have stopped at the paused job.",
             arguments: [someJobs],
-            options: jobSelectors + [Pausing.onlyReason, Pausing.continuing, Pausing.planned],
+            options: jobSelectors + [PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned],
             examples: [
                 Example("rota job resume etl/orders", ""),
                 Example(
@@ -183,7 +183,7 @@ extension RotaTable {
             options: [
                 RunReading.jobs, RunReading.states, RunReading.failed, RunReading.nodes,
                 RunReading.since.option, RunReading.start.option, RunReading.end.option,
-                RunReading.eachPart,
+                RunReading.eachShard,
             ],
             examples: [
                 Example(
@@ -229,11 +229,11 @@ extension RotaTable {
             details:
                 "Searches the newest runs first, and shows up to three lines of each. It stops "
                 + "after 20 runs with the text, and says how far it got.",
-            arguments: [RunSearching.text],
+            arguments: [RunSearchCommand.text],
             options: [
-                RunSearching.job, RunSearching.terms, RunSearching.states, RunReading.failed,
-                RunSearching.node, RunReading.since.option, RunReading.start.option,
-                RunReading.end.option, RunSearching.anyCase, limit,
+                RunSearchCommand.job, RunSearchCommand.terms, RunSearchCommand.states, RunReading.failed,
+                RunSearchCommand.node, RunReading.since.option, RunReading.start.option,
+                RunReading.end.option, RunSearchCommand.ignoreCase, limit,
             ],
             examples: [
                 Example("rota run search 'disk full' --since 7d", ""),
@@ -245,7 +245,7 @@ extension RotaTable {
             "Show what differs from the last good run",
             details: "Compares version, node, parameters and results, and shows the lines that the "
                 + "other log lacks. Lines that differ only in numbers or times count as equal.",
-            arguments: [runID, RunComparing.other],
+            arguments: [runID, RunDiffCommand.other],
             examples: [Example("rota run diff etl/orders", "Why has it failed this time?")]
         ),
         killCommand("run kill"),
@@ -262,7 +262,7 @@ extension RotaTable {
                     from: Noun.runOrJob(.retried).source
                 )
             ],
-            options: waiting + [
+            options: waitOptions + [
                 .flag("graph", "All that has failed in its chain, and what follows"),
                 Repairs.again, Repairs.plan,
             ],
@@ -274,7 +274,7 @@ extension RotaTable {
         killCommand("kill"),
     ]
 
-    private static let waiting: [Option] = [Running.follow, Running.wait, Running.timeout]
+    private static let waitOptions: [Option] = [StartCommands.follow, StartCommands.wait, StartCommands.timeout]
 
     private static func killCommand(_ path: String) -> Command {
         Command(
@@ -290,10 +290,10 @@ extension RotaTable {
                 )
             ],
             options: [
-                Ending.grace,
+                KillCommands.grace,
                 .flag("graph", "Its instant in the whole chain, with all parts"),
                 .flag("wait", "Wait until it is over; exit 10 if nobody can confirm that"),
-                Running.timeout, confirmed,
+                StartCommands.timeout, confirmed,
             ],
             examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes", "")]
         )

@@ -5,37 +5,37 @@ internal import CommandTable
 extension RotaTable {
     static let recipients = Option.repeated("to", "WHO", "An address, a number or a chat")
     static let language = Option.text("language", "CODE", "en or zh")
-    static let patience = Option.duration("timeout", "DURATION", "Wait no longer than this (90s)")
+    static let timeout = Option.duration("timeout", "DURATION", "Wait no longer than this (90s)")
 
     static let messages: [Command] =
         [
             Command(
                 "message send",
                 "Write to people",
-                arguments: [Sending.channel, Sending.words],
-                options: [Sending.title, recipients, Sending.key, Sending.wait, patience],
+                arguments: [MessageCommands.channel, MessageCommands.messageText],
+                options: [MessageCommands.title, recipients, MessageCommands.key, MessageCommands.wait, timeout],
                 examples: [Example("rota message send ops 'The shop is open' --wait", "")]
             ),
             .list(
                 "message",
                 "List who was written to, the newest 50 unless told",
                 options: [
-                    Sending.search, Sending.ofChannel, Sending.ofJob, Sending.inState,
-                    Sending.start.option,
+                    MessageCommands.search, MessageCommands.channelFilter, MessageCommands.jobFilter, MessageCommands.stateFilter,
+                    MessageCommands.start.option,
                 ],
                 examples: [Example("rota message list --state refused", "")]
             ),
             Command(
                 "message show",
                 "Show a message with every try",
-                arguments: [Sending.id],
+                arguments: [MessageCommands.id],
                 examples: [Example("rota message show 3f9c0a7be1d24c5580aa", "")]
             ),
             Command(
                 "message resend",
                 "Send a message's text again, as a new message",
-                arguments: [Sending.id],
-                options: [Sending.wait, patience],
+                arguments: [MessageCommands.id],
+                options: [MessageCommands.wait, timeout],
                 examples: [Example("rota message resend 3f9c0a7be1d24c5580aa --wait", "")]
             ),
             .list("incident", "List what is wrong now", options: [Incidents.start.option]),

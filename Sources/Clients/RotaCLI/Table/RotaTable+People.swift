@@ -87,7 +87,7 @@ extension RotaTable {
                     "KEY=VALUE",
                     "What to set",
                     count: .any,
-                    from: .names(of: CompletionAnswer.tenantKeys)
+                    from: .names(of: CompletionResponder.tenantKeys)
                 ),
             ],
             examples: [
@@ -178,8 +178,8 @@ extension RotaTable {
             arguments: [Tokens.id],
             examples: [Example("rota token show 5f0c0f1e9a3b", "")]
         ),
-        tokenMaking("create", "Make a token, and print it this once"),
-        tokenMaking("add", "The same as token create"),
+        tokenCreateCommand("create", "Make a token, and print it this once"),
+        tokenCreateCommand("add", "The same as token create"),
         Command(
             "token rm",
             "Take a token back",
@@ -189,7 +189,7 @@ extension RotaTable {
         ),
     ]
 
-    private static func tokenMaking(_ verb: String, _ summary: String) -> Command {
+    private static func tokenCreateCommand(_ verb: String, _ summary: String) -> Command {
         Command(
             "token \(verb)",
             summary,

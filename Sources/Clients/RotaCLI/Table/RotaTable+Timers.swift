@@ -12,7 +12,7 @@ extension RotaTable {
                 + "is, also if it has run or was cancelled.",
             arguments: [Timers.job, Timers.key],
             options: [
-                Timers.delay, Timers.time.option, Timers.payload, Running.parameter, Timers.replace,
+                Timers.delay, Timers.time.option, Timers.payload, StartCommands.parameter, Timers.replace,
                 Timers.latest.option,
             ],
             examples: [Example("rota timer set cancel-order 4711 --in 30m", "")]
@@ -38,14 +38,14 @@ extension RotaTable {
                 + "follows. Cancelling a failed timer takes it off the list of what is "
                 + "wrong.",
             arguments: [Timers.job, Timers.keys],
-            options: [Timers.cancelled, confirmed],
+            options: [Timers.cancelState, confirmed],
             examples: [Example("rota timer cancel cancel-order 4711", "The order is paid.")]
         ),
         Command(
             "timer retry",
             "Try timers again that have failed or expired",
             arguments: [Timers.job, Timers.keys],
-            options: [Timers.retried],
+            options: [Timers.retryState],
             examples: [Example("rota timer retry cancel-order --state failed", "")]
         ),
     ]

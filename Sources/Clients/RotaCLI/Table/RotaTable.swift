@@ -7,7 +7,7 @@ internal import Vocabulary
 /// The commands of `rota`.
 package enum RotaTable {
     /// The extra `--output` formats for commands that draw a graph.
-    package static let pictureFormats = ["text", "dot", "svg"]
+    package static let graphFormats = ["text", "dot", "svg"]
 
     package static let table = CommandTable(
         program: "rota",
@@ -62,7 +62,7 @@ package enum RotaTable {
             [overview] + objects.prefix(1) + [
                 jobs, imports, runs, nodes, clusters, backups, flows, timers, Windows.commands,
             ]
-            + objects.dropFirst() + [workers, messages, manifests, people, own]
+            + objects.dropFirst() + [workers, messages, manifests, people, localCommands]
         return parts.flatMap(\.self)
     }
 
@@ -139,7 +139,7 @@ package enum RotaTable {
             "why",
             "Why a job did, did not or will not start",
             arguments: [jobName],
-            options: [Upcoming.dueTime.option, Timers.asked],
+            options: [Upcoming.dueTime.option, Timers.whyOption],
             examples: [
                 Example("rota why etl/orders", "What about its next start?"),
                 Example("rota why etl/orders --at 2026-11-21T03:00:00Z", "What about that one?"),
@@ -192,7 +192,7 @@ package enum RotaTable {
         from: .choices(ManifestKind.allCases.map(\.rawValue))
     )
 
-    private static let marking: [Option] = [
+    private static let applySetOptions: [Option] = [
         .text("set", "NAME", "Put the objects into this set, and prune only within it"),
         .flag("take-over", "Take the objects out of the sets that they are in"),
     ]
@@ -210,7 +210,7 @@ package enum RotaTable {
                 .flag("check", "Only check the files, without a cluster; exit 1 for a fault"),
                 .flag("prune", "Delete jobs that no manifest names; with --set, all kinds"),
                 prunedKinds,
-            ] + marking + [confirmed],
+            ] + applySetOptions + [confirmed],
             examples: [
                 Example("rota apply -f jobs/", "Apply all manifests in a folder."),
                 Example("rota apply --set shop --prune -f .", "Make a set what a repository has."),
@@ -224,7 +224,7 @@ package enum RotaTable {
             details: "Exits with 0 if nothing, 1 if something would change, and more for trouble.",
             options: [
                 manifest, .flag("prune", "Show what --prune would delete, too"), prunedKinds,
-            ] + marking,
+            ] + applySetOptions,
             examples: [Example("rota diff -f jobs/", "Compare a folder with the cluster.")]
         ),
         Command(
@@ -253,7 +253,7 @@ package enum RotaTable {
         ),
     ]
 
-    private static let own = [
+    private static let localCommands = [
         .list(
             "context",
             "List the clusters you know",

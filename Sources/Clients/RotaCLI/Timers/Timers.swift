@@ -26,19 +26,19 @@ enum Timers {
         "Only those in this state",
         from: .choices(TimerState.words)
     )
-    static let cancelled = Option.text(
+    static let cancelState = Option.text(
         "state",
         "STATE",
         "All in this state",
         from: .choices([TimerState.waiting, .failed, .expired].map(\.word))
     )
-    static let retried = Option.text(
+    static let retryState = Option.text(
         "state",
         "STATE",
         "All in this state",
         from: .choices([TimerState.failed, .expired].map(\.word))
     )
-    static let asked = Option.text("timer", "KEY", "What has become of this timer").excluding("at")
+    static let whyOption = Option.text("timer", "KEY", "What has become of this timer").excluding("at")
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -59,24 +59,24 @@ enum Timers {
             }
             body.payload = .verbatim(String(text.trimmingPrefix("\u{FEFF}")))
         }
-        let parameters = try given.assignments(Running.parameter)
+        let parameters = try given.assignments(StartCommands.parameter)
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
         if given.has(replace) { body.existing = OpenEnum(.replace) }
         body.latest = try session.time(latest).map { .at($0) }
         let question = Endpoints.setTimer(
-            try path(given.word(key), of: given.word(job)),
+            try path(given.value(key), of: given.value(job)),
             body: body
         )
         let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
-            .answer
+            .response
         for warning in view.warnings { session.warn(warning.text.plain) }
         let due = view.due.map(session.times.withWeekday) ?? ""
-        let words =
+        let summary =
             view.result.known == .kept
             ? "was there already, and stays \(view.state?.text ?? ""); --replace sets it anew"
             : "is due \(due)"
         session.report(
-            "timer \(view.key.plain) \(words)",
+            "timer \(view.key.plain) \(summary)",
             revision: nil,
             object: view.value,
             as: [view.key]
@@ -85,7 +85,7 @@ enum Timers {
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        try await show(session.invocation.word(key), of: session.invocation.word(job), session)
+        try await show(session.invocation.value(key), of: session.invocation.value(job), session)
     }
 
     static func show(
@@ -123,7 +123,7 @@ enum Timers {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let query = TimersQuery { $0.state = given.text(state).map(OpenEnum.init(text:)) }
-        let question = Endpoints.timers(given.word(job), query: query)
+        let question = Endpoints.timers(given.value(job), query: query)
         let timers = try await session.api.list(
             question,
             limit: given.number(RotaTable.limit) ?? 50
@@ -131,15 +131,15 @@ enum Timers {
         try session.list(
             timers,
             as: \.key,
-            orSay: "There are no such timers.",
-            columns: columns(session.times.near)
+            ifEmpty: "There are no such timers.",
+            columns: columns(session.times.relative)
         )
         guard session.settings.format.isForPeople, !timers.isEmpty else { return .done }
         let counts = try await session.api.get(question.adding(PageQuery(limit: 1))).more.counts
-        let words = TimerState.words.compactMap { word in
+        let summary = TimerState.words.compactMap { word in
             counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
         }
-        session.note("In all: " + words.joined(separator: ", "))
+        session.printNote("In all: " + summary.joined(separator: ", "))
         return .done
     }
 
@@ -149,15 +149,15 @@ enum Timers {
         let counts = try await session.api.get(question).more.counts
         let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
         guard case let count = open.reduce(0, +), count > 0 else { return }
-        session.noteWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
+        session.printWarnings([Reasons.warnings.timersAlsoDeleted(count).text], about: "job/\(job)")
     }
 
     static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
-        try await change(.cancel, choosingBy: cancelled, session)
+        try await change(.cancel, choosingBy: cancelState, session)
     }
 
     static func retry(_ session: Session) async throws(Failure) -> ExitCode {
-        try await change(.retry, choosingBy: retried, session)
+        try await change(.retry, choosingBy: retryState, session)
     }
 
     /// Returns a timer's path, validating `key` first: a key of dots would reach another route.
@@ -176,8 +176,8 @@ enum Timers {
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let name = given.word(job)
-        let chosen = given.words(keys)
+        let name = given.value(job)
+        let chosen = given.values(keys)
         guard chosen.isEmpty == given.has(option) else {
             throw .usage("Give either keys, or --state")
         }
@@ -191,13 +191,13 @@ enum Timers {
         for key in chosen {
             let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
             do throws(Failure) {
-                let view = try await session.api.change(endpoint(TimerPath(key, of: name))).answer
+                let view = try await session.api.change(endpoint(TimerPath(key, of: name))).response
                 for warning in view.warnings { session.warn(warning.text.plain) }
-                let words =
+                let summary =
                     operation == .cancel
                     ? "is cancelled, and will never start" : "will be tried again"
                 report.add(
-                    "timer \(key.plain) \(words)",
+                    "timer \(key.plain) \(summary)",
                     revision: nil,
                     object: view.value,
                     as: key
@@ -230,7 +230,7 @@ enum Timers {
             let body = TimerBatchRequest {
                 $0.items = page.items.prefix(left).map { TimerItem(operation, $0.key) }
             }
-            for item in try await session.api.change(Endpoints.changeTimers(job, body: body)).answer
+            for item in try await session.api.change(Endpoints.changeTimers(job, body: body)).response
                 .items
             {
                 results[item.result.text, default: 0] += 1
@@ -248,9 +248,9 @@ enum Timers {
             "; \($0) had started, and get no further attempt"
         }
         let done = operation == .cancel ? "cancelled" : "will be tried again"
-        let words = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
+        let summary = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
         session.report(
-            words,
+            summary,
             revision: nil,
             object: ["counts": .object(results.mapValues(Value.of))],
             as: []
@@ -258,7 +258,7 @@ enum Timers {
         return .done
     }
 
-    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<TimerView>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<TimerView>] {
         [
             ListColumn(.elastic("KEY")) { $0.key },
             ListColumn(.fixed("STATE").of(TimerState.words)) { $0.state.cell },
@@ -269,14 +269,14 @@ enum Timers {
     }
 }
 
-extension TimerState: Signed {
+extension TimerState: DisplayableState {
     var sign: StateSign {
         switch self {
         case .waiting: .other
         case .running: .active
         case .done: .good
-        case .cancelled: .over
-        case .expired: .doubtful
+        case .cancelled: .ended
+        case .expired: .warning
         case .failed: .bad
         }
     }

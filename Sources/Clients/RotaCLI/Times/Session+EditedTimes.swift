@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension Session {
     private static let zoneField = JobSpec.name(of: \.timeZone)
-    private static let singleStart = "@at "
+    private static let oneOffPrefix = "@at "
 
     /// Returns `patch` with words such as `monday` replaced by dates.
     ///
@@ -22,15 +22,15 @@ extension Session {
             resolved[field] = patch[field]?.string.map { .string(day($0, in: zone)) }
         }
         let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
-        if let text = patch[JobSpec.scheduleField]?.string, text.hasPrefix(Self.singleStart),
+        if let text = patch[JobSpec.scheduleField]?.string, text.hasPrefix(Self.oneOffPrefix),
             !SpecDocument.isSchedule(text, self),
-            let time = reader.instant(
-                String(text.trimmingPrefix(Self.singleStart)),
+            let time = reader.parse(
+                String(text.trimmingPrefix(Self.oneOffPrefix)),
                 looking: .forward
             )
         {
             resolved[JobSpec.scheduleField] = .string(
-                "\(Self.singleStart)\(Instant(unixSeconds: time.unixSeconds))"
+                "\(Self.oneOffPrefix)\(Instant(unixSeconds: time.unixSeconds))"
             )
         }
         return patch.with(resolved)
@@ -41,8 +41,8 @@ extension Session {
         let jobZone = spec?[Self.zoneField]?.string ?? "UTC"
         guard let zone = invocation.text(GlobalOption.zone), zone != jobZone,
             patch[Self.zoneField] == nil,
-            let text = patch[JobSpec.scheduleField]?.string, JobEditing.goesByZone(schedule: text),
-            !text.hasPrefix(Self.singleStart) || TimeReader.goesByZone(text)
+            let text = patch[JobSpec.scheduleField]?.string, JobEditing.dependsOnZone(schedule: text),
+            !text.hasPrefix(Self.oneOffPrefix) || TimeReader.dependsOnZone(text)
         else { return }
         warn(
             "--zone only says how times are shown; the job runs in \(jobZone.plain). "

@@ -7,9 +7,9 @@ internal import Vocabulary
 /// An option whose value is parsed by ``TimeReader``.
 package struct TimeOption: Sendable {
     /// The name kind that shell completion uses for times.
-    static let word = "time"
+    static let completionKind = "time"
     /// The value source that distinguishes time options from all others.
-    package static let source = ValueSource.names(of: word)
+    package static let source = ValueSource.names(of: completionKind)
 
     let option: Option
     let direction: TimeReader.Direction
@@ -24,17 +24,17 @@ package struct TimeOption: Sendable {
 }
 
 /// The two ways to say how long something lasts: `--for` and `--until`.
-struct TermOptions: Sendable {
+struct PeriodOptions: Sendable {
     let length: Option
     let end: TimeOption
     /// The `--from` option, if the period may begin in the future.
     let start: TimeOption?
 
-    /// Creates the options; `standard` is the default duration, shown in help.
-    init(standard: String? = nil, isPlannable: Bool = false) {
+    /// Creates the options; `defaultValue` is the default duration, shown in help.
+    init(defaultValue: String? = nil, allowsLaterStart: Bool = false) {
         start =
-            isPlannable ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
-        length = .duration("for", "DURATION", "For how long" + (standard.map { " (\($0))" } ?? ""))
+            allowsLaterStart ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
+        length = .duration("for", "DURATION", "For how long" + (defaultValue.map { " (\($0))" } ?? ""))
         end = TimeOption("until", looking: .forward, "Or until when, as in 06:00")
     }
 
@@ -54,15 +54,15 @@ extension Session {
     ) throws(Failure) -> Instant? {
         guard let text = invocation.text(option.option) else { return nil }
         let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
-        if let instant = reader.instant(text, looking: option.direction, from: start) {
-            if zone == nil, let setting = unreadZone, TimeReader.goesByZone(text) {
+        if let instant = reader.parse(text, looking: option.direction, from: start) {
+            if zone == nil, let setting = invalidZoneSetting, TimeReader.dependsOnZone(text) {
                 warn(
                     "\(setting.quoted) is no zone, so \(text.quoted) is read in UTC. Give --zone."
                 )
             }
             return instant
         }
-        throw .usage("--\(option.option.name) is \(text.quoted). Write \(TimeReader.advice)")
+        throw .usage("--\(option.option.name) is \(text.quoted). Write \(TimeReader.examples)")
     }
 
     /// The first or last day that `option` gives, with a word such as `monday` replaced by its
@@ -75,10 +75,10 @@ extension Session {
     func day(_ text: String, in zone: String?) -> String {
         let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
         guard ScheduleBounds.Bound(text) == nil,
-            let instant = reader.instant(text, looking: .forward)
+            let instant = reader.parse(text, looking: .forward)
         else { return text }
         let date = reader.date(at: instant).description
-        return reader.instant(date, looking: .forward) == instant ? date : instant.description
+        return reader.parse(date, looking: .forward) == instant ? date : instant.description
     }
 
     /// Rejects a bare city name such as `--tz Tokyo`, and suggests the full zone name.
@@ -106,18 +106,18 @@ extension Session {
     }
 
     /// This machine's zone setting, if it is not a zone name and times therefore fall back to UTC.
-    private var unreadZone: String? {
+    private var invalidZoneSetting: String? {
         guard !invocation.has(GlobalOption.utc), !invocation.has(GlobalOption.zone),
             case .nameless(let setting) = MachineZone(of: world, zones)
         else { return nil }
         return setting
     }
 
-    /// Returns the start of `term`, or `nil` if it starts now.
+    /// Returns the start of `period`, or `nil` if it starts now.
     ///
     /// - Throws: If the time is invalid or in the past.
-    func start(of term: TermOptions) throws(Failure) -> Instant? {
-        guard let option = term.start, let text = invocation.text(option.option),
+    func start(of period: PeriodOptions) throws(Failure) -> Instant? {
+        guard let option = period.start, let text = invocation.text(option.option),
             let start = try time(option), start != times.now
         else { return nil }
         guard start > times.now else {
@@ -126,13 +126,13 @@ extension Session {
         return start
     }
 
-    /// Returns the end of `term`, counted from `start` or now; `nil` if neither option is given.
+    /// Returns the end of `period`, counted from `start` or now; `nil` if neither option is given.
     ///
     /// - Throws: If the time is invalid or not after the start.
-    func end(of term: TermOptions, from start: Instant? = nil) throws(Failure) -> Instant? {
-        guard let length = invocation.duration(term.length) else {
-            guard let text = invocation.text(term.end.option),
-                let end = try time(term.end, from: start)
+    func end(of period: PeriodOptions, from start: Instant? = nil) throws(Failure) -> Instant? {
+        guard let length = invocation.duration(period.length) else {
+            guard let text = invocation.text(period.end.option),
+                let end = try time(period.end, from: start)
             else { return nil }
             guard end > start ?? times.now else {
                 let mistake = start == nil ? "over" : "not after --from"

@@ -9,10 +9,10 @@ package struct TimeReader: Sendable {
     package enum Direction: Sendable { case back, forward }
 
     /// Examples of valid times, for error messages.
-    package static let advice = "a time such as 9am, 17:30, monday, 2h or 2026-11-21T03:00:00Z"
+    package static let examples = "a time such as 9am, 17:30, monday, 2h or 2026-11-21T03:00:00Z"
     /// The relative day names, with their offsets from today.
     static let days: KeyValuePairs<String, Int64> = ["yesterday": -1, "today": 0, "tomorrow": 1]
-    static let present = "now"
+    static let nowKeyword = "now"
 
     /// The weekday names, starting with the weekday of 1970-01-01.
     private static let weekdays = [
@@ -36,7 +36,7 @@ package struct TimeReader: Sendable {
     /// A date alone means the start of that day. A time of day or a weekday means the nearest one
     /// in `direction`, or the first after `start` if that is given. A time that a clock change
     /// skips means the end of the gap; a repeated time on a given date means its first occurrence.
-    package func instant(
+    package func parse(
         _ text: String,
         looking direction: Direction,
         from start: Instant? = nil
@@ -44,8 +44,8 @@ package struct TimeReader: Sendable {
         if let instant = Instant(rfc3339: text) { return instant }
         let words = Self.words(in: text)
         guard let first = words.first else { return nil }
-        if words == [Self.present] { return now }
-        if let instant = distant(words, looking: direction) { return instant }
+        if words == [Self.nowKeyword] { return now }
+        if let instant = parseRelative(words, looking: direction) { return instant }
         let weekday = Self.weekdays.firstIndex { [$0[...], $0.prefix(3)].contains(first[...]) }
         let clock = words.dropFirst(weekday == nil ? 0 : 1)
         if clock.count <= 1, let time = Self.timeOfDay(clock.first ?? "0:00") {
@@ -56,15 +56,15 @@ package struct TimeReader: Sendable {
                 looking: start == nil ? direction : .forward
             )
         }
-        return dated(words)
+        return parseDated(words)
     }
 
     /// Whether the meaning of `text` depends on the time zone.
-    package static func goesByZone(_ text: String) -> Bool {
+    package static func dependsOnZone(_ text: String) -> Bool {
         let words = words(in: text)
         let hasOffset = words.dropFirst().joined().contains(/:[0-9.]+[z+-]/)
         let isDistance = words.contains { DurationText.parseTyped($0) != nil }
-        return !hasOffset && !isDistance && words != [present]
+        return !hasOffset && !isDistance && words != [nowKeyword]
     }
 
     /// Returns the local date at `instant`.
@@ -93,7 +93,7 @@ package struct TimeReader: Sendable {
     }
 
     /// Parses `2h`, `in 2h` or `2h ago`; the result is never before 1970.
-    private func distant(_ words: [String], looking direction: Direction) -> Instant? {
+    private func parseRelative(_ words: [String], looking direction: Direction) -> Instant? {
         var words = words[...]
         var direction = direction
         if words.first == "in" {
@@ -111,7 +111,7 @@ package struct TimeReader: Sendable {
     }
 
     /// Parses a day with an optional time of day and UTC offset, as `rota` prints them.
-    private func dated(_ words: [String]) -> Instant? {
+    private func parseDated(_ words: [String]) -> Instant? {
         guard let midnight = words.first.flatMap(midnight) else { return nil }
         let rest = words.dropFirst().joined(separator: " ")
         let clock = rest.prefix { $0.isNumber || $0 == ":" }

@@ -6,14 +6,14 @@ package import Vocabulary
 /// Formats times for display in one time zone.
 package struct TimeText: Sendable {
     /// A function that formats a point in time.
-    package typealias Writing = @Sendable (Instant) -> String
+    package typealias Formatter = @Sendable (Instant) -> String
 
     /// The style in which times are shown.
     package enum Form: Sendable {
         /// Relative times, for a terminal.
         case relative
         /// Absolute times, for a file or pipe that may be read later.
-        case whole
+        case absolute
         /// RFC 3339 everywhere, at the user's request.
         case iso
     }
@@ -27,7 +27,7 @@ package struct TimeText: Sendable {
     package var isRelative: Bool { form == .relative }
 
     /// Returns a relative time such as `in 5m` or `12s ago`, or RFC 3339 if those are disabled.
-    package func near(_ instant: Instant?) -> String {
+    package func relative(_ instant: Instant?) -> String {
         guard let instant else { return "-" }
         guard isRelative else { return iso(instant) }
         let distance = now.duration(to: instant)
@@ -67,12 +67,12 @@ package struct TimeText: Sendable {
     /// The format for detail views, to the second: `Fri 2026-11-20 20:09 +08:00 (in 5m)`.
     package func inFull(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
-        let whole = withWeekday(Instant(unixSeconds: instant.unixSeconds))
-        return isRelative ? "\(whole) (\(near(instant)))" : whole
+        let absolute = withWeekday(Instant(unixSeconds: instant.unixSeconds))
+        return isRelative ? "\(absolute) (\(relative(instant)))" : absolute
     }
 
     /// Formats `text` in full if it is an RFC 3339 timestamp, and otherwise returns it unchanged.
-    package func fact(_ text: String) -> String { Instant(rfc3339: text).map(inFull) ?? text }
+    package func formatIfTimestamp(_ text: String) -> String { Instant(rfc3339: text).map(inFull) ?? text }
 
     /// Returns a master's `sentence` with its timestamps converted to the user's zone.
     package func localized(_ sentence: String) -> String {
@@ -83,14 +83,14 @@ package struct TimeText: Sendable {
     }
 
     /// Appends the zone `other` to a schedule's description, unless it matches the user's zone.
-    package func schedule(_ words: String, in other: String?) -> String {
-        guard let other, !other.isEmpty, other != zone else { return words }
+    package func schedule(_ description: String, in other: String?) -> String {
+        guard let other, !other.isEmpty, other != zone else { return description }
         // Two names may stand for one zone, as UTC and Etc/UTC do.
         let isAlike = (0...52).allSatisfy { week in
             let instant = now.advanced(by: .seconds(week * 7 * 86_400))
             return catalog.offset(at: instant, in: other) == offset(at: instant)
         }
-        return isAlike ? words : "\(words) (\(other))"
+        return isAlike ? description : "\(description) (\(other))"
     }
 
     /// The largest unit that fits: `45s`, `12m`, `26h`, `3d`.
@@ -105,7 +105,7 @@ package struct TimeText: Sendable {
     }
 
     /// How long something took: `0.02s`, `31s`, `4m12s`.
-    package static func took(milliseconds: Int64) -> String {
+    package static func elapsed(milliseconds: Int64) -> String {
         guard milliseconds < 10_000 else {
             return DurationText.format(.seconds(milliseconds / 1_000))
         }

@@ -7,9 +7,9 @@ internal import Manifests
 internal import Vocabulary
 
 /// The result of validating manifest files.
-struct ManifestChecking {
+struct ManifestCheckReport {
     /// A validation error and its location.
-    struct Finding {
+    struct ValidationError {
         /// The file's path, or `nil` if the error is not specific to one file.
         var file: String?
         /// The manifest's position in the file, starting at 1.
@@ -29,8 +29,8 @@ struct ManifestChecking {
         /// …`.
         var line: String {
             // An error about a whole file or document already names the file.
-            let place = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
-            return (place + [detail]).compactMap(\.self)
+            let location = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
+            return (location + [detail]).compactMap(\.self)
                 .filter { !$0.isEmpty }.joined(separator: ": ").plain
         }
     }
@@ -38,7 +38,7 @@ struct ManifestChecking {
     private static let shownTitles = 10
 
     private let titles: [String]
-    private let findings: [Finding]
+    private let errors: [ValidationError]
     /// Descriptions of the checks that were skipped because they need a cluster.
     private var unchecked: [String] = []
 
@@ -49,13 +49,13 @@ struct ManifestChecking {
                 next: "rota apply --check -f jobs/"
             )
         }
-        let checking = Self(
-            try ManifestFiles.survey(session),
+        let report = Self(
+            try ManifestFiles.load(session),
             try ApplyQuery(session.invocation),
             session
         )
-        checking.print(session)
-        return checking.findings.isEmpty ? .done : .failed
+        report.print(session)
+        return report.errors.isEmpty ? .done : .failed
     }
 
     private init(_ files: ManifestFiles, _ query: ApplyQuery, _ session: Session) {
@@ -71,18 +71,18 @@ struct ManifestChecking {
         self.titles = titles
         var refusals: [(path: String?, failure: Failure)] = files.refusals.map { ($0, $1) }
         if let failure = ApplySize.refusal(of: files.manifests) { refusals.append((nil, failure)) }
-        findings =
+        errors =
             refusals.map { file, failure in
                 let sentences = [failure.what, failure.why].filter { !$0.isEmpty }
-                return Finding(file: file, detail: sentences.joined(separator: ": "))
+                return ValidationError(file: file, detail: sentences.joined(separator: ": "))
             }
-            + check.errors.map { fault in
-                Finding(
-                    file: fault.index.map { files.origins[$0].path },
-                    document: fault.index.map { files.origins[$0].document },
-                    title: fault.index.map { titles[$0] },
-                    pointer: fault.pointer,
-                    detail: fault.detail
+            + check.errors.map { fieldError in
+                ValidationError(
+                    file: fieldError.index.map { files.origins[$0].path },
+                    document: fieldError.index.map { files.origins[$0].document },
+                    title: fieldError.index.map { titles[$0] },
+                    pointer: fieldError.pointer,
+                    detail: fieldError.detail
                 )
             }
         if !check.externalReferences.isEmpty {
@@ -98,20 +98,20 @@ struct ManifestChecking {
 
     private func print(_ session: Session) {
         let value: Value = [
-            "valid": .bool(findings.isEmpty), "manifests": .of(titles.count),
-            "faults": .array(findings.map(\.value)), "unchecked": .of(unchecked),
+            "valid": .bool(errors.isEmpty), "manifests": .of(titles.count),
+            "faults": .array(errors.map(\.value)), "unchecked": .of(unchecked),
         ]
         if let text = session.settings.format.text(of: value, as: titles) {
             return session.print(text)
         }
         let count = titles.count.counted("manifest")
-        if findings.isEmpty {
+        if errors.isEmpty {
             session.report("\(count) without a fault", revision: nil, object: value, as: titles)
         } else {
             let sign = session.settings.styler.apply(.bad, "✕")
-            session.print(findings.map { "\(sign) \($0.line)\n" }.joined())
-            session.note("\(findings.count.counted("fault")); \(count) read.")
+            session.print(errors.map { "\(sign) \($0.line)\n" }.joined())
+            session.printNote("\(errors.count.counted("fault")); \(count) read.")
         }
-        for words in unchecked { session.note("Not checked: \(words.plain).") }
+        for check in unchecked { session.printNote("Not checked: \(check.plain).") }
     }
 }

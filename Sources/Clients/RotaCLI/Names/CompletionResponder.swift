@@ -4,7 +4,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// Prints the completion candidates for a partial command line.
-enum CompletionAnswer {
+enum CompletionResponder {
     /// The name kind for a tenant's field names, which are completed without contacting a master.
     static let tenantKeys = "tenant key"
 
@@ -32,8 +32,8 @@ enum CompletionAnswer {
         after words: [String],
         _ world: World
     ) async throws(Failure) -> [CompletionWord] {
-        if kind == TimeOption.word {
-            return ([TimeReader.present] + TimeReader.days.map(\.key)).map { CompletionWord($0) }
+        if kind == TimeOption.completionKind {
+            return ([TimeReader.nowKeyword] + TimeReader.days.map(\.key)).map { CompletionWord($0) }
         }
         if let patch = patch(withKeys: kind) {
             // Bash splits `KEY=VALUE` at the equals sign, and the word after it is not a key.
@@ -41,7 +41,7 @@ enum CompletionAnswer {
         }
         guard let noun = Noun(.names(of: kind)),
             case .run(let plain)? = ifValid({
-                try RotaTable.table.parse(["status"] + place(in: words))
+                try RotaTable.table.parse(["status"] + connectionOptions(in: words))
             })
         else { return [] }
         // Complete contexts without a session, so that the user can switch away from a broken one.
@@ -54,7 +54,7 @@ enum CompletionAnswer {
     }
 
     /// Returns the `--tenant`, `--context` and `--url` options in `words`, with their values.
-    private static func place(in words: [String]) -> [String] {
+    private static func connectionOptions(in words: [String]) -> [String] {
         // Bash splits `--tenant=shop` at the equals sign, and the last word is still incomplete.
         let pieces = words.dropLast().flatMap { (word: String) -> [Substring] in
             word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1) : [word[...]]
@@ -68,7 +68,7 @@ enum CompletionAnswer {
 
     private static func patch(withKeys kind: String) -> SpecPatch? {
         guard kind != tenantKeys else { return .ofTenants }
-        return ObjectNoun.all.first { $0.keysWord == kind }.map(SpecPatch.init)
+        return ObjectNoun.all.first { $0.keysKind == kind }.map(SpecPatch.init)
     }
 }
 

@@ -4,7 +4,7 @@ internal import API
 internal import Vocabulary
 
 /// A master's report on a run whose termination is unconfirmed.
-struct EndInDoubt {
+struct UnconfirmedEndWarning {
     let id: String
     let state: String
     let detail: String
@@ -14,13 +14,13 @@ struct EndInDoubt {
     init?(_ run: RunView) {
         // A master of release 0.2.0 does not report which lost runs are confirmed.
         let legacy = run.ending == nil ? LegacyEndings.doubt(notedIn: run.reason) : nil
-        let noted = legacy ?? (run.state == .lost ? .nodeSilent : nil)
-        let told: RunView.Doubt? = run.unconfirmedEnd ?? noted.map { RunView.Doubt($0, on: run.node) }
-        guard let doubt = told else { return nil }
+        let cause = legacy ?? (run.state == .lost ? .nodeSilent : nil)
+        let reported: RunView.Doubt? = run.unconfirmedEnd ?? cause.map { RunView.Doubt($0, on: run.node) }
+        guard let unconfirmedEnd = reported else { return nil }
         id = run.id.text.plain
         state = run.state.text.plain
-        detail = doubt.detail.plain
-        hint = doubt.hint.plain
+        detail = unconfirmedEnd.detail.plain
+        hint = unconfirmedEnd.hint.plain
     }
 
     /// The warning for a command that does not wait for the run to end.

@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The command `run diff`.
-enum RunComparing {
+enum RunDiffCommand {
     static let other = Argument(
         "OTHER",
         "A run of the same job; its last good one before, if not given",
@@ -16,24 +16,24 @@ enum RunComparing {
     static func diff(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.run
         let query = RunDiffQuery {
-            $0.other = session.invocation.words(other).first.map { RunID($0) }
+            $0.other = session.invocation.values(other).first.map { RunID($0) }
         }
         let diff = try await session.api.get(Endpoints.runDiff(RunID(id), query: query))
-        session.print(diff.value, as: "run/\(id)") { page(diff.content, session) }
+        session.print(diff.value, as: "run/\(id)") { render(diff.content, session) }
         if diff.other == nil {
-            session.note(
+            session.printNote(
                 "No good run before it is kept, or it is a timer's. "
                     + "Name another: rota run diff \(id.plain) OTHER"
             )
         } else if !diff.hasAllLines {
-            session.note("The logs were not compared in full. See: rota run logs \(id.plain)")
+            session.printNote("The logs were not compared in full. See: rota run logs \(id.plain)")
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
-            session.note("Version, node and values are the same, and the log has no new line.")
+            session.printNote("Version, node and values are the same, and the log has no new line.")
         }
         return .done
     }
 
-    private static func page(_ diff: RunDiffView, _ session: Session) -> String {
+    private static func render(_ diff: RunDiffView, _ session: Session) -> String {
         guard let other = diff.other else { return "" }
         var facts = FactSheet([
             "run": session.invocation.run, "against": other.headline(session.times),

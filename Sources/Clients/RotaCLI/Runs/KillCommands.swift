@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands `run kill` and `job cancel`.
-enum Ending {
+enum KillCommands {
     static let grace = Option.duration(
         "grace",
         "DURATION",
@@ -22,16 +22,16 @@ enum Ending {
         var run = try await session.api.get(Endpoints.run(RunID(id)))
         while let next = run.successor { run = try await session.api.get(Endpoints.run(next)) }
         guard isOpen(run.content) else {
-            if EndInDoubt(run.content) == nil {
-                session.note("run \(id) has ended already: \(run.state.text.plain)")
+            if UnconfirmedEndWarning(run.content) == nil {
+                session.printNote("run \(id) has ended already: \(run.state.text.plain)")
             }
             print(run, session)
-            try tellDoubt(of: run, session)
+            try warnIfUnconfirmed(of: run, session)
             return .done
         }
-        let ordered = try await orderKill(of: run.content, session)
+        let ordered = try await requestKill(of: run.content, session)
         if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
-            session.note("That is one part; the others go on. For all: rota kill \(id) --graph")
+            session.printNote("That is one part; the others go on. For all: rota kill \(id) --graph")
         }
         guard given.flag("wait") else {
             session.report(
@@ -40,20 +40,20 @@ enum Ending {
                 object: ordered.value,
                 as: ["run/\(id)"]
             )
-            try tellDoubt(of: ordered, session)
+            try warnIfUnconfirmed(of: ordered, session)
             return .done
         }
-        let deadline = Deadline(given.duration(Running.timeout), session.world.clock)
-        var ended = try await Running.end(of: RunID(id), deadline, session)
+        let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
+        var ended = try await StartCommands.waitForEnd(of: RunID(id), deadline, session)
         while let next = ended.successor {
-            ended = try await Running.end(of: next, deadline, session)
+            ended = try await StartCommands.waitForEnd(of: next, deadline, session)
         }
-        if let doubt = EndInDoubt(ended.content) {
+        if let unconfirmed = UnconfirmedEndWarning(ended.content) {
             print(ended, session)
-            throw doubt.failure()
+            throw unconfirmed.failure()
         }
         session.report(
-            "run \(id) is over: \(ended.state.text), \(ended.exitWords)",
+            "run \(id) is over: \(ended.state.text), \(ended.exitText)",
             revision: nil,
             object: ended.value,
             as: ["run/\(id)"]
@@ -67,7 +67,7 @@ enum Ending {
         run.state == .open || run.state == .lost && run.finished == nil
     }
 
-    private static func orderKill(
+    private static func requestKill(
         of run: RunView,
         _ session: Session
     ) async throws(Failure) -> Encoded<RunView> {
@@ -78,7 +78,7 @@ enum Ending {
         return try await session.api.change(
             Endpoints.killRun(RunID(id), body: body),
             key: session.world.clock.uniqueKey()
-        ).answer
+        ).response
     }
 
     /// Prints `run` if the output format is machine-readable.
@@ -89,12 +89,12 @@ enum Ending {
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
-    private static func tellDoubt(of run: Encoded<RunView>, _ session: Session) throws(Failure) {
+    private static func warnIfUnconfirmed(of run: Encoded<RunView>, _ session: Session) throws(Failure) {
         let isAwaited = session.invocation.flag("wait")
-        guard let doubt = EndInDoubt(run.content) else { return }
-        guard !isAwaited else { throw doubt.failure() }
-        session.note("run \(doubt.id) is \(doubt.state), but may still be at work")
-        session.note(doubt.warning)
+        guard let unconfirmed = UnconfirmedEndWarning(run.content) else { return }
+        guard !isAwaited else { throw unconfirmed.failure() }
+        session.printNote("run \(unconfirmed.id) is \(unconfirmed.state), but may still be at work")
+        session.printNote(unconfirmed.warning)
     }
 
     private static func killChain(
@@ -106,21 +106,21 @@ enum Ending {
             throw .usage("With --graph each job has its own grace. Leave --grace out")
         }
         try session.confirm("Kill all of the chain of run \(id)")
-        let deadline = Deadline(given.duration(Running.timeout), session.world.clock)
+        let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
         _ = try await Chains.kill(session)
         guard given.flag("wait") else { return .done }
         // The tree shows one run of each job, and any part or earlier attempt may be in doubt.
         let tree = try await session.api.get(Endpoints.tree(RunID(id)))
-        var doubts: [EndInDoubt] = []
+        var unconfirmedEnds: [UnconfirmedEndWarning] = []
         for job in tree.items where job.state != nil {
             let query = RunFilterQuery { $0.scheduledTime = tree.scheduledTime }
             let runs = Endpoints.runsOfJob(job.name, query: query)
             for run in try await session.api.list(runs) where !run.wentWell {
-                let ended = try await Running.end(of: run.id, deadline, session)
-                if let doubt = EndInDoubt(ended.content) { doubts.append(doubt) }
+                let ended = try await StartCommands.waitForEnd(of: run.id, deadline, session)
+                if let unconfirmed = UnconfirmedEndWarning(ended.content) { unconfirmedEnds.append(unconfirmed) }
             }
         }
-        if let first = doubts.first { throw first.failure(andOthers: doubts.count - 1) }
+        if let first = unconfirmedEnds.first { throw first.failure(andOthers: unconfirmedEnds.count - 1) }
         return .done
     }
 
@@ -129,7 +129,7 @@ enum Ending {
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         try session.confirm("Take back start \(id)")
-        let start = try await session.api.change(Endpoints.cancelTrigger(id)).answer.items.first
+        let start = try await session.api.change(Endpoints.cancelTrigger(id)).response.items.first
         session.report(
             "start \(id) of job/\(start?.job ?? "") is taken back",
             revision: nil,
@@ -144,9 +144,9 @@ enum Ending {
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         for name in names {
-            let answer = try await cancelStarts(of: name, session)
-            let change = "job/\(name): \(answer.items.count.counted("start")) taken back"
-            report.add(change, revision: nil, object: answer.value, as: "job/\(name)")
+            let response = try await cancelStarts(of: name, session)
+            let change = "job/\(name): \(response.items.count.counted("start")) taken back"
+            report.add(change, revision: nil, object: response.value, as: "job/\(name)")
         }
         return .done
     }
@@ -160,28 +160,28 @@ enum Ending {
             name,
             query: BatchQuery { $0.limit = PageLimits.items }
         )
-        var taken: [Encoded<TriggerView>] = []
+        var cancelled: [Encoded<TriggerView>] = []
         // Stop at the initial total: new starts could otherwise keep this loop going forever.
         var total: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.showProgress("") } }
         while true {
-            let answer: Encoded<CancelledView>
+            let response: Encoded<CancelledView>
             do throws(Failure) {
-                answer = try await session.api.change(batch).answer
+                response = try await session.api.change(batch).response
             } catch {
                 // Masters of release 0.2.0 reject `limit`, and cancel all starts at once.
                 guard error.why.hasPrefix("There is no parameter") else { throw error }
-                answer = try await session.api.change(Endpoints.cancelTriggers(name)).answer
+                response = try await session.api.change(Endpoints.cancelTriggers(name)).response
             }
-            taken += answer.items
-            let left = answer.left ?? 0
-            total = total ?? taken.count + left
-            guard left > 0, taken.count < total ?? 0 else {
-                if left > 0 { session.note("job/\(name): \(left) more have come, and wait") }
-                return answer.changed { $0.items = taken }
+            cancelled += response.items
+            let left = response.left ?? 0
+            total = total ?? cancelled.count + left
+            guard left > 0, cancelled.count < total ?? 0 else {
+                if left > 0 { session.printNote("job/\(name): \(left) more have come, and wait") }
+                return response.changed { $0.items = cancelled }
             }
-            session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
+            session.showProgress("job/\(name): \(cancelled.count) taken back, \(left) left")
             hasShownProgress = true
         }
     }

@@ -9,7 +9,7 @@ internal import Platform
 internal import Vocabulary
 
 /// The command `job next`.
-enum ScheduleQuestions {
+enum JobNextCommand {
     static let start = TimeOption("from", looking: .forward, "After this time instead of now")
     static let end = TimeOption("to", looking: .forward, "Not after this time")
     static let expressionOption = Option.text(
@@ -44,33 +44,33 @@ enum ScheduleQuestions {
         "dst-gap",
         "POLICY",
         "If clocks skip a time: run at the next minute, or not at all",
-        from: .choices(ClockChangePolicy.words(of: \.gap))
+        from: .choices(ClockChangePolicy.allowedValues(of: \.gap))
     )
     static let overlapOption = Option.text(
         "dst-overlap",
         "POLICY",
         "If clocks repeat a time: when to run",
-        from: .choices(ClockChangePolicy.words(of: \.overlap))
+        from: .choices(ClockChangePolicy.allowedValues(of: \.overlap))
     )
 
-    private static let chunk = 1 << 18
+    private static let chunkBytes = 1 << 18
 
     static func next(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let ways = [
-            given.words(jobName).first, given.text(expressionOption), given.text(batchFile),
+        let sources = [
+            given.values(jobName).first, given.text(expressionOption), given.text(batchFile),
         ]
-        guard ways.compactMap({ $0 }).count == 1 else {
+        guard sources.compactMap({ $0 }).count == 1 else {
             throw .usage(
                 "give a JOB, --expr or --batch, and only one of them",
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin"
             )
         }
         if given.text(expressionOption) == nil,
-            let odd = ruleOptions.first(where: given.has)
+            let option = ruleOptions.first(where: given.has)
         {
             throw .usage(
-                "--\(odd.name) goes with --expr. A job has its own",
+                "--\(option.name) goes with --expr. A job has its own",
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin --dst-gap skip"
             )
         }
@@ -78,7 +78,7 @@ enum ScheduleQuestions {
             try batch(path, session)
         } else if let text = given.text(expressionOption) {
             try expression(text, session)
-        } else if let name = given.words(jobName).first {
+        } else if let name = given.values(jobName).first {
             try await job(name, session)
         }
         return .done
@@ -89,20 +89,20 @@ enum ScheduleQuestions {
         if path == "-" {
             while true {
                 let bytes = try Failure.reading { () throws(SystemError) in
-                    try session.world.terminal.read(limit: chunk)
+                    try session.world.terminal.read(limit: chunkBytes)
                 }
                 if bytes.isEmpty { break }
-                session.world.terminal.write(batch.answer(bytes), to: .output)
+                session.world.terminal.write(batch.evaluate(bytes), to: .output)
             }
         } else {
             let bytes = try session.world.input(path)
             let utf8 = ifValid { try SavedText.utf8(bytes) } ?? bytes
-            session.world.terminal.write(batch.answer(utf8), to: .output)
+            session.world.terminal.write(batch.evaluate(utf8), to: .output)
         }
         session.world.terminal.write(batch.finish(), to: .output)
-        if !batch.passedOver.isEmpty {
-            let names = batch.passedOver.sorted().map(\.quoted).listed(atMost: 10)
-            session.note("note: members without a meaning here were passed over: \(names)")
+        if !batch.ignoredFields.isEmpty {
+            let names = batch.ignoredFields.sorted().map(\.quoted).listed(atMost: 10)
+            session.printNote("note: members without a meaning here were passed over: \(names)")
         }
     }
 
@@ -182,14 +182,14 @@ enum ScheduleQuestions {
             found.append(next)
             last = next
         }
-        for note in schedule.notes { session.note("note: \(note.text)") }
+        for note in schedule.notes { session.printNote("note: \(note.text)") }
         if found.isEmpty {
-            session.note(
+            session.printNote(
                 schedule.neverFires
                     ? "\(text.quoted) is never due: no such date exists" : "Nothing is due."
             )
         } else if session.settings.format.isForPeople, session.times.isRelative {
-            session.note("\(schedule.summary), \(zone)")
+            session.printNote("\(schedule.summary), \(zone)")
         }
         print(found, times, session)
     }
@@ -229,10 +229,10 @@ enum ScheduleQuestions {
         let question = Endpoints.scheduledTimesOfJob(name, query: query)
         let found = try await session.api.get(question).items
         if found.isEmpty {
-            session.note("Nothing is due.")
+            session.printNote("Nothing is due.")
             let starts = Endpoints.triggers(query: TriggersQuery { $0.job = name })
             if try await !session.api.get(starts).items.isEmpty {
-                session.note(
+                session.printNote(
                     "Earlier starts still wait: rota run list --state waiting --job \(name)"
                 )
             }
@@ -240,7 +240,7 @@ enum ScheduleQuestions {
         let job = try await session.job(name)
         let spec = job.spec.read()
         if found.count < query.count ?? 0, let last = spec.rules.bounds.last {
-            session.note("Its last day is \(last).")
+            session.printNote("Its last day is \(last).")
         }
         if let pause = job.status.pause {
             let end =
@@ -248,7 +248,7 @@ enum ScheduleQuestions {
             session.warn("It is paused, and skips these times \(end).")
         }
         if let cooldown = spec.flow.cooldown.map(DurationText.format) {
-            session.note("Each start waits until \(cooldown) after the last run's end.")
+            session.printNote("Each start waits until \(cooldown) after the last run's end.")
         }
         let zone = given.text(zoneOption) ?? given.text(GlobalOption.zone) ?? spec.timeZone
         print(found, session.times(in: zone), session)

@@ -8,13 +8,13 @@ internal import Vocabulary
 ///
 /// It is sent as `Rota-Min-Revision`, so that a lagging master catches up before responding. Cache
 /// errors must never fail a command: at worst, a response is stale.
-package struct RevisionMemory: Sendable {
-    private static let term = Duration.seconds(60)
+package struct RevisionCache: Sendable {
+    private static let lifetime = Duration.seconds(60)
 
     private let path: String
     private let key: String
     /// A short hash of the token, which detects a new cluster at the same address.
-    private let mark: Value
+    private let tokenHash: Value
     private let world: World
 
     init(settings: Settings, world: World) {
@@ -22,12 +22,12 @@ package struct RevisionMemory: Sendable {
         path = world.folders.state + "/revisions.json"
         key = settings.cluster.key
         let token = ifAvailable { try settings.token.get() } ?? ""
-        mark = .integer(Int64(StableHash.of(token) % 65_536))
+        tokenHash = .integer(Int64(StableHash.of(token) % 65_536))
     }
 
     func recall() -> String? {
         guard let entry = entries()[key], let text = entry["revision"]?.string,
-            Revision(text) != nil, entry["token"] ?? mark == mark
+            Revision(text) != nil, entry["token"] ?? tokenHash == tokenHash
         else { return nil }
         return text
     }
@@ -36,7 +36,7 @@ package struct RevisionMemory: Sendable {
         var entries = entries()
         entries[key] = [
             "revision": .string(revision), "at": .string(world.clock.now.description),
-            "token": mark,
+            "token": tokenHash,
         ]
         bestEffort { try world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600) }
     }
@@ -57,7 +57,7 @@ package struct RevisionMemory: Sendable {
             guard let at = entry.value["at"]?.string.flatMap({ Instant(rfc3339: $0) }) else {
                 return false
             }
-            return at <= now && at.duration(to: now) <= Self.term
+            return at <= now && at.duration(to: now) <= Self.lifetime
         }
     }
 }

@@ -6,7 +6,7 @@ internal import Fields
 internal import Vocabulary
 
 /// The command `run search`.
-enum RunSearching {
+enum RunSearchCommand {
     static let text = Argument("TEXT", "What to look for")
     static let job = Option.text("job", "JOB", "Only this job's runs", from: Noun.job.source)
     static let terms = Option.text(
@@ -21,7 +21,7 @@ enum RunSearching {
         "Only runs in this state",
         from: .choices(RunState.words)
     )
-    static let anyCase = Option.flag("ignore-case", short: "i", "Capitals make no difference")
+    static let ignoreCase = Option.flag("ignore-case", short: "i", "Capitals make no difference")
 
     static func search(_ session: Session) async throws(Failure) -> ExitCode {
         let limit = session.invocation.number(RotaTable.limit) ?? 20
@@ -31,7 +31,7 @@ enum RunSearching {
         var all = RunSearchView()
         repeat {
             defer { session.showProgress("") }
-            session.showProgress(extent(of: all, session) + " …")
+            session.showProgress(progressText(of: all, session) + " …")
             let wanted = PageQuery(
                 limit: min(PageLimits.items, limit - all.items.count),
                 cursor: all.next
@@ -53,7 +53,7 @@ enum RunSearching {
         } while all.next != nil && all.items.count < limit
         if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
         let rest = all.next == nil ? "" : " For older ones, raise --limit."
-        session.note("\(extent(of: all, session)): found in \(all.items.count).\(rest)")
+        session.printNote("\(progressText(of: all, session)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {
             session.warn(
                 "\(all.unread.counted("log")) could not be read: removed, or the node is away."
@@ -62,15 +62,15 @@ enum RunSearching {
         if all.partial > 0 {
             session.warn("Of \(all.partial.counted("log")) only a part is kept, and was searched.")
         }
-        if all.items.isEmpty { session.note("The runs of timers are not searched.") }
+        if all.items.isEmpty { session.printNote("The runs of timers are not searched.") }
         return .done
     }
 
     private static func query(_ session: Session) throws(Failure) -> RunSearchQuery {
         let given = session.invocation
         var query = RunSearchQuery()
-        query.text = given.word(text)
-        if given.has(anyCase) { query.caseMode = OpenEnum(.any) }
+        query.text = given.value(text)
+        if given.has(ignoreCase) { query.caseMode = OpenEnum(.any) }
         query.runs.filter = try RunReading.statesAndTimes(session)
         query.runs.filter.node = given.text(node).map { NodeName($0) }
         query.runs.job = given.text(job)
@@ -78,7 +78,7 @@ enum RunSearching {
         return query
     }
 
-    private static func extent(of search: RunSearchView, _ session: Session) -> String {
+    private static func progressText(of search: RunSearchView, _ session: Session) -> String {
         "Searched \(search.searched.counted("run"))"
             + (search.reached.map { ", back to \(session.times.inFull($0))" } ?? "")
     }
@@ -97,7 +97,7 @@ enum RunSearching {
 extension RunView {
     /// Returns the run's id, job, state and start time, sanitized for a terminal.
     func headline(_ times: TimeText) -> String {
-        let part = shard == Shard.whole.description ? "" : " \(shard)"
-        return [id.text, job + part, stateWord, times.near(claimed)].joined(separator: " · ").plain
+        let shardSuffix = shard == Shard.whole.description ? "" : " \(shard)"
+        return [id.text, job + shardSuffix, stateWord, times.relative(claimed)].joined(separator: " · ").plain
     }
 }

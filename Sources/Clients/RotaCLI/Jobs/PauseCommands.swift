@@ -7,9 +7,9 @@ internal import Manifests
 internal import Vocabulary
 
 /// The commands `job pause` and `job resume`.
-enum Pausing {
+enum PauseCommands {
     static let reason = Option.text("reason", "TEXT", "Tell others why the job is paused")
-    static let term = TermOptions(isPlannable: true)
+    static let term = PeriodOptions(allowsLaterStart: true)
     static let onlyReason = Option.text(
         "reason",
         "TEXT",
@@ -21,7 +21,7 @@ enum Pausing {
 
     private static let noun = ObjectNoun(.job)
     /// The maximum number of interrupted scheduled times that are listed per job.
-    private static let named = 5
+    private static let shownLimit = 5
 
     static func pause(_ session: Session) async throws(Failure) -> ExitCode {
         var body = PauseRequest()
@@ -44,12 +44,12 @@ enum Pausing {
             guard let pause = status.pause, pause.parts.count > 1 else { return "paused" + end }
             return "is paused: \(pause.reasons)"
         }
-        for job in jobs { warnOfOtherClocks(of: job, during: body, session) }
+        for job in jobs { warnIfZonesDiffer(of: job, during: body, session) }
         return .done
     }
 
     /// Warns if the pause's times were parsed in the user's zone, and the job's UTC offset differs.
-    private static func warnOfOtherClocks(
+    private static func warnIfZonesDiffer(
         of job: JobView,
         during pause: PauseRequest,
         _ session: Session
@@ -59,7 +59,7 @@ enum Pausing {
         guard !given.has(GlobalOption.zone), !given.has(GlobalOption.utc) else { return }
         func differs(_ option: TimeOption?, _ time: Instant?) -> Bool {
             guard let time, let option, let text = given.text(option.option) else { return false }
-            return TimeReader.goesByZone(text)
+            return TimeReader.dependsOnZone(text)
                 && session.zones.offset(at: time, in: zone)
                     != session.zones.offset(at: time, in: own)
         }
@@ -81,68 +81,68 @@ enum Pausing {
         let isContinuing = given.has(continuing)
         let question = { Endpoints.resumeJob($0, body: body) }
         let jobs = try await changeEach(by: question, session) { status in
-            let toCome = status.plannedPauses.count.counted("planned pause")
-            guard !body.cancelsPlanned else { return "has \(toCome)" }
+            let plannedText = status.plannedPauses.count.counted("planned pause")
+            guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
-                status.plannedPauses.isEmpty ? "" : "; it has \(toCome), which --planned takes back"
+                status.plannedPauses.isEmpty ? "" : "; it has \(plannedText), which --planned takes back"
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
         }
         for job in jobs {
-            session.noteWarnings(job.status.warnings, about: noun.title(job.head.name))
+            session.printWarnings(job.status.warnings, about: noun.title(job.head.name))
         }
         for job in jobs where !job.status.skippedByPause.isEmpty {
-            try await offer(job.status.skippedByPause, of: job.head.name, isContinuing: isContinuing, session)
+            try await offerToContinue(job.status.skippedByPause, of: job.head.name, isContinuing: isContinuing, session)
         }
         return .done
     }
 
     /// Lists the scheduled times whose chain the pause interrupted, and offers to continue them.
-    private static func offer(
-        _ cut: [Instant],
+    private static func offerToContinue(
+        _ interrupted: [Instant],
         of job: String,
         isContinuing: Bool,
         _ session: Session
     ) async throws(Failure) {
-        let more = cut.count > named ? ["and \(cut.count - named) more"] : []
-        let list = (cut.prefix(named).map(session.times.iso) + more).joined(separator: ", ")
-        let count = cut.count.counted("instant")
-        session.note("The pause has cut the chain at job/\(job.plain) in \(count): \(list)")
+        let more = interrupted.count > shownLimit ? ["and \(interrupted.count - shownLimit) more"] : []
+        let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(separator: ", ")
+        let count = interrupted.count.counted("instant")
+        session.printNote("The pause has cut the chain at job/\(job.plain) in \(count): \(list)")
         let isWanted =
             isContinuing
-            || session.canAsk && ifSuccessful { try session.confirm("Go on with them") } != nil
+            || session.canPrompt && ifSuccessful { try session.confirm("Go on with them") } != nil
         guard isWanted else {
             var overtaken = 0
-            for instant in cut where await adviseIfOvertaken(instant, at: job, session) {
+            for time in interrupted where await adviseIfOvertaken(time, at: job, session) {
                 overtaken += 1
             }
-            guard overtaken < cut.count else { return }
+            guard overtaken < interrupted.count else { return }
             let rest = overtaken == 0 ? "them" : "the rest"
-            return session.note("  To go on with \(rest): rota job resume \(job.plain) --continue")
+            return session.printNote("  To go on with \(rest): rota job resume \(job.plain) --continue")
         }
-        var obstacle: Failure?
+        var failure: Failure?
         var done = 0
-        for instant in cut {
+        for time in interrupted {
             do throws(Failure) {
-                try await goOn(with: instant, from: job, session)
+                try await continueChain(with: time, from: job, session)
                 done += 1
             } catch  where error.code == .conflict {
-                session.warn("\(session.times.iso(instant)) stays cut. \(error.why)".plain)
-                _ = await adviseIfOvertaken(instant, at: job, session)
-                obstacle = error
+                session.warn("\(session.times.iso(time)) stays cut. \(error.why)".plain)
+                _ = await adviseIfOvertaken(time, at: job, session)
+                failure = error
             }
         }
-        session.note("job/\(job.plain) goes on with \(done.counted("instant"))")
-        if let obstacle { throw obstacle }
+        session.printNote("job/\(job.plain) goes on with \(done.counted("instant"))")
+        if let failure { throw failure }
     }
 
-    /// If a serial chain has overtaken `instant`, prints how to restart it and returns `true`.
+    /// If a serial chain has overtaken `time`, prints how to restart it and returns `true`.
     private static func adviseIfOvertaken(
-        _ instant: Instant,
+        _ time: Instant,
         at job: String,
         _ session: Session
     ) async -> Bool {
         let graph = await ifAvailable {
-            try await session.api.get(Endpoints.graph(job, query: GraphQuery(at: instant)))
+            try await session.api.get(Endpoints.graph(job, query: GraphQuery(at: time)))
         }
         let steps = graph?.content.items.map(\.content) ?? []
         let first = steps.first { $0.name == job }?.first ?? job
@@ -152,52 +152,53 @@ enum Pausing {
         let command =
             run.job == first
             ? "run retry \(run.id)"
-            : "job backfill \(first.plain) --from \(instant) --to \(instant)"
+            : "job backfill \(first.plain) --from \(time) --to \(time)"
         var query = RetryPlanQuery()
         query.includesChain = true
         do throws(Failure) {
             _ = try await session.api.get(Endpoints.planRetry(run.id, query: query))
             return false
         } catch {
-            guard error.answer?["code"]?.string == SteeredView.overtakenCode else { return false }
-            session.note(
-                "  \(session.times.iso(instant)) is overtaken in its serial chain. "
+            guard error.response?["code"]?.string == SteeredView.overtakenCode else { return false }
+            session.printNote(
+                "  \(session.times.iso(time)) is overtaken in its serial chain. "
                     + "To begin it anew: rota \(command) --again"
             )
             return true
         }
     }
 
-    /// Continues the chain for `instant`, waiting while a serial chain is busy with another time.
-    private static func goOn(
-        with instant: Instant,
+    /// Continues the chain for `time`, waiting while a serial chain is busy with another time.
+    private static func continueChain(
+        with time: Instant,
         from job: String,
         _ session: Session
     ) async throws(Failure) {
-        let question = Endpoints.continueChain(job, query: GraphQuery(at: instant))
+        let question = Endpoints.continueChain(job, query: GraphQuery(at: time))
         let deadline = Deadline(nil, session.world.clock)
-        var hasTold = false
+        var hasPrinted = false
         while true {
             do throws(Failure) {
                 _ = try await session.api.change(question)
                 return
-            } catch  where error.answer?["code"]?.string == SteeredView.busyCode {
-                if !hasTold {
-                    session.note(
-                        "\(session.times.iso(instant)) is cut until its turn; waiting here"
+            } catch  where error.response?["code"]?.string == SteeredView.busyCode {
+                if !hasPrinted {
+                    session.printNote(
+                        "\(session.times.iso(time)) is cut until its turn; waiting here"
                     )
                 }
-                hasTold = true
+                hasPrinted = true
             }
             try await deadline.pause(.milliseconds(500), while: "its chain is busy")
         }
     }
 
-    /// Sends the request `question` for each selected job, and reports each result using `words`.
+    /// Sends the request `question` for each selected job, and reports each result using
+    /// `describe`.
     private static func changeEach(
         by question: (String) -> EndpointRequest<JobView>,
         _ session: Session,
-        words: (JobView.Status) -> String
+        describe: (JobView.Status) -> String
     ) async throws(Failure) -> [JobView] {
         let names = try await noun.chosenNames(session)
         var report = ChangeReport(of: names.count, session)
@@ -205,8 +206,8 @@ enum Pausing {
         var jobs: [JobView] = []
         for name in names {
             let change = try await session.api.change(question(name))
-            report.add(noun.title(name), words(change.answer.status), change)
-            jobs.append(change.answer.content)
+            report.add(noun.title(name), describe(change.response.status), change)
+            jobs.append(change.response.content)
         }
         return jobs
     }

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// Commands that start runs.
-enum Running {
+enum StartCommands {
     static let follow = Option.flag("follow", short: "f", "Show its output until it ends")
     static let wait = Option.flag(
         "wait",
@@ -27,20 +27,20 @@ enum Running {
         /// The job's name, or `nil` to take it from the response.
         let job: String?
         /// The message printed once the request is accepted.
-        let words: String
+        let message: String
     }
 
-    private enum Beginning {
+    private enum ClaimResult {
         case run(RunID)
         /// The job has no shards this time, so it succeeded without a run.
-        case over(StartOutcome)
+        case finished(StartOutcome)
     }
 
     /// The polling interval while waiting for a run.
-    private static let pace = Duration.milliseconds(250)
-    private static let lostLooks = 120
+    private static let pollInterval = Duration.milliseconds(250)
+    private static let lostPollLimit = 120
     /// While polling for a run, every Nth poll also checks that its start is still pending.
-    private static let looksPerCheck = 8
+    private static let pollsPerCheck = 8
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -53,15 +53,15 @@ enum Running {
             Order(
                 question: Endpoints.startJob(name, body: body),
                 job: name,
-                words: "job/\(name) will run"
+                message: "job/\(name) will run"
             )
         }
-        return try await carryOut(orders, session)
+        return try await submit(orders, session)
     }
 
     static func retry(_ session: Session) async throws(Failure) -> ExitCode {
         var seen: Set<String> = []
-        let ids = session.invocation.words(RotaTable.runID).filter { seen.insert($0).inserted }
+        let ids = session.invocation.values(RotaTable.runID).filter { seen.insert($0).inserted }
         try checkOptions(for: ids.count, session)
         // Check that all the runs exist before retrying any.
         for id in ids where ids.count > 1 {
@@ -78,22 +78,22 @@ enum Running {
             Order(
                 question: Endpoints.retryRun(RunID(id), query: query),
                 job: nil,
-                words: "run \(id) will be run again"
+                message: "run \(id) will be run again"
             )
         }
-        return try await carryOut(orders, session)
+        return try await submit(orders, session)
     }
 
     /// Rejects `--follow` and `--graph` if there is more than one start.
     private static func checkOptions(for count: Int, _ session: Session) throws(Failure) {
-        guard count > 1, let odd = [follow, graph].first(where: session.invocation.has) else {
+        guard count > 1, let option = [follow, graph].first(where: session.invocation.has) else {
             return
         }
-        throw .usage("--\(odd.name) goes with one at a time; --wait takes several")
+        throw .usage("--\(option.name) goes with one at a time; --wait takes several")
     }
 
     /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
-    private static func carryOut(
+    private static func submit(
         _ orders: [Order],
         _ session: Session
     ) async throws(Failure) -> ExitCode {
@@ -105,31 +105,31 @@ enum Running {
             let key = session.world.clock.uniqueKey()
             let start: Encoded<StartView>
             do throws(Failure) {
-                start = try await session.api.change(order.question, key: key).answer
+                start = try await session.api.change(order.question, key: key).response
             } catch {
                 // Report the starts already accepted, so that the user does not repeat them.
-                for (taken, order) in zip(starts, orders) {
+                for (accepted, order) in zip(starts, orders) {
                     report.add(
-                        order.words,
+                        order.message,
                         revision: nil,
-                        object: taken.start.value,
-                        as: "job/\(taken.job)"
+                        object: accepted.start.value,
+                        as: "job/\(accepted.job)"
                     )
                 }
                 throw error
             }
             let job = order.job ?? start.job
             for warning in start.warnings { session.warn("job/\(job): \(warning.text)".plain) }
-            if order.job == nil, let instant = start.content.scheduledTime,
+            if order.job == nil, let time = start.content.scheduledTime,
                 session.settings.format.isForPeople
             {
-                session.note("Retrying the run due \(session.times.withWeekday(instant))")
+                session.printNote("Retrying the run due \(session.times.withWeekday(time))")
             }
             if isWaiting {
                 starts.append((start.content, job))
             } else {
                 let title = start.run.map { "run/\($0)" } ?? "job/\(job)"
-                report.add(order.words, revision: nil, object: start.value, as: title)
+                report.add(order.message, revision: nil, object: start.value, as: title)
             }
         }
         guard isWaiting else { return .done }
@@ -137,8 +137,8 @@ enum Running {
         var code = ExitCode.done
         for (start, job) in starts {
             do throws(Failure) {
-                let end = try await end(of: start, job: job, deadline, session)
-                end.tell(about: job, to: &report, session)
+                let end = try await waitForOutcome(of: start, job: job, deadline, session)
+                end.emit(about: job, to: &report, session)
                 if !end.wentWell { code = .runFailed }
             } catch  where error.code == .runFailed && starts.count > 1 {
                 session.warn(error.what)
@@ -149,7 +149,7 @@ enum Running {
     }
 
     /// Waits for the final outcome of a start, including retries.
-    private static func end(
+    private static func waitForOutcome(
         of start: StartView,
         job name: String,
         _ deadline: Deadline,
@@ -157,34 +157,34 @@ enum Running {
     ) async throws(Failure) -> StartOutcome {
         let given = session.invocation
         var id: RunID
-        switch try await beginning(of: start, job: name, deadline, session) {
+        switch try await waitForClaim(of: start, job: name, deadline, session) {
         case .run(let run): id = run
-        case .over(let end): return end
+        case .finished(let end): return end
         }
         while true {
-            session.note("run \(id) started")
+            session.printNote("run \(id) started")
             if given.has(follow) {
                 let follower = LogFollower(run: id.text, session: session, deadline: deadline)
                 // In machine-readable formats, stdout carries the run, so the log goes to stderr.
-                let place: LogForm = session.settings.format.isForPeople ? .output : .errors
-                let writer = LogWriter(session, holding: nil, place)
+                let form: LogForm = session.settings.format.isForPeople ? .output : .errors
+                let writer = LogWriter(session, tailLimit: nil, form)
                 try await follower.follow(writer, .reached)
             }
-            let run = try await end(of: id, deadline, session)
-            let isPart = run.origin.cause?.isPart == true
-            if given.has(follow), isPart {
-                session.note("that was one part; the others: rota run list --job \(name) --parts")
+            let run = try await waitForEnd(of: id, deadline, session)
+            let isShard = run.origin.cause?.isPart == true
+            if given.has(follow), isShard {
+                session.printNote("that was one part; the others: rota run list --job \(name) --parts")
             }
             let isOfChain = given.has(graph) || given.has(Repairs.again)
-            if isOfChain || isPart {
-                return try await Chains.end(
+            if isOfChain || isShard {
+                return try await Chains.waitForOutcome(
                     of: id,
                     only: isOfChain ? nil : name,
                     deadline,
                     session
                 )
             }
-            guard let next = try await attempt(after: run.content, deadline, session) else {
+            guard let next = try await nextAttempt(after: run.content, deadline, session) else {
                 return .run(run)
             }
             id = next
@@ -194,78 +194,78 @@ enum Running {
     /// Waits until a node claims the start, and returns its run.
     ///
     /// - Throws: If the start failed without a run.
-    private static func beginning(
+    private static func waitForClaim(
         of start: StartView,
         job: String,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> Beginning {
+    ) async throws(Failure) -> ClaimResult {
         if let id = start.run { return .run(id) }
-        guard let instant = start.scheduledTime else {
+        guard let time = start.scheduledTime else {
             throw Failure(.failed, "The master did not say which run it will be")
         }
-        let search = AttemptSearch(job: job, instant: instant, attempt: start.attempt)
-        var asking = RetryingPoller(session, deadline)
-        var looks = 0
-        var told = ""
+        let search = AttemptSearch(job: job, scheduledTime: time, attempt: start.attempt)
+        var poller = RetryingPoller(session, deadline)
+        var polls = 0
+        var lastReason = ""
         while true {
-            looks += 1
-            var finding = AttemptSearch.Finding.unknown
+            polls += 1
+            var result = AttemptSearch.SearchResult.unknown
             do throws(Failure) {
-                finding =
-                    looks % looksPerCheck == 0
-                    ? try await search.everywhere(&asking) : try await search.amongRuns(&asking)
+                result =
+                    polls % pollsPerCheck == 0
+                    ? try await search.searchRunsAndStarts(&poller) : try await search.searchRuns(&poller)
             } catch {
                 guard error.code == .notFound else { throw error }
                 // This throws if the job is deleted; if not, the master is too old to list starts.
-                _ = try await asking.get(Endpoints.job(job))
+                _ = try await poller.get(Endpoints.job(job))
             }
-            switch finding {
+            switch result {
             case .run(let id): return .run(id)
-            case .nothing:
-                let query = GraphQuery(at: instant)
-                let graph = try await asking.get(Endpoints.graph(job, query: query))?.content
-                if let graph, let end = try Chains.endWithoutRun(of: job, in: graph) {
-                    return .over(end)
+            case .notFound:
+                let query = GraphQuery(at: time)
+                let graph = try await poller.get(Endpoints.graph(job, query: query))?.content
+                if let graph, let end = try Chains.outcomeWithoutRun(of: job, in: graph) {
+                    return .finished(end)
                 }
-            case .start(let start) where start.waits != told:
-                told = start.waits
-                session.note("it waits \(start.waits.plain)")
+            case .start(let start) where start.waits != lastReason:
+                lastReason = start.waits
+                session.printNote("it waits \(start.waits.plain)")
             case .start, .unknown: break
             }
-            if looks == 1 { session.note("waiting for it to start") }
-            try await asking.pause(pace, while: "no node has started it: rota why \(job)")
+            if polls == 1 { session.printNote("waiting for it to start") }
+            try await poller.pause(pollInterval, while: "no node has started it: rota why \(job)")
         }
     }
 
     /// Waits for the next attempt after `run` and returns its id; `nil` if there will be none.
-    private static func attempt(
+    private static func nextAttempt(
         after run: RunView,
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> RunID? {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
-        let search = AttemptSearch(job: run.job, instant: run.scheduledTime, attempt: number + 1)
-        var asking = RetryingPoller(session, deadline)
-        var hasTold = false
+        let search = AttemptSearch(job: run.job, scheduledTime: run.scheduledTime, attempt: number + 1)
+        var poller = RetryingPoller(session, deadline)
+        var hasPrinted = false
         while true {
-            let finding: AttemptSearch.Finding
-            do throws(Failure) { finding = try await search.everywhere(&asking) } catch {
+            let result: AttemptSearch.SearchResult
+            do throws(Failure) { result = try await search.searchRunsAndStarts(&poller) } catch {
                 // The job was deleted, or the master is too old to list starts.
                 guard error.code == .notFound else { throw error }
                 return nil
             }
-            switch finding {
+            switch result {
             case .run(let id): return id
-            case .nothing: return nil
-            case .start(let start) where !hasTold:
-                let end = "\(run.state.text), \(run.exitWords)"
-                session.note("attempt \(number) \(end); waiting \(start.waits)".plain)
-                hasTold = true
+            case .notFound: return nil
+            case .start(let start) where !hasPrinted:
+                let end = "\(run.state.text), \(run.exitText)"
+                session.printNote("attempt \(number) \(end); waiting \(start.waits)".plain)
+                hasPrinted = true
             case .start, .unknown: break
             }
-            try await asking.pause(pace, while: "attempt \(number + 1) has not begun")
+            try await poller.pause(pollInterval, while: "attempt \(number + 1) has not begun")
         }
     }
 
@@ -273,20 +273,20 @@ enum Running {
     ///
     /// For a lost run, it also waits for the verdict that decides whether the run is retried, but
     /// for at most half a minute, since no node may be left to give one.
-    static func end(
+    static func waitForEnd(
         of id: RunID,
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> Encoded<RunView> {
-        var asking = RetryingPoller(session, deadline)
-        var looks = 0
+        var poller = RetryingPoller(session, deadline)
+        var polls = 0
         while true {
-            if let run = try await asking.get(Endpoints.run(id)), run.state != .open {
+            if let run = try await poller.get(Endpoints.run(id)), run.state != .open {
                 let hasVerdict = run.state != .lost || run.finished != nil
-                if hasVerdict || looks >= lostLooks { return run }
-                looks += 1
+                if hasVerdict || polls >= lostPollLimit { return run }
+                polls += 1
             }
-            try await asking.pause(pace, while: "run \(id) is still under way")
+            try await poller.pause(pollInterval, while: "run \(id) is still under way")
         }
     }
 }

@@ -7,21 +7,21 @@ internal import Messages
 internal import Vocabulary
 
 /// Commands about single messages.
-enum Sending {
+enum MessageCommands {
     static let channel = Argument("CHANNEL", "By which way", from: Noun.object(.channel).source)
-    static let words = Argument("TEXT", "What to say")
+    static let messageText = Argument("TEXT", "What to say")
     static let title = Option.text("title", "TEXT", "Its first line")
     static let key = Option.text("key", "TEXT", "Send it only once for this key")
     static let wait = Option.flag("wait", "Wait until it is sent; exit 1 if it is not")
     static let search = Option.text("search", "TEXT", "Only those with this text")
-    static let ofChannel = Option.text(
+    static let channelFilter = Option.text(
         "channel",
         "NAME",
         "Only this channel's",
         from: Noun.object(.channel).source
     )
-    static let ofJob = Option.text("job", "JOB", "Only this job's", from: Noun.job.source)
-    static let inState = Option.text(
+    static let jobFilter = Option.text("job", "JOB", "Only this job's", from: Noun.job.source)
+    static let stateFilter = Option.text(
         "state",
         "STATE",
         "Only those in this state",
@@ -33,25 +33,25 @@ enum Sending {
     static func send(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let body = MessageRequest(
-            channel: given.word(channel),
+            channel: given.value(channel),
             to: given.texts(RotaTable.recipients),
             title: given.text(title) ?? "",
-            text: given.word(words)
+            text: given.value(messageText)
         )
         let sending = try await session.api.change(
             Endpoints.sendMessage(body: body),
             key: given.text(key) ?? session.world.clock.uniqueKey()
         )
-        return try await attend(sending.answer.items, isWaiting: given.has(wait), session)
+        return try await report(sending.response.items, isWaiting: given.has(wait), session)
     }
 
     static func resend(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let sending = try await session.api.change(
-            Endpoints.resendMessage(given.word(id)),
+            Endpoints.resendMessage(given.value(id)),
             key: session.world.clock.uniqueKey()
         )
-        return try await attend(sending.answer.items, isWaiting: given.has(wait), session)
+        return try await report(sending.response.items, isWaiting: given.has(wait), session)
     }
 
     static func test(_ session: Session) async throws(Failure) -> ExitCode {
@@ -60,18 +60,18 @@ enum Sending {
             $0.recipients = session.invocation.texts(RotaTable.recipients)
         }
         let sending = try await session.api.change(Endpoints.testChannel(name, body: body))
-        return try await attend(sending.answer.items, isWaiting: true, session)
+        return try await report(sending.response.items, isWaiting: true, session)
     }
 
-    private static func attend(
+    private static func report(
         _ sent: [Encoded<MessageView>],
         isWaiting: Bool,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        var asking = RetryingPoller(
+        var poller = RetryingPoller(
             session,
             Deadline(
-                session.invocation.duration(RotaTable.patience) ?? .seconds(90),
+                session.invocation.duration(RotaTable.timeout) ?? .seconds(90),
                 session.world.clock
             )
         )
@@ -79,11 +79,11 @@ enum Sending {
         for index in messages.indices where isWaiting {
             let id = messages[index].id
             while !messages[index].isFinal {
-                try await asking.pause(
+                try await poller.pause(
                     .milliseconds(200),
                     while: "it is still to be sent: rota message show \(id)"
                 )
-                messages[index] = try await asking.get(Endpoints.message(id)) ?? messages[index]
+                messages[index] = try await poller.get(Endpoints.message(id)) ?? messages[index]
             }
         }
         session.print(
@@ -96,9 +96,9 @@ enum Sending {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         var query = MessagesQuery()
-        query.channel = given.text(ofChannel)
-        query.job = given.text(ofJob)
-        query.state = given.text(inState).map(OpenEnum.init(text:))
+        query.channel = given.text(channelFilter)
+        query.job = given.text(jobFilter)
+        query.state = given.text(stateFilter).map(OpenEnum.init(text:))
         query.searchText = given.text(search) ?? ""
         let since = try session.time(start) ?? .epoch
         let table = { TextTable(columns(session.times), of: $0) }
@@ -116,7 +116,7 @@ enum Sending {
         session.print(
             messages,
             as: { "message/\($0.id)" },
-            orSay: "There are no such messages.",
+            ifEmpty: "There are no such messages.",
             table: table
         )
         return .done
@@ -124,7 +124,7 @@ enum Sending {
 
     private static func columns(_ times: TimeText) -> [ListColumn<MessageView>] {
         [
-            ListColumn(.fixed("WHEN")) { times.near($0.created) },
+            ListColumn(.fixed("WHEN")) { times.relative($0.created) },
             ListColumn(.fixed("MESSAGE")) { $0.id },
             ListColumn(.fixed("STATE").of(Message.State.words)) { $0.state.cell },
             ListColumn(.fixed("CHANNEL")) { $0.channel }, ListColumn(.fixed("TO")) { $0.recipient },
@@ -133,7 +133,7 @@ enum Sending {
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let id = session.invocation.word(Self.id)
+        let id = session.invocation.value(Self.id)
         let message = try await session.api.get(Endpoints.message(id))
         session.print(
             session.settings.format.text(of: message.value, as: ["message/\(id)"])
@@ -143,28 +143,28 @@ enum Sending {
     }
 
     private static func text(of message: MessageView, _ session: Session) -> String {
-        let way = [message.channel, message.recipient, message.source].filter { !$0.isEmpty }
-        let heading = ["message/\(message.id) is \(message.state.text)"] + way
-        var text = heading.joined(separator: " · ").lines(behind: "")
-        text += message.document.title.lines(behind: "  ")
-        text += message.document.text.lines(behind: "  ")
+        let route = [message.channel, message.recipient, message.source].filter { !$0.isEmpty }
+        let heading = ["message/\(message.id) is \(message.state.text)"] + route
+        var text = heading.joined(separator: " · ").lines(prefixedBy: "")
+        text += message.document.title.lines(prefixedBy: "  ")
+        text += message.document.text.lines(prefixedBy: "  ")
         for attempt in message.attempts {
             let time = session.times.inFull(attempt.began)
-            text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(behind: "")
-            text += attempt.request.lines(behind: "> ") + attempt.response.lines(behind: "< ")
+            text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(prefixedBy: "")
+            text += attempt.request.lines(prefixedBy: "> ") + attempt.response.lines(prefixedBy: "< ")
         }
-        if message.attempts.isEmpty { text += message.response.lines(behind: "") }
-        return text + (message.receipt?.status.lines(behind: "receipt: ") ?? "")
+        if message.attempts.isEmpty { text += message.response.lines(prefixedBy: "") }
+        return text + (message.receipt?.status.lines(prefixedBy: "receipt: ") ?? "")
     }
 }
 
 extension String {
-    /// Returns the string with each line prefixed by `mark` and sanitized for a terminal.
-    func lines(behind mark: String) -> String {
+    /// Returns the string with each line prefixed by `prefix` and sanitized for a terminal.
+    func lines(prefixedBy prefix: String) -> String {
         isEmpty
             ? ""
             : split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map {
-                mark + String($0).plain + "\n"
+                prefix + String($0).plain + "\n"
             }.joined()
     }
 }

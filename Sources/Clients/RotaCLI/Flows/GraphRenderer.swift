@@ -4,7 +4,7 @@ internal import API
 internal import Vocabulary
 
 /// Draws a ``GraphView``.
-struct GraphPicture {
+struct GraphRenderer {
     struct Job {
         let name: String
         let after: [(name: String, end: String)]
@@ -15,15 +15,15 @@ struct GraphPicture {
     }
 
     /// The default outcome that a dependent job waits for, which is not labelled in the graph.
-    private static let usualEnd = WantedEnd.succeeded.word
+    private static let defaultOutcome = WantedEnd.succeeded.word
 
     let jobs: [Job]
-    private let instant: String
+    private let scheduledTime: String
 
     init(_ graph: GraphView) {
         // Valid names contain no markup characters, but do not rely on the server for that.
         func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
-        instant = graph.scheduledTime?.description ?? ""
+        scheduledTime = graph.scheduledTime?.description ?? ""
         jobs = graph.items.map { item in
             let run = item.run ?? nil
             let approval = run?.approval
@@ -55,20 +55,20 @@ struct GraphPicture {
                 (cells + job.notes).joined(separator: "  ").reversed().drop { $0 == " " }.reversed()
             )
         }
-        return ([instant].filter { !$0.isEmpty } + lines).joined(separator: "\n") + "\n"
+        return ([scheduledTime].filter { !$0.isEmpty } + lines).joined(separator: "\n") + "\n"
     }
 
     private func branches(under name: String?, indent: String) -> [(title: String, job: Job)] {
         let children = jobs.filter { parent(of: $0) == name }
         return children.flatMap { job in
-            let (twig, stem) =
+            let (connector, childIndent) =
                 name == nil
                 ? ("", "") : job.name == children.last?.name ? ("└ ", "  ") : ("├ ", "│ ")
-            let terms = job.after.map { $1 == Self.usualEnd ? $0 : "\($0) \($1)" }
+            let terms = job.after.map { $1 == Self.defaultOutcome ? $0 : "\($0) \($1)" }
             let note =
                 terms.isEmpty || terms == [name] ? "" : " (after \(terms.joined(separator: ", ")))"
-            return [(indent + twig + job.name + note, job)]
-                + branches(under: job.name, indent: indent + stem)
+            return [(indent + connector + job.name + note, job)]
+                + branches(under: job.name, indent: indent + childIndent)
         }
     }
 
@@ -81,9 +81,9 @@ struct GraphPicture {
     var dot: String {
         let lines = jobs.flatMap { job in
             ["\"\(job.name)\" [fillcolor=\"\(job.colour)\"]"]
-                + job.after.map { name, end in
+                + job.after.map { name, outcome in
                     "\"\(name)\" -> \"\(job.name)\""
-                        + (end == Self.usualEnd ? "" : " [label=\"\(end)\" style=dashed]")
+                        + (outcome == Self.defaultOutcome ? "" : " [label=\"\(outcome)\" style=dashed]")
                 }
         }
         let all = ["rankdir=LR", "node [shape=box style=\"rounded,filled\"]"] + lines
@@ -96,15 +96,15 @@ struct GraphPicture {
         var (edges, boxes) = ("", "")
         for job in jobs {
             let (x, y) = corner(job)
-            for (name, end) in job.after {
+            for (name, outcome) in job.after {
                 guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
                     continue
                 }
-                let (start, dashes) = (from.x + width, end == Self.usualEnd ? "none" : "4")
+                let (start, dashes) = (from.x + width, outcome == Self.defaultOutcome ? "none" : "4")
                 edges += """
                     <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
                     \(x - 35) \(y + 22) \(x) \(y + 22)" \
-                    stroke-dasharray="\(dashes)"><title>\(end)</title></path>\n
+                    stroke-dasharray="\(dashes)"><title>\(outcome)</title></path>\n
                     """
             }
             boxes += """
@@ -125,7 +125,7 @@ struct GraphPicture {
     }
 }
 
-extension GraphPicture.Job {
+extension GraphRenderer.Job {
     fileprivate var colour: String {
         guard let ended = RunState(rawValue: state) else {
             return [RunState.runningWord, RunView.approvalWord].contains(state)

@@ -6,27 +6,27 @@ internal import Manifests
 internal import Vocabulary
 
 /// The requests of an import.
-enum CrontabSending {
+enum CrontabRequests {
     /// The limits for one request; masters accept 10,000 manifests and a few MiB.
     private static let batchCount = 1_000
     private static let batchBytes = 2 << 20
 
     /// Validates all jobs in a dry run, marks the rejected ones in `plan`, and returns the names of
     /// existing jobs that would change.
-    static func tryOut(
+    static func dryRun(
         _ plan: inout CrontabPlan,
         _ session: Session
     ) async throws(Failure) -> [String] {
-        let trial = ApplyQuery { $0.dryRun.isDryRun = true }
+        let query = ApplyQuery { $0.dryRun.isDryRun = true }
         while !plan.jobs.isEmpty {
             var changed: [String] = []
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
-                    let answer = try await session.api.change(batch.question(trial)).answer
-                    changed += answer.results.filter { $0.action == .update }.map(\.name)
+                    let response = try await session.api.change(batch.question(query)).response
+                    changed += response.results.filter { $0.action == .update }.map(\.name)
                 } catch {
-                    let found = faults(of: error, in: batch)
+                    let found = errors(of: error, in: batch)
                     // Errors such as failed authentication do not belong to any line.
                     guard !found.isEmpty else { throw error }
                     reasons.merge(found) { first, _ in first }
@@ -39,15 +39,15 @@ enum CrontabSending {
     }
 
     /// Returns the first validation error of each manifest, keyed by its index in the plan.
-    private static func faults(of failure: Failure, in batch: Batch) -> [Int: String] {
+    private static func errors(of failure: Failure, in batch: Batch) -> [Int: String] {
         var found: [Int: String] = [:]
-        for fault in failure.faults {
-            let steps = fault.place.split(separator: "/", maxSplits: 2)
+        for fieldError in failure.errors {
+            let steps = fieldError.path.split(separator: "/", maxSplits: 2)
             guard steps.count >= 2, steps[0] == "items", let index = Int(steps[1]),
                 batch.items.indices.contains(index)
             else { continue }
             let member = steps.count > 2 ? "\(steps[2]): " : ""
-            found[batch.start + index] = found[batch.start + index] ?? member + fault.detail
+            found[batch.start + index] = found[batch.start + index] ?? member + fieldError.detail
         }
         return found
     }
@@ -60,26 +60,26 @@ enum CrontabSending {
         var last: Changed<AppliedView>?
         for batch in batches(of: plan.manifests) {
             let change = try await session.api.change(batch.question(ApplyQuery()))
-            all.results += change.answer.results
+            all.results += change.response.results
             last = change
         }
         let changed = all.changed
         let done =
             "\(changed.count.counted("job")) imported, \(all.count(of: .unchanged)) "
-            + "unchanged, \(plan.refusedInWords)"
+            + "unchanged, \(plan.refusedSummary)"
         session.report(
             done,
             revision: last?.revision,
-            object: last?.answer.value ?? .null,
+            object: last?.response.value ?? .null,
             as: changed
         )
-        all.noteWarnings(session)
-        session.notePreviews(in: all)
+        all.printWarnings(session)
+        session.printPreviews(in: all)
         guard !changed.isEmpty else { return }
-        session.note(
+        session.printNote(
             "  cron still runs these lines. Remove them from the crontab, or they run twice."
         )
-        session.note("  Take them back: \(plan.undoing)")
+        session.printNote("  Take them back: \(plan.undoCommand)")
     }
 
     static func delete(
@@ -89,7 +89,7 @@ enum CrontabSending {
         for job in gone {
             let question = Endpoints.deleteJob(job.name)
             let revision = try await session.api.change(question, ifVersion: job.version).revision
-            session.note("job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? ""))
+            session.printNote("job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? ""))
         }
     }
 

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// A schedule query such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
-struct BatchQuestion {
+struct ScheduleBatchQuery {
     /// The reason a line is invalid.
     struct ValidationError: Error {
         let sentence: String
@@ -32,7 +32,7 @@ struct BatchQuestion {
     let anchor: String?
     let rules: ScheduleRules
     /// The ignored fields, which are unknown and do not resemble a known field.
-    let passedOver: [String]
+    let ignoredFields: [String]
 
     /// Parses a line, which may begin with a byte order mark if `isFirst`.
     init(_ line: ArraySlice<UInt8>, isFirst: Bool) throws(ValidationError) {
@@ -49,10 +49,10 @@ struct BatchQuestion {
         guard let members = Wire.value(Array(line))?.object else {
             throw ValidationError("the line is no JSON object")
         }
-        passedOver = try Self.unknown(in: members)
+        ignoredFields = try Self.unknown(in: members)
         func text(_ name: String) throws(ValidationError) -> String? {
             guard let value = members[name], value != .null else { return nil }
-            guard let text = value.string else { throw Self.wrongKind(name) }
+            guard let text = value.string else { throw Self.wrongType(name) }
             return text
         }
         guard let expr = try text("expr") else { throw ValidationError("expr is missing") }
@@ -82,7 +82,7 @@ struct BatchQuestion {
         return unknown
     }
 
-    private static func wrongKind(_ name: String) -> ValidationError {
+    private static func wrongType(_ name: String) -> ValidationError {
         ValidationError("\(name) is of the wrong kind: n is a number, all else is text")
     }
 
@@ -91,9 +91,9 @@ struct BatchQuestion {
         case nil, .null?: return nil
         case .integer(let number)?: return Int(number)
         case .number(let number)?:
-            guard let whole = Int(exactly: number) else { throw wrongKind("n") }
+            guard let whole = Int(exactly: number) else { throw wrongType("n") }
             return whole
-        case _?: throw wrongKind("n")
+        case _?: throw wrongType("n")
         }
     }
 
@@ -109,7 +109,7 @@ struct BatchQuestion {
             rules.jitter = jitter
         }
         guard let dst, dst != .null else { return rules }
-        guard let members = dst.object else { throw wrongKind("dst") }
+        guard let members = dst.object else { throw wrongType("dst") }
         if let word = members["gap"], word != .null {
             rules.clockChanges.gap = word.string.flatMap(ClockChangePolicy.Gap.init(rawValue:))
             guard rules.clockChanges.gap != nil else {

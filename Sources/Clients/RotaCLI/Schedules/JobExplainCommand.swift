@@ -8,7 +8,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The command `job explain`.
-enum ScheduleExplaining {
+enum JobExplainCommand {
     /// The explanation of one schedule.
     private struct Explanation {
         var schedule: ScheduleView
@@ -53,14 +53,14 @@ enum ScheduleExplaining {
         do throws(Failure) {
             return try await session.objectIfAny(.job, word) == nil
         } catch {
-            session.note("Jobs cannot be looked up now, so \(word.quoted) is read as a schedule.")
+            session.printNote("Jobs cannot be looked up now, so \(word.quoted) is read as a schedule.")
             return true
         }
     }
 
     /// Explains an expression without contacting a master.
     private static func local(_ text: String, _ session: Session) throws(Failure) -> Explanation {
-        let schedule = try ScheduleQuestions.schedule(text, session)
+        let schedule = try JobNextCommand.schedule(text, session)
         let now = session.world.clock.now
         var view = ScheduleView(schedule, at: now)
         view.items = Array(schedule.fires(after: now).prefix(count))
@@ -72,8 +72,8 @@ enum ScheduleExplaining {
 
     private static func job(_ name: String, _ session: Session) async throws(Failure) -> Explanation
     {
-        if let odd = ScheduleQuestions.ruleOptions.first(where: session.invocation.has) {
-            throw .usage("--\(odd.name) goes with an expression. A job has its own")
+        if let option = JobNextCommand.ruleOptions.first(where: session.invocation.has) {
+            throw .usage("--\(option.name) goes with an expression. A job has its own")
         }
         let job = try await session.job(name)
         let spec = job.spec.read()
@@ -91,7 +91,7 @@ enum ScheduleExplaining {
         let rules = job.spec.value.object?.filter { ScheduleRules.table.known.contains($0.key) }
         let request = Encoded<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
         let preview = Endpoints.previewSchedule(Nothing(), passingOn: request)
-        return Explanation(try await session.api.change(preview).answer, of: job.spec)
+        return Explanation(try await session.api.change(preview).response, of: job.spec)
     }
 
     private static func print(_ explanation: Explanation, of title: String, _ session: Session) {

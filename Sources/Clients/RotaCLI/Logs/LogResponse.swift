@@ -5,27 +5,27 @@ internal import Platform
 internal import Vocabulary
 
 /// A log page with one JSON object per line; a `segment` object is followed by raw output bytes.
-struct LogAnswer: Sendable {
-    private(set) var parts: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
+struct LogResponse: Sendable {
+    private(set) var entries: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
     /// The page's trailer, or `nil` if the response was truncated.
-    private(set) var foot: LogTrailer?
+    private(set) var trailer: LogTrailer?
     private let size: Int
 
     /// Whether more than half of the response is raw task output rather than metadata.
-    var isDense: Bool { 2 * parts.reduce(0) { $0 + $1.bytes.count } > size }
+    var isDense: Bool { 2 * entries.reduce(0) { $0 + $1.bytes.count } > size }
 
     init(_ body: [UInt8]) {
         size = body.count
-        var place = 0
-        while place < body.count {
-            let end = body.firstIndex(of: 0x0A, in: place..<body.count) ?? body.count
-            let entry = Wire.value(Array(body[place..<end])).flatMap(LogEntry.init)
+        var position = 0
+        while position < body.count {
+            let end = body.firstIndex(of: 0x0A, in: position..<body.count) ?? body.count
+            let entry = Wire.value(Array(body[position..<end])).flatMap(LogEntry.init)
             let start = min(end + 1, body.count)
             let size = if case .segment(let size) = entry { size } else { 0 }
             guard (0...body.count - start).contains(size) else { return }
-            if let entry { parts.append((entry, body[start..<start + size])) }
-            if case .end(let closing) = entry { foot = LogTrailer(closing) }
-            place = start + size
+            if let entry { entries.append((entry, body[start..<start + size])) }
+            if case .end(let closing) = entry { trailer = LogTrailer(closing) }
+            position = start + size
         }
     }
 }

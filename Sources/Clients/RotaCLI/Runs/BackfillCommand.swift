@@ -5,7 +5,7 @@ internal import CommandTable
 internal import Vocabulary
 
 /// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
-enum Backfilling {
+enum BackfillCommand {
     static let start = TimeOption("from", looking: .back, "The first instant, or a day")
     static let end = TimeOption(
         "to",
@@ -15,7 +15,7 @@ enum Backfilling {
     static let parallel = Option.flag("parallel", "Let several instants be in its chain at once")
 
     /// The number of scheduled times per request, limited so that progress can be reported.
-    private static let part = 500
+    private static let batchSize = 500
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -32,25 +32,25 @@ enum Backfilling {
         options.isParallel = given.has(parallel)
         options.isDryRun = true
         let plan = try await send(options, for: name, session)
-        session.noteWarnings(plan.warnings.map(\.text), about: "job/\(name)")
+        session.printWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         // Mark these options as read, so they are not reported as unused when nothing is due.
-        if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(Running.timeout) }
+        if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(StartCommands.timeout) }
         if given.flag("plan") || plan.starts == 0 {
             let text = session.settings.format.text(of: plan.value, as: ["job/\(name)"])
             session.print(text ?? table(plan.content, session))
             return .done
         }
-        if !given.has(RotaTable.confirmed) { session.note(table(plan.content, session).trimmed) }
+        if !given.has(RotaTable.confirmed) { session.printNote(table(plan.content, session).trimmed) }
         try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
         options.isDryRun = false
-        return try await write(options, instants: plan.items.count, for: name, session)
+        return try await submit(options, timeCount: plan.items.count, for: name, session)
     }
 
     /// Submits `all` scheduled times in batches; if one fails, the earlier ones stay, and rerunning
     /// the command continues from there.
-    private static func write(
+    private static func submit(
         _ options: BackfillRequest,
-        instants all: Int,
+        timeCount all: Int,
         for name: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
@@ -58,13 +58,13 @@ enum Backfilling {
         var sum: Encoded<BackfillView>?
         while true {
             let done = sum?.items.count ?? 0
-            options.limit = min(part, all - done)
+            options.limit = min(batchSize, all - done)
             var total: Encoded<BackfillView>
             do throws(Failure) {
                 total = try await send(options, for: name, session)
             } catch {
                 if let sum {
-                    session.note("\(sum.starts.counted("run")) had been asked for")
+                    session.printNote("\(sum.starts.counted("run")) had been asked for")
                     if let text = session.settings.format.text(of: sum.value, as: ["job/\(name)"]) {
                         session.print(text)
                     }
@@ -76,21 +76,21 @@ enum Backfilling {
             total = total.changed { $0.id = options.continued }
             sum = total
             let count = total.items.count
-            if all > part { session.note("\(count) of \(all) instants") }
+            if all > batchSize { session.printNote("\(count) of \(all) instants") }
             // Stop on a response with no scheduled times, to avoid an endless loop.
             if let next = total.next, count < all, count > done {
                 options.from = next
                 continue
             }
             let paused = total.pause == nil ? "" : " once it is resumed"
-            let words = "job/\(name) will run for \(total.starts.counted("instant"))\(paused)"
+            let message = "job/\(name) will run for \(total.starts.counted("instant"))\(paused)"
             if let id = total.id, session.invocation.has(Backfills.wait) {
-                session.note("\(words): backfill/\(id)".plain)
+                session.printNote("\(message): backfill/\(id)".plain)
                 return try await Backfills.follow(id, session)
             }
-            session.report(words, revision: nil, object: total.value, as: ["job/\(name)"])
+            session.report(message, revision: nil, object: total.value, as: ["job/\(name)"])
             if let id = total.id, session.settings.format.isForPeople {
-                session.note("To follow it: rota backfill show \(id.plain) --wait")
+                session.printNote("To follow it: rota backfill show \(id.plain) --wait")
             }
             return .done
         }
@@ -104,7 +104,7 @@ enum Backfilling {
         try await session.api.change(
             Endpoints.backfillJob(name, body: options),
             key: session.world.clock.uniqueKey()
-        ).answer
+        ).response
     }
 
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
@@ -112,11 +112,11 @@ enum Backfilling {
         guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime else {
             return "job/\(plan.job.plain): nothing was due then\n"
         }
-        let reach = "\(session.times.iso(first)) … \(session.times.iso(last))"
-        var text = "job/\(plan.job.plain)  \(plan.items.count) due in \(reach)\n"
+        let range = "\(session.times.iso(first)) … \(session.times.iso(last))"
+        var text = "job/\(plan.job.plain)  \(plan.items.count) due in \(range)\n"
         for outcome in BackfillView.Outcome.allCases {
             let count = plan.counts[outcome.word] ?? 0
-            if count > 0 { text += "  \(count)".filled(to: 8) + "\(outcome.meaning)\n" }
+            if count > 0 { text += "  \(count)".rightPadded(to: 8) + "\(outcome.meaning)\n" }
         }
         if let next = plan.next {
             text += "  --limit ends it there; the next is \(session.times.iso(next))\n"
