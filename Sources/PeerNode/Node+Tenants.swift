@@ -25,7 +25,7 @@ struct HostCapabilities: Equatable, Sendable {
 /// The host's rule as it was last read.
 final class TenantWatch: Sendable {
     private let host: RunnerHost
-    private let memory = RuleMemory()
+    private let memory = HostRuleCache()
     /// The Kubernetes clusters that do not answer this node.
     let unreachableClusters = Mutex<Set<String>>([])
     private let known = Mutex(HostCapabilities())
@@ -41,7 +41,7 @@ final class TenantWatch: Sendable {
     /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
     var mayRequireIsolation: Bool {
         guard let rule = ifSuccessful({ try host.readRule() }) else { return true }
-        return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
+        return memory.effectiveRule(rule, at: SystemClock.monotonic).isolatesTenants
     }
 
     /// Rereads the rule, and returns whether the advertised capabilities have changed.
@@ -50,7 +50,7 @@ final class TenantWatch: Sendable {
     @discardableResult
     func refresh() -> Bool {
         guard let rule = ifSuccessful({ try host.readRule() }) else { return false }
-        let steady = memory.steady(rule, at: SystemClock.monotonic)
+        let steady = memory.effectiveRule(rule, at: SystemClock.monotonic)
         let found = HostCapabilities(
             served: steady.served,
             runsContainers: steady.allowsContainers && Podman.missingPackages.isEmpty

@@ -45,7 +45,7 @@ package enum NodeCommand {
     /// Runs the program, and returns its exit code.
     package static func main(_ arguments: [String]) async -> Int32 {
         // This command is internal, so it is not in the table.
-        if arguments == [SQLProcess.word] { return await SQLProcess.run() }
+        if arguments == [SQLProcess.subcommand] { return await SQLProcess.run() }
         return await MemberProgram.node.main(arguments, table: table) { invocation in
             switch invocation.path.first {
             case "join": try await JoinCommand.run(invocation, as: .node)

@@ -19,7 +19,7 @@ extension SimulatedNode {
         )
         world.evidence.bodies[run] = (digest, isStopped)
         if isLeaving {
-            handle(.shutdown(patience: .zero), for: run)
+            handle(.shutdown(grace: .zero), for: run)
         } else if let kill = earlyKills[run] {
             handle(.kill(author: kill.author, grace: kill.grace), for: run)
         } else {

@@ -270,7 +270,7 @@ final class SimulatedNode {
         world.say("\(name) leaves")
         isLeaving = true
         handle(.draining(true))
-        for run in runs.keys.sorted() { handle(.shutdown(patience: .seconds(3)), for: run) }
+        for run in runs.keys.sorted() { handle(.shutdown(grace: .seconds(3)), for: run) }
         world.announceMembers()
         finishLeaving(by: world.now + 30_000)
     }

@@ -73,7 +73,7 @@ final class BigOrderTests: Sendable {
         await link.rely(on: trust)
         await link.kill(kill)
         try await requireEventually { runner.heard.contains(.kill(kill)) }
-        #expect(runner.heard.suffix(2) == [.rely(trust), .kill(kill)])
+        #expect(runner.heard.suffix(2) == [.trust(trust), .kill(kill)])
         #expect(runner.started == [parts[0].grant.run])
         try await confirm(5, at: runner)
         var expected = parts.map(\.grant.run)
@@ -120,7 +120,7 @@ final class BigOrderTests: Sendable {
         let requests: [RunnerRequest] = [
             .hello(ProtocolVersions(1...2), address: ""), .start(big),
             .callback(1, big.grant.run, token: "", CallbackOutcome(succeeded: true)),
-            .rely(trust), .kill(open.kill(grace: .zero)),
+            .trust(trust), .kill(open.kill(grace: .zero)),
         ]
         let node = LineChannel(try Socket.connected(to: "door", in: folder + "/runner"), on: loop)
         let news = Mutex<[RunnerEvent?]>([])

@@ -350,7 +350,7 @@ final class RunnerFixture: Sendable {
     /// Opens a door for the manager.
     func fix() async throws {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
-        settings.words = words
+        settings.protocolVersions = words
         settings.service = service
         let door = RunnerServer(
             loop: world.loop,
@@ -443,6 +443,6 @@ final class ReportRelay: Sendable {
     }
 
     func tell(_ report: RunReport) {
-        door?.assumeIsolated { $0.tell(report) }
+        door?.assumeIsolated { $0.send(report) }
     }
 }

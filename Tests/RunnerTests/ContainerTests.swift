@@ -14,10 +14,10 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 
 @Suite struct `The life of a container` {
     private static let good: [ContainerMachine.Event] = [
-        .begun, .answered(.failed("image not known")), .answered(.done([])),
-        .answered(.done(["id", digest])), .answered(.done([])), .answered(.done([])),
-        .answered(.done(["42"])), .confined(failure: nil), .answered(.failed("exit 125")),
-        .answered(.done(["exited", "125"])),
+        .begun, .responded(.failed("image not known")), .responded(.done([])),
+        .responded(.done(["id", digest])), .responded(.done([])), .responded(.done([])),
+        .responded(.done(["42"])), .confined(failure: nil), .responded(.failed("exit 125")),
+        .responded(.done(["exited", "125"])),
     ]
 
     private func actions(
@@ -48,7 +48,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
             count == 2
             ? Reasons.endings.pullFailed("r.example/shop/a:1", "no")
             : Reasons.endings.containerNotStarted("no")
-        let last = try actions(Self.good.prefix(count) + [.answered(.failed("no"))]).suffix(2)
+        let last = try actions(Self.good.prefix(count) + [.responded(.failed("no"))]).suffix(2)
         #expect(last == [.end(.failed(reason)), .cleanUp(isCreated: count >= 4)])
     }
 
@@ -61,7 +61,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
 
     @Test func `has podman repaired, once`() throws {
         let broken: [ContainerMachine.Event] = [
-            .begun, .answered(.failed("invalid internal status")),
+            .begun, .responded(.failed("invalid internal status")),
         ]
         #expect(try actions(broken).last == .repair)
         #expect(try actions(broken + broken).last == .cleanUp(isCreated: false))

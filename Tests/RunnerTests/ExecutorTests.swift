@@ -12,8 +12,8 @@ import Vocabulary
         var watch = ExecutorWatch(startedAt: MonotonicInstant(sinceBoot: .zero))
         return (1...3_600).first { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
-            if let beat = beat(second) { watch.hear(beat, at: now) }
-            if isKillTaken == true, second >= 10 { watch.hearKillTaken(at: now) }
+            if let beat = beat(second) { watch.record(beat, at: now) }
+            if isKillTaken == true, second >= 10 { watch.recordKillAccepted(at: now) }
             if isKillTaken != nil, second >= 30 { watch.endGrace(at: now) }
             return watch.givesUp(at: now)
         }
@@ -50,15 +50,15 @@ import Vocabulary
     )
     func `gives the true reason`(status: Int, body: String, ending: RunMachine.Ending?) {
         let answer = HTTPClientResponse(status: status, headers: [], body: Array(body.utf8))
-        #expect(ExecutorAnswer(.success(answer)).refusal == ending)
+        #expect(ExecutorResponse(.success(answer)).failure == ending)
     }
 
     @Test func `fails it only if the request was not sent`() {
         #expect(
-            ExecutorAnswer(.failure(HTTPClientError(.broken("reset"), url: "a"))).refusal == nil
+            ExecutorResponse(.failure(HTTPClientError(.broken("reset"), url: "a"))).failure == nil
         )
         #expect(
-            ExecutorAnswer(.failure(HTTPClientError(.cannotConnect("no"), url: "a"))).refusal != nil
+            ExecutorResponse(.failure(HTTPClientError(.cannotConnect("no"), url: "a"))).failure != nil
         )
     }
 }

@@ -119,11 +119,11 @@ struct LogOutageTests {
     private let away = LogError.unavailable("test")
 
     private mutating func print(_ text: String) {
-        log.take(
+        log.append(
             Array((text + "\n").utf8),
             from: .out,
             within: share,
-            company: .zero,
+            quietPeriod: .zero,
             at: now,
             .epoch
         )
@@ -186,7 +186,7 @@ struct LogOutageTests {
         #expect(log.isAbandoned && log.isComplete && log.lostBytes == 7)
         var rest = log.remnant(at: .epoch)
         rest.finish(at: now, .epoch)
-        guard let find = rest.next(at: now), case .find = find else {
+        guard let find = rest.next(at: now), case .findEnd = find else {
             Issue.record("find")
             return
         }
@@ -251,16 +251,16 @@ struct LogOutageTests {
     {
         try begin("first")
         for _ in 0..<40 { print(String(repeating: "x", count: 9_999)) }
-        #expect(log.isFull && !log.hasRoom)
+        #expect(log.isFull && !log.hasCapacity)
         let work = try next()
         log.failed(work, away, at: now, .epoch)
         for _ in 0..<30 { print(String(repeating: "x", count: 9_999)) }
-        #expect(!log.isFull && log.hasRoom)
+        #expect(!log.isFull && log.hasCapacity)
         // Its share of the memory, and the piece that is being filled.
         #expect(log.collector.pendingBytes <= 20_000)
         share = 1 << 20
         for _ in 0..<90 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.collector.pendingBytes > 400_000)
-        #expect(!log.isFull && log.hasRoom)
+        #expect(!log.isFull && log.hasCapacity)
     }
 }

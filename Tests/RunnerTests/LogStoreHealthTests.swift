@@ -28,7 +28,7 @@ import Vocabulary
         let start = SystemClock.monotonic
         var now = start
         var append = health.begin(.storeCall("append"), at: now)
-        while start.duration(to: now) < RunLog.patience - .seconds(15) {
+        while start.duration(to: now) < RunLog.retryTimeout - .seconds(15) {
             now = now.advanced(by: RunLog.longestPause)
             if let error {
                 health.end(append, error: error, at: now)

@@ -16,10 +16,10 @@ import Vocabulary
         let line = RunnerRequest.start(order).line
         let job = Job(spec: order.spec)
         order.body = StoredBody(JobDocument.encodeBody(job), of: job)
-        #expect(order.isBrief && RunnerRequest.start(order).line == line)
+        #expect(order.isSmall && RunnerRequest.start(order).line == line)
         order.spec.timeout = .seconds(7)
         #expect(
-            !order.isBrief && RunnerRequest(line: RunnerRequest.start(order).line) == .start(order)
+            !order.isSmall && RunnerRequest(line: RunnerRequest.start(order).line) == .start(order)
         )
     }
 
@@ -39,7 +39,7 @@ import Vocabulary
         journal.prepare(
             try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intent)
         )
-        try journal.intend(sent)
+        try journal.recordIntent(sent)
         let entry = try #require(RunJournal(dataFolder: folder.path("")).entries.first)
         #expect(entry.order == order && journal.isOfThisBoot(entry))
         let text = String(

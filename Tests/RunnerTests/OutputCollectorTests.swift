@@ -28,7 +28,7 @@ import Vocabulary
             while !rest.isEmpty {
                 let piece = rest.prefix(Int(random.next() % 5) + 1)
                 rest = rest.dropFirst(piece.count)
-                collector.take(Array(piece), from: .out, at: now)
+                collector.append(Array(piece), from: .out, at: now)
             }
             collector.endLines(at: now)
             #expect(
@@ -42,10 +42,10 @@ import Vocabulary
 
     @Test func `the two streams do not mix within a line`() {
         var collector = OutputCollector()
-        collector.take(Array("a".utf8), from: .out, at: now)
-        collector.take(Array("x\ny".utf8), from: .err, at: now)
-        collector.take(Array("b\n".utf8), from: .out, at: now)
-        collector.note("n", at: now)
+        collector.append(Array("a".utf8), from: .out, at: now)
+        collector.append(Array("x\ny".utf8), from: .err, at: now)
+        collector.append(Array("b\n".utf8), from: .out, at: now)
+        collector.addNote("n", at: now)
         collector.endLines(at: now)
         #expect(lines(&collector) == ["err x", "out ab", "note n", "err y"])
     }
@@ -66,7 +66,7 @@ import Vocabulary
                     let sizes = [1, 65_535, 65_536, 65_537, Int(random.next() % 200_000) + 1]
                     let piece = rest.prefix(sizes[Int(random.next() % 5)])
                     rest = rest.dropFirst(piece.count)
-                    collector.take(Array(piece), from: .out, at: now)
+                    collector.append(Array(piece), from: .out, at: now)
                 }
                 collector.endLines(at: now)
                 let batch = collector.takeBatch()
@@ -79,9 +79,9 @@ import Vocabulary
 
     @Test func `a last line without a newline gets none, and notes begin a line of their own`() {
         var collector = OutputCollector()
-        collector.take(Array("done".utf8), from: .out, at: now)
-        collector.take(Array("HTTP 200\n".utf8), from: .note, at: now)
-        collector.take(Array("more".utf8), from: .err, at: now)
+        collector.append(Array("done".utf8), from: .out, at: now)
+        collector.append(Array("HTTP 200\n".utf8), from: .note, at: now)
+        collector.append(Array("more".utf8), from: .err, at: now)
         collector.endLines(at: now)
         let batch = collector.takeBatch()
         #expect(String(decoding: batch.text, as: UTF8.self) == "done\nHTTP 200\nmore")
@@ -95,7 +95,7 @@ import Vocabulary
             var collector = OutputCollector(mask: SecretMask([secret]))
             let line = Array(repeating: UInt8(0x61), count: place) + secret + [0x62, 0x0A]
             for piece in [line[..<(place + 3)], line[(place + 3)...]] {
-                collector.take(Array(piece), from: .out, at: now)
+                collector.append(Array(piece), from: .out, at: now)
             }
             collector.endLines(at: now)
             let text = collector.takeBatch().lines.flatMap(\.text)
@@ -106,8 +106,8 @@ import Vocabulary
 
     @Test func `what may become a secret is in the log at the end`() {
         var collector = OutputCollector(mask: SecretMask([Array("hunter2".utf8)]))
-        collector.take(Array("hunter2 hunt".utf8), from: .out, at: now)
-        collector.take(Array("er".utf8), from: .err, at: now)
+        collector.append(Array("hunter2 hunt".utf8), from: .out, at: now)
+        collector.append(Array("er".utf8), from: .err, at: now)
         collector.endLines(at: now)
         #expect(lines(&collector) == ["out *** hunt", "err er"])
     }
@@ -117,7 +117,7 @@ import Vocabulary
         var collector = OutputCollector()
         collector.limit = limit
         for number in 0..<300_000 {
-            collector.take(Array("\(number)\n".utf8), from: .out, at: now)
+            collector.append(Array("\(number)\n".utf8), from: .out, at: now)
             #expect(collector.pendingBytes <= limit)
         }
         #expect(collector.pendingBytes > limit * 9 / 10)
@@ -129,7 +129,7 @@ import Vocabulary
         let missing = (gap..<300_000 - tail).reduce(0) { $0 + "\($1)".utf8.count + 1 }
         #expect(kept[gap].hasPrefix("note \(missing) bytes are missing here"))
         #expect(collector.isEmpty)
-        collector.take(Array("next\n".utf8), from: .out, at: now)
+        collector.append(Array("next\n".utf8), from: .out, at: now)
         #expect(lines(&collector) == ["out next"])
     }
 }

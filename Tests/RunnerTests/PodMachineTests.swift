@@ -24,12 +24,12 @@ private struct Transcript {
 
     var failure: String { if case .failed(let why) = ending { why.text } else { "" } }
 
-    mutating func hear(_ answer: PodAnswer, after seconds: Int = 0) {
+    mutating func hear(_ answer: PodResponse, after seconds: Int = 0) {
         guard ending == nil, leaving == nil else { return }
         let call = machine.call
         calls.append(call)
         now = now.advanced(by: .seconds(seconds))
-        for action in machine.hear(answer, to: call, at: now) {
+        for action in machine.handle(answer, to: call, at: now) {
             if case .end(let end) = action { ending = end }
             if case .wait(let words) = action { waits.append(words) }
             if case .leave(let why) = action { leaving = why }
@@ -68,7 +68,7 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(first.ending == end && first.followed == [name == "unprepared" ? "first" : "main"])
         #expect(
             first.calls.filter { $0 != .read } == [
-                .create, .openGate(uid: PodState(pods[0]).uid, place: 0),
+                .create, .openGate(uid: PodState(pods[0]).uid, index: 0),
             ]
         )
         for start in first.calls.indices {
@@ -130,7 +130,7 @@ private func recorded(_ name: String) throws -> [Value] {
 
     @Test func `is never created again once it has been there`() {
         var run = Transcript()
-        for answer in [PodAnswer.unanswered("cut"), .exists, .unanswered("cut"), .missing] {
+        for answer in [PodResponse.unanswered("cut"), .exists, .unanswered("cut"), .missing] {
             run.hear(answer)
         }
         #expect(run.calls == [.create, .create, .read, .read] && run.ending == .vanished)
@@ -148,7 +148,7 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript(isAdopted: true)
         let later = run.now.advanced(by: .seconds(60))
         #expect(
-            run.machine.hear(.refused("Unauthorized"), to: .read, at: later) == [
+            run.machine.handle(.refused("Unauthorized"), to: .read, at: later) == [
                 .leave("Unauthorized")
             ]
         )
@@ -201,13 +201,13 @@ private func recorded(_ name: String) throws -> [Value] {
     }
 
     @Test func `is missing only if Kubernetes says so`() {
-        #expect(PodAnswer(status: 404, body: .null) == .refused("HTTP 404"))
-        #expect(PodAnswer(status: 200, body: .null) == .unanswered("HTTP 200"))
+        #expect(PodResponse(status: 404, body: .null) == .refused("HTTP 404"))
+        #expect(PodResponse(status: 200, body: .null) == .unanswered("HTTP 200"))
     }
 
     @Test func `knows which refusals may pass`() throws {
         let meanings = try recorded("refusals").map { refusal in
-            let answer = PodAnswer(
+            let answer = PodResponse(
                 status: refusal.count("status") ?? 0,
                 body: refusal["body"] ?? .null
             )

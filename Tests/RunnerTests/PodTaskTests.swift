@@ -36,7 +36,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        RunMachine.Event.sessionLost(grace: nil), .shutdown(patience: .seconds(20)),
+        RunMachine.Event.sessionLost(grace: nil), .shutdown(grace: .seconds(20)),
         .handOver, .startFailed("the disk is full"),
         .ended(.unreachable("away")),
     ])
@@ -56,7 +56,7 @@ import Vocabulary
         var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
         machine.isGateOpened = isOpened
         let actions = machine.handle(
-            .shutdown(patience: .zero),
+            .shutdown(grace: .zero),
             at: MonotonicInstant(sinceBoot: .zero)
         )
         #expect("\(actions)".contains(Reasons.endings.podNotBegun().text) != isOpened)
@@ -133,8 +133,8 @@ import Vocabulary
         ] {
             let middle = Int.random(in: 0...length, using: &chance)
             _ = log.begin()
-            pieces += log.take(Array(file[..<middle]))
-            pieces += log.take(Array(file[middle..<length]))
+            pieces += log.append(Array(file[..<middle]))
+            pieces += log.append(Array(file[middle..<length]))
         }
         #expect(text(of: pieces + log.end()) == (0..<2_500).map { "\($0)" }.joined(separator: "\n"))
     }
@@ -142,22 +142,22 @@ import Vocabulary
     @Test(arguments: [([9], "0\n|9\n"), ([], "0\n|"), ([0, 9], "0\n9\n")])
     func `says where lines may be missing`(second: [Int], expected: String) {
         var log = PodLog()
-        let first = log.take(Array(line(0).utf8))
+        let first = log.append(Array(line(0).utf8))
         #expect(log.begin() == "2027-01-01T00:00:00.100000000Z")
-        let rest = log.take(Array(second.map(line).joined().utf8))
+        let rest = log.append(Array(second.map(line).joined().utf8))
         #expect(text(of: first + rest + log.end()) == expected)
     }
 
     @Test func `says that a very long line was cut`() {
         var log = PodLog()
-        _ = log.take(line(0).utf8.dropLast() + [UInt8](repeating: 0x2E, count: 1 << 20))
+        _ = log.append(line(0).utf8.dropLast() + [UInt8](repeating: 0x2E, count: 1 << 20))
         _ = log.begin()
-        #expect(log.take(Array(line(0).utf8)) == [.seam])
+        #expect(log.append(Array(line(0).utf8)) == [.gap])
     }
 
     @Test func `does not take the kubelet's words for output`() {
         var log = PodLog()
-        let pieces = log.take(Array("unable to retrieve container logs".utf8)) + log.end()
-        #expect(pieces == [] && log.complaint == "unable to retrieve container logs")
+        let pieces = log.append(Array("unable to retrieve container logs".utf8)) + log.end()
+        #expect(pieces == [] && log.kubeletError == "unable to retrieve container logs")
     }
 }

@@ -70,7 +70,7 @@ import Vocabulary
             let outcome = CallbackOutcome(succeeded: false, message: "interrupted")
             _ = await fixture.manager.callback(
                 grant.run,
-                token: CallbackAddress.vouched,
+                token: CallbackAddress.preauthenticated,
                 outcome: outcome
             )
         }
@@ -86,7 +86,7 @@ import Vocabulary
     {
         let server = Server(isMute: isMute)
         let fixture = try RunFixture(http: server)
-        await fixture.manager.nodeCame(servingAt: "n1:8471")
+        await fixture.manager.nodeConnected(servingAt: "n1:8471")
         var task = HTTPTask(url: "https://a.example/start")
         task.isAsynchronous = true
         let order = RunOrder.http(task)

@@ -37,10 +37,10 @@ import Vocabulary
     @Test func `the next life finds orders, leaders and reports of all runs`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let orders = orders(3)
-        for order in orders.reversed() { try journal.intend(order) }
+        for order in orders.reversed() { try journal.recordIntent(order) }
         let leader = ProcessEntry(processID: 77, parent: 1, group: 77, session: 77, startTime: 9)
         try journal.record(orders[1].grant.run, leader: leader)
-        try journal.conclude(report(of: orders[2]), of: orders[2])
+        try journal.recordReport(report(of: orders[2]), of: orders[2])
         let found = try RunJournal(dataFolder: folder).entries
         #expect(found.map(\.order) == orders)
         #expect(found.map(\.processID) == [nil, 77, nil] && found[1].startTime == 9)
@@ -53,9 +53,9 @@ import Vocabulary
         let journal = try RunJournal(dataFolder: folder)
         let order = RunOrder.shell("exit 3")
         let leader = ProcessEntry(processID: 77, parent: 1, group: 77, session: 77, startTime: 9)
-        try journal.intend(order)
+        try journal.recordIntent(order)
         try journal.record(order.grant.run, leader: leader)
-        try journal.conclude(report(of: order), of: order)
+        try journal.recordReport(report(of: order), of: order)
         func text(_ value: Value) -> String { String(decoding: JSON.bytes(value), as: UTF8.self) }
         let steps = [
             #"{"boot":"\#(ProcessTable.bootID)","order":\#(text(order.value))}"#,
@@ -71,7 +71,7 @@ import Vocabulary
         order.grant.inputs = [
             ExecutorTask.executorsInput: #"{"http://app:9999": "zebra"}"#, "parameters.day": "1",
         ]
-        try RunJournal(dataFolder: folder).intend(order)
+        try RunJournal(dataFolder: folder).recordIntent(order)
         let text = String(decoding: try FileStore.read(folder + "/runs.journal"), as: UTF8.self)
         #expect(!text.contains("zebra"))
         let found = try RunJournal(dataFolder: folder).entries
@@ -82,7 +82,7 @@ import Vocabulary
         var order = RunOrder.shell("exit 3")
         order.secrets = OpenedSecrets(["db": "zebra\n\u{1}é"])
         #expect(RunnerRequest(line: RunnerRequest.start(order).line) == .start(order))
-        try RunJournal(dataFolder: folder).intend(order)
+        try RunJournal(dataFolder: folder).recordIntent(order)
         let kept = try RunJournal(dataFolder: folder).entries.map(\.order?.secrets)
         #expect(kept == [OpenedSecrets()])
         #expect(!("\(order)" + String(reflecting: order)).contains("zebra"))
@@ -95,14 +95,14 @@ import Vocabulary
         let journal = try RunJournal(dataFolder: folder)
         let both = orders(2)
         let (order, other) = (both[0], both[1])
-        try journal.intend(order)
-        try journal.intend(other)
+        try journal.recordIntent(order)
+        try journal.recordIntent(other)
         let file = try #require(FileHandle(forWritingAtPath: folder + "/runs.journal"))
         try file.seekToEnd()
         try file.write(contentsOf: Data("\n\(order.grant.run) {\"pid\":1".utf8))
         try file.close()
         // The torn record ends without a newline; this one is to be read all the same.
-        try journal.conclude(report(of: other), of: other)
+        try journal.recordReport(report(of: other), of: other)
         let found = try RunJournal(dataFolder: folder).entries
         #expect(found.map(\.order) == [order, other])
         #expect(found.map(\.report) == [nil, report(of: other)])
@@ -112,12 +112,12 @@ import Vocabulary
     @Test func `what is forgotten is gone, and takes no room when nothing else is left`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let orders = (0..<2).map { _ in RunOrder.shell("exit 3") }
-        for order in orders { try journal.intend(order) }
+        for order in orders { try journal.recordIntent(order) }
         journal.forget(orders[0].grant.run)
         #expect(try RunJournal(dataFolder: folder).entries.map(\.order) == [orders[1]])
         journal.forget(orders[1].grant.run)
         #expect(try size() == 0)
-        try journal.conclude(report(of: orders[0]), of: orders[0])
+        try journal.recordReport(report(of: orders[0]), of: orders[0])
         let again = try RunJournal(dataFolder: folder)
         #expect(again.entries.map(\.report) == [report(of: orders[0])])
         again.forget(orders[0].grant.run)
@@ -127,16 +127,16 @@ import Vocabulary
     @Test func `the file stays small while a run lasts and thousands come and go`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let long = RunOrder.shell("sleep 9")
-        try journal.intend(long)
+        try journal.recordIntent(long)
         for _ in 0..<3_000 {
             let order = RunOrder.shell("exit 3")
-            try journal.intend(order)
-            try journal.conclude(report(of: order), of: order)
+            try journal.recordIntent(order)
+            try journal.recordReport(report(of: order), of: order)
             journal.forget(order.grant.run)
         }
         #expect(try size() < 2 << 20)
         let last = RunOrder.shell("exit 3")
-        try journal.intend(last)
+        try journal.recordIntent(last)
         let found = try RunJournal(dataFolder: folder).entries
         #expect(Set(found.map(\.run)) == [long.grant.run, last.grant.run])
         #expect(found.allSatisfy { $0.order == long || $0.order == last })

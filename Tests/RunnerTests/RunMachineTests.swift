@@ -192,7 +192,7 @@ import Vocabulary
     @Test func `a lost session and a stopped node make a run lost`() {
         for (event, reason) in [
             (RunMachine.Event.sessionLost(grace: nil), "its node lost its session in the store"),
-            (.shutdown(patience: .zero), "its node was stopped"),
+            (.shutdown(grace: .zero), "its node was stopped"),
         ] {
             let lines = transcript([
                 (0, .granted), (0, .started), (1, event), (2, .outputClosed),
@@ -204,7 +204,7 @@ import Vocabulary
     }
 
     @Test func `a stopping node lets runs go on as long as it has patience`() {
-        let shutdown = RunMachine.Event.shutdown(patience: .seconds(3))
+        let shutdown = RunMachine.Event.shutdown(grace: .seconds(3))
         let patient = transcript([
             (0, .granted), (0, .started), (1, shutdown), (2_000, .ended(.exit(.code(0)))),
             (2_001, .treeGone), (2_002, .outputClosed), (3_001, .deadlineReached),
@@ -276,7 +276,7 @@ import Vocabulary
         let stopped = transcript(
             leftovers: .wait,
             beginning + [
-                (50_002, .shutdown(patience: .seconds(1))), (51_002, .deadlineReached),
+                (50_002, .shutdown(grace: .seconds(1))), (51_002, .deadlineReached),
             ]
         )
         #expect(stopped.contains("51002 TERM"))
@@ -348,7 +348,7 @@ import Vocabulary
             .granted, .started, .startFailed("x"), .ended(.exit(.code(0))), .ended(.failed("y")),
             .outputClosed, .treeGone, .treeAlive, .kill(author: "a", grace: .zero),
             .sessionLost(grace: nil),
-            .shutdown(patience: .seconds(1)), .deadlineReached, .deadlineReached,
+            .shutdown(grace: .seconds(1)), .deadlineReached, .deadlineReached,
         ]
         return events[Int(random.next() % UInt64(events.count))]
     }

@@ -104,11 +104,11 @@ import Vocabulary
         let hello = #"{"address":"h:1","newest":3,"version":1,"word":"hello"}"#
         try pin(.hello(ProtocolVersions(1...3), address: "h:1"), hello, needs: "word")
         try pin(.hold(path: "/x"), #"{"path":"/x","word":"hold"}"#, needs: "path word")
-        try pin(.rely(nil), #"{"word":"distrust"}"#, needs: "word")
+        try pin(.trust(nil), #"{"word":"distrust"}"#, needs: "word")
         let until = MonotonicInstant(sinceBoot: .nanoseconds(7))
         let trust = SessionTrust(session: SessionID(9), until: until, grace: .milliseconds(5))
         let trusting = #"{"grace":5,"session":9,"until":7,"word":"trust"}"#
-        try pin(.rely(trust), trusting, needs: "grace session until word")
+        try pin(.trust(trust), trusting, needs: "grace session until word")
         try pin(.recorded(run), #"{"run":"R","word":"recorded"}"#, needs: "run word")
         try pin(.stop(grace: .seconds(2)), #"{"grace":2000,"word":"stop"}"#, needs: "grace word")
         let outcome = CallbackOutcome(succeeded: true, message: "m")

@@ -16,9 +16,9 @@ import Vocabulary
             spec.retries.limit = 2
         }
         let requests: [RunnerRequest] = [
-            .hello(ProtocolVersions(1...3), address: "h:1"), .hold(path: "/x y"), .rely(nil),
+            .hello(ProtocolVersions(1...3), address: "h:1"), .hold(path: "/x y"), .trust(nil),
             .start(order),
-            .rely(
+            .trust(
                 SessionTrust(
                     session: SessionID(9),
                     until: MonotonicInstant(sinceBoot: .nanoseconds(123_456_789)),

@@ -90,7 +90,7 @@ import Vocabulary
         }
         try await requireEventually { world.manager.spareIDs.count == 2 }
         let spares = world.manager.spareIDs
-        await world.manager.dismissSpares()
+        await world.manager.stopSpares()
         await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
     }
 

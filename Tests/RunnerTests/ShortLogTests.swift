@@ -17,7 +17,7 @@ import Vocabulary
         var log = RunLog(job: UID("a"), keep: Retention())
         log.canStoreWhole = true
         log.hide([Array("sesame".utf8)])
-        log.take(Array(text.utf8), from: .out, within: .max, company: .zero, at: now, .epoch)
+        log.append(Array(text.utf8), from: .out, within: .max, quietPeriod: .zero, at: now, .epoch)
         return log
     }
 
@@ -80,7 +80,7 @@ import Vocabulary
         let world = try RunFixture()
         func begin(_ manager: isolated RunManager) -> RunOrder {
             let order = refuse(1, in: manager)[0]
-            if isGreeted { manager.nodeCame(servingAt: "") }
+            if isGreeted { manager.nodeConnected(servingAt: "") }
             #expect(manager.reported.count == 1 && world.reports.count == (isGreeted ? 1 : 0))
             return order
         }
@@ -110,7 +110,7 @@ import Vocabulary
         let world = try RunFixture(sink: sink)
         let order = await refuse(1, in: world.manager)[0]
         _ = try await world.report(of: order)
-        #expect(await world.manager.isSinkDoubted)
+        #expect(await world.manager.isSinkDegraded)
         sink.mood = .well
         #expect(try await world.log(of: order).count == 1)
         try await requireEventually { world.journal.isEmpty }

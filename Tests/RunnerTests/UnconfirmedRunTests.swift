@@ -26,11 +26,11 @@ import Workers
                 == .finish(.killed, nil, RunEnding(killedByLi))
         )
         #expect(
-            end(after: [kill, .ended(.told(.lost, .relaying("silent")))])
+            end(after: [kill, .ended(.reported(.lost, .relaying("silent")))])
                 == .finish(.killed, nil, doubted(killedByLi, .handlerSilent))
         )
         #expect(
-            end(after: [.ended(.told(.lost, .relaying("silent")))])
+            end(after: [.ended(.reported(.lost, .relaying("silent")))])
                 == .finish(.lost, nil, doubted(.relaying("silent"), .handlerSilent))
         )
     }
@@ -39,7 +39,7 @@ import Workers
         let lost = RunMachine.Event.sessionLost(grace: nil)
         let reason = Reasons.endings.sessionLost()
         #expect(
-            end(after: [lost, .ended(.told(.lost, .relaying("silent")))])
+            end(after: [lost, .ended(.reported(.lost, .relaying("silent")))])
                 == .finish(.lost, nil, doubted(reason, .handlerSilent))
         )
         #expect(
@@ -57,14 +57,14 @@ import Workers
         rules.isRemote = true
         var machine = RunMachine(rules)
         let events: [RunMachine.Event] = [
-            .inherited, .ended(.told(.failed, .relaying("no such month"))),
+            .inherited, .ended(.reported(.failed, .relaying("no such month"))),
         ]
         let actions = events.flatMap { machine.handle($0, at: MonotonicInstant(sinceBoot: .zero)) }
         #expect(actions.last == .finish(.failed, nil, RunEnding(.relaying("no such month"))))
     }
 
     @Test func `that has done its work is not lost with its node, but a kill stands`() {
-        let done = RunMachine.Event.ended(.told(.succeeded, nil))
+        let done = RunMachine.Event.ended(.reported(.succeeded, nil))
         #expect(
             end(after: [.sessionLost(grace: nil), done]) == .finish(.succeeded, nil, .unexplained)
         )
@@ -83,7 +83,7 @@ import Workers
                 "run": .string(order.grant.run.text), "fence": 41, "state": .string(state),
             ]
             let report: Value = ["app": "billing", "worker": "web3/1/x", "runs": [item]]
-            _ = await fixture.manager.hear(try WorkReport(report, tenant: "default"))
+            _ = await fixture.manager.handleReport(try WorkReport(report, tenant: "default"))
             await fixture.manager.kill(order.kill(grace: .zero))
         }
         let report = try await fixture.report(of: order)
@@ -97,7 +97,7 @@ import Workers
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let order = RunOrder.shell("true")
-        try RunJournal(dataFolder: folder).intend(order)
+        try RunJournal(dataFolder: folder).recordIntent(order)
         let fixture = try RunFixture(folder: folder)
         await fixture.manager.adoptOrphans()
         try await requireEventually {
@@ -118,7 +118,7 @@ import Workers
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let order = RunOrder.order(task)
-        try RunJournal(dataFolder: folder).intend(order)
+        try RunJournal(dataFolder: folder).recordIntent(order)
         let fixture = try RunFixture(folder: folder)
         await fixture.manager.adoptOrphans()
         let note = "\(who) has not confirmed the end"

@@ -31,7 +31,7 @@ import Workers
             ["app": "billing", "worker": "web3/1/x", "runs": [item]],
             tenant: "default"
         )
-        return await (life ?? fixture).manager.hear(report).runs[order.grant.run.text]
+        return await (life ?? fixture).manager.handleReport(report).runs[order.grant.run.text]
     }
 
     /// The runner that finds the journal of the first.
@@ -172,7 +172,7 @@ import Workers
             let trust = SessionTrust.of(order.session, for: term)
             await fixture.manager.rely(on: trust)
             await fixture.manager.start(order)
-            let answer = await fixture.manager.hear(report).runs[run]
+            let answer = await fixture.manager.handleReport(report).runs[run]
             return answer == ["go": true] ? (order, trust) : nil
         }
         #expect(await fixture.manager.cancelledBy == trust.until.advanced(by: WorkerLease.reaction))

@@ -11,7 +11,7 @@ struct Orphans {
     let journal: RunJournal
 
     /// How many runs have processes left; a cgroup without a journal entry counts as one.
-    func living(in snapshot: ProcessSnapshot) -> Int {
+    func liveCount(in snapshot: ProcessSnapshot) -> Int {
         var names = Set(groups.filter(\.isPopulated).map(\.name))
         for entry in runs where !journal.members(of: entry, in: snapshot).isEmpty {
             names.insert(entry.run.text)
@@ -21,7 +21,7 @@ struct Orphans {
 
     /// Whether `snapshot` proves that no process is left.
     func areGone(in snapshot: ProcessSnapshot) -> Bool {
-        (runs.isEmpty || snapshot.isComplete) && living(in: snapshot) == 0
+        (runs.isEmpty || snapshot.isComplete) && liveCount(in: snapshot) == 0
     }
 
     /// The orphans of the single run `entry`.

@@ -28,14 +28,14 @@ struct OutputBacklog: Sendable {
     /// The number of buffered bytes.
     var size: Int { head.size + tailSize }
     /// The bytes received since the last ``take()``, including dropped ones.
-    var sizeInAll: Int { size + missing }
+    var totalSize: Int { size + missing }
     var isEmpty: Bool { size == 0 }
 
     /// Adds the lines in `bytes[range]`, with `start` prepended to the first.
     mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        behind start: [UInt8] = [],
+        after start: [UInt8] = [],
         from stream: LogStream,
         at now: Instant
     ) {
@@ -43,8 +43,8 @@ struct OutputBacklog: Sendable {
         if tail.isEmpty, head.size + size <= limit / 2 {
             return head.append(bytes, in: range, prefix: start, from: stream, at: now)
         }
-        let room = min(Self.pieceLimit, limit / 16) - (tail.last?.size ?? .max)
-        if room < size { tail.append(LogBatch()) }
+        let capacity = min(Self.pieceLimit, limit / 16) - (tail.last?.size ?? .max)
+        if capacity < size { tail.append(LogBatch()) }
         tail[tail.endIndex - 1].append(bytes, in: range, prefix: start, from: stream, at: now)
         tailSize += size
         while tailSize > limit - limit / 2, tail.count > 1, let oldest = tail.popFirst() {

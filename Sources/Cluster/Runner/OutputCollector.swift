@@ -18,7 +18,7 @@ package struct OutputCollector: Sendable {
     package static let pendingLimit = 1 << 20
 
     /// The unfinished last line of each stream.
-    private var parts: [LogStream: [UInt8]] = [:]
+    private var partialLines: [LogStream: [UInt8]] = [:]
     private var filters: [LogStream: SecretFilter] = [:]
     private let mask: SecretMask?
     /// Whether what was added last has no newline.
@@ -43,7 +43,7 @@ package struct OutputCollector: Sendable {
     /// Adds what `stream` printed at `now`.
     ///
     /// A task's notes about its output are placed after all of that output.
-    package mutating func take(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
+    package mutating func append(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
         if stream == .note { endLines(at: now) }
         guard let mask else {
             split(bytes, from: stream, at: now)
@@ -54,17 +54,17 @@ package struct OutputCollector: Sendable {
     }
 
     /// Adds lines of Rota's own.
-    package mutating func note(_ text: String, at now: Instant) {
+    package mutating func addNote(_ text: String, at now: Instant) {
         let line = Array(text.utf8) + [LogLine.newline]
-        add(line, in: line.indices, behind: [], from: .note, at: now)
+        add(line, in: line.indices, after: [], from: .note, at: now)
     }
 
     /// Flushes unfinished lines, which have no newline.
     package mutating func endLines(at now: Instant) {
         for stream in [LogStream.out, .err] {
             if let rest = filters[stream]?.end() { split(rest, from: stream, at: now) }
-            if let part = parts.removeValue(forKey: stream), !part.isEmpty {
-                add(part, in: part.indices, behind: [], from: stream, at: now)
+            if let partial = partialLines.removeValue(forKey: stream), !partial.isEmpty {
+                add(partial, in: partial.indices, after: [], from: stream, at: now)
             }
         }
     }
@@ -75,48 +75,48 @@ package struct OutputCollector: Sendable {
     /// Drops all buffered lines, and returns their size plus the bytes dropped earlier.
     mutating func discard() -> Int {
         defer { _ = pending.take() }
-        return pending.sizeInAll
+        return pending.totalSize
     }
 
     private mutating func split(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
-        var part = parts.removeValue(forKey: stream) ?? []
-        var place = 0
+        var partial = partialLines.removeValue(forKey: stream) ?? []
+        var offset = 0
         // Work in pieces too small to contain a whole overlong line.
-        while place < bytes.count {
-            let end = min(place + Self.lineLimit, bytes.count)
-            splitPiece(bytes, in: place..<end, &part, from: stream, at: now)
-            place = end
+        while offset < bytes.count {
+            let end = min(offset + Self.lineLimit, bytes.count)
+            splitPiece(bytes, in: offset..<end, &partial, from: stream, at: now)
+            offset = end
         }
-        if !part.isEmpty { parts[stream] = part }
+        if !partial.isEmpty { partialLines[stream] = partial }
     }
 
     /// Splits a piece of at most `lineLimit` bytes into lines.
     private mutating func splitPiece(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        _ part: inout [UInt8],
+        _ partial: inout [UInt8],
         from stream: LogStream,
         at now: Instant
     ) {
         var range = range
-        if !part.isEmpty {
+        if !partial.isEmpty {
             let first = bytes.firstIndex(of: LogLine.newline, in: range) ?? range.upperBound
-            let room = Self.lineLimit - part.count
-            if first - range.lowerBound > room {
+            let capacity = Self.lineLimit - partial.count
+            if first - range.lowerBound > capacity {
                 // An overlong line is cut at the limit, regardless of how the reads were split.
-                part += bytes[range.prefix(room)]
-                add(part, in: part.indices, behind: [], from: stream, at: now)
-                part = []
-                range = range.dropFirst(room)
+                partial += bytes[range.prefix(capacity)]
+                add(partial, in: partial.indices, after: [], from: stream, at: now)
+                partial = []
+                range = range.dropFirst(capacity)
             }
         }
         if let last = bytes.lastIndex(of: LogLine.newline, in: range) {
             let lines = range.lowerBound..<last + 1
-            add(bytes, in: lines, behind: part, from: stream, at: now)
-            part.removeAll(keepingCapacity: true)
+            add(bytes, in: lines, after: partial, from: stream, at: now)
+            partial.removeAll(keepingCapacity: true)
             range = last + 1..<range.upperBound
         }
-        part += bytes[range]
+        partial += bytes[range]
     }
 
     /// Adds the lines in `bytes[range]`, with `start` prepended to the first.
@@ -125,7 +125,7 @@ package struct OutputCollector: Sendable {
     private mutating func add(
         _ bytes: [UInt8],
         in range: Range<Int>,
-        behind start: [UInt8],
+        after start: [UInt8],
         from stream: LogStream,
         at now: Instant
     ) {
@@ -133,6 +133,6 @@ package struct OutputCollector: Sendable {
             pending.append([LogLine.newline], in: 0..<1, from: .note, at: now)
         }
         isLineOpen = (range.isEmpty ? start.last : bytes[range.upperBound - 1]) != LogLine.newline
-        pending.append(bytes, in: range, behind: start, from: stream, at: now)
+        pending.append(bytes, in: range, after: start, from: stream, at: now)
     }
 }

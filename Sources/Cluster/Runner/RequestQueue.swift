@@ -13,7 +13,7 @@ struct RequestQueue {
         init(line: [UInt8]) {
             request = RunnerRequest(line: line)
             byteCount = line.count
-            if case .start(let order) = request { intent = RunJournal.Intent(order, saidBy: line) }
+            if case .start(let order) = request { intent = RunJournal.Intent(order, from: line) }
         }
     }
 
@@ -24,7 +24,7 @@ struct RequestQueue {
     private var followers: ArraySlice<[Item]> = []
 
     /// Reserves a slot for a long line; ``decoded(_:)`` fills the slots in order.
-    mutating func keepPlace() {
+    mutating func reserveSlot() {
         followers.append([])
     }
 
@@ -47,7 +47,7 @@ extension RunnerRequest {
     /// Whether the request may overtake a start; the manager keeps trust and kills for later runs.
     fileprivate var isUrgent: Bool {
         switch self {
-        case .rely, .kill: true
+        case .trust, .kill: true
         case .hello, .hold, .start, .recorded, .callback, .deliver, .settled, .work, .giveBack,
             .handOver, .successor, .prune, .stop:
             false

@@ -101,9 +101,9 @@ extension RunReport {
             let fence = members[.fence]?.integer,
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
         else { return nil }
-        let doubt = members[.doubt]?.string.map { UnconfirmedEnd(rawValue: $0) ?? .nodeSilent }
+        let unconfirmed = members[.doubt]?.string.map { UnconfirmedEnd(rawValue: $0) ?? .nodeSilent }
         let ending = members[.coded].flatMap(Reason.init(decoding:)).map {
-            RunEnding($0, doubt: doubt)
+            RunEnding($0, doubt: unconfirmed)
         }
         self.init(
             run: RunID(run),
@@ -156,9 +156,9 @@ extension RunKey {
 extension ExitStatus {
     /// Parses the format of ``description``.
     fileprivate init?(_ text: String) {
-        let words = text.split(separator: " ")
-        guard words.count == 2, let number = Int32(words[1]) else { return nil }
-        switch words[0] {
+        let fields = text.split(separator: " ")
+        guard fields.count == 2, let number = Int32(fields[1]) else { return nil }
+        switch fields[0] {
         case "exit": self = .code(number)
         case "signal": self = .signal(number)
         case "HTTP": self = .httpStatus(Int(number))

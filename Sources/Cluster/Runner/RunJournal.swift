@@ -37,7 +37,7 @@ package final class RunJournal {
         /// Encodes `order`, on any thread.
         ///
         /// `request` is the line in which it arrived, reused verbatim unless it contains secrets.
-        init(_ order: RunOrder, saidBy request: [UInt8]? = nil) {
+        init(_ order: RunOrder, from request: [UInt8]? = nil) {
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID)]
             if case .worker = order.spec.task { step[.barred] = false }
@@ -57,15 +57,15 @@ package final class RunJournal {
     }
 
     /// The file size above which the journal is compacted.
-    private static let slack = 1 << 20
+    private static let compactionSize = 1 << 20
     private static let bootID = ProcessTable.bootID
 
-    private let notes: LineJournal
+    private let file: LineJournal
     /// The runs of the previous process that are not forgotten yet, in creation order.
     package private(set) var entries: [Entry]
     private var prepared: [RunID: Intent] = [:]
-    private var noted: Set<RunID> = []
-    private var sizeWhenDropped = 0
+    private var journaled: Set<RunID> = []
+    private var compactedSize = 0
 
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
@@ -74,21 +74,21 @@ package final class RunJournal {
         // not resume if the journal may have lost a run.
         let session = RunnerPaths.sessionFile(in: dataFolder)
         if !FileStore.exists(path) { try FileStore.remove(session) }
-        notes = try LineJournal(path: path)
-        entries = Self.entries(in: try notes.lines())
-        noted = Set(entries.map(\.run))
+        file = try LineJournal(path: path)
+        entries = Self.entries(in: try file.lines())
+        journaled = Set(entries.map(\.run))
         if entries.contains(where: { $0.order == nil }) { try FileStore.remove(session) }
     }
 
-    /// Keeps `intent` for ``intend(_:)``, which then has nothing to encode.
+    /// Keeps `intent` for ``recordIntent(_:)``, which then has nothing to encode.
     func prepare(_ intent: Intent) {
-        if !noted.contains(intent.run) { prepared[intent.run] = intent }
+        if !journaled.contains(intent.run) { prepared[intent.run] = intent }
     }
 
     /// Records that `order` is about to be started.
-    func intend(_ order: RunOrder) throws(SystemError) {
-        try notes.append((prepared.removeValue(forKey: order.grant.run) ?? Intent(order)).line)
-        noted.insert(order.grant.run)
+    func recordIntent(_ order: RunOrder) throws(SystemError) {
+        try file.append((prepared.removeValue(forKey: order.grant.run) ?? Intent(order)).line)
+        journaled.insert(order.grant.run)
     }
 
     /// Records that `run` has started as the process `leader`.
@@ -106,20 +106,20 @@ package final class RunJournal {
     func barSuccess(of run: RunID) throws(SystemError) { try record([.barred: true], of: run) }
 
     /// Records how a run ended, and first its intent if the run never got that far.
-    func conclude(_ report: RunReport, of order: RunOrder) throws(SystemError) {
-        if !noted.contains(report.run) { try intend(order) }
+    func recordReport(_ report: RunReport, of order: RunOrder) throws(SystemError) {
+        if !journaled.contains(report.run) { try recordIntent(order) }
         try record([.report: report.value], of: report.run)
     }
 
     func forget(_ run: RunID) {
-        guard noted.remove(run) != nil else { return }
+        guard journaled.remove(run) != nil else { return }
         entries.removeAll { $0.run == run }
-        guard !noted.isEmpty else { return notes.clear() }
+        guard !journaled.isEmpty else { return file.clear() }
         // If the disk is full, the run is merely reported again, although already recorded.
-        bestEffort { try notes.append("\(run) \(Self.forgotten)") }
-        guard notes.size > max(Self.slack, 4 * sizeWhenDropped) else { return }
-        bestEffort { try notes.shrink { line in Self.run(of: line).map(noted.contains) ?? false } }
-        sizeWhenDropped = notes.size
+        bestEffort { try file.append("\(run) \(Self.forgotten)") }
+        guard file.size > max(Self.compactionSize, 4 * compactedSize) else { return }
+        bestEffort { try file.shrink { line in Self.run(of: line).map(journaled.contains) ?? false } }
+        compactedSize = file.size
     }
 
     private static func entries(in lines: [Substring]) -> [Entry] {
@@ -140,7 +140,7 @@ package final class RunJournal {
     private static let forgotten = "-"
 
     private func record(_ step: Step, of run: RunID) throws(SystemError) {
-        try notes.append(Self.line(step, of: run))
+        try file.append(Self.line(step, of: run))
     }
 
     private static func line(_ step: Step, of run: RunID) -> String {
@@ -161,11 +161,11 @@ package final class RunJournal {
     /// process that left the leader's session or outlived it is recognised by the run's mark.
     func members(of entry: Entry, in snapshot: ProcessSnapshot) -> [ProcessEntry] {
         guard isOfThisBoot(entry) else { return [] }
-        let mark = ProcessMarker(entry.run.text)
+        let marker = ProcessMarker(entry.run.text)
         guard let processID = entry.processID, processID > 1, let startTime = entry.startTime,
             snapshot.entry(processID)?.startTime == startTime
-        else { return snapshot.marked(mark).filter { !$0.isZombie && !$0.isOwn } }
-        var tree = ProcessTree(session: processID, marker: mark)
+        else { return snapshot.marked(marker).filter { !$0.isZombie && !$0.isOwn } }
+        var tree = ProcessTree(session: processID, marker: marker)
         return tree.members(in: snapshot).filter { !$0.isOwn }
     }
 }

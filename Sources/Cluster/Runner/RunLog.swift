@@ -10,33 +10,33 @@ internal import Vocabulary
 /// A failed write is retried at the same offset, so an attempt that did succeed leaves no
 /// duplicates. The backoff grows up to ``longestPause``. The task is not blocked meanwhile: the
 /// head and tail of its output are kept, within the limit of ``OutputBacklog``. The output is
-/// abandoned ``patience`` after the run ends. Once the sink recovers, ``remnant(at:)`` records in
-/// the log how much was lost.
+/// abandoned ``retryTimeout`` after the run ends. Once the sink recovers, ``remnant(at:)`` records
+/// in the log how much was lost.
 struct RunLog {
     /// The next thing to do with the sink.
     enum Work {
         case open
         /// Find out where the log ends.
-        case find
+        case findEnd
         case append(LogBatch, at: Int64)
-        case note(RunFacts)
+        case saveFacts(RunFacts)
         case close
 
         var name: String {
             switch self {
             case .open: "open"
-            case .find: "find"
+            case .findEnd: "find"
             case .append: "append"
-            case .note: "note"
+            case .saveFacts: "note"
             case .close: "close"
             }
         }
     }
 
     /// The minimum interval between writes of a run's facts.
-    private static let noteInterval = Duration.milliseconds(200)
+    private static let factsInterval = Duration.milliseconds(200)
     /// How long after the run ends writes are still retried.
-    static let patience = Duration.seconds(60)
+    static let retryTimeout = Duration.seconds(60)
     static let firstPause = Duration.milliseconds(100)
     static let longestPause = Duration.seconds(5)
 
@@ -59,14 +59,14 @@ struct RunLog {
     /// The log's end offset; `nil` if it must be looked up, because a previous process wrote it.
     private var end: Int64? = 0
     /// Lines that the sink has not acknowledged yet.
-    private var untaken: LogBatch?
+    private var unacknowledged: LogBatch?
     private var isEnding = false
     private(set) var isComplete = false
     private var progress = ProgressReader()
     private var facts = RunFacts()
     /// Whether the facts have changed since they were last written.
-    private var hasNews = false
-    private var lastNoted: MonotonicInstant?
+    private var hasNewFacts = false
+    private var factsWrittenAt: MonotonicInstant?
     /// The number of consecutive failed attempts.
     private(set) var failures = 0
     /// When the next try is due after one that failed.
@@ -95,50 +95,50 @@ struct RunLog {
     /// A run that printed nothing gets a log now, as proof that it ended.
     init(
         leftOpenBy order: RunOrder,
-        saying text: String,
+        closingWith text: String,
         at now: MonotonicInstant,
         _ wall: Instant
     ) {
         self.init(continuing: order)
-        note(text, at: wall)
+        addNote(text, at: wall)
         finish(at: now, wall)
     }
 
     /// Whether the reader should stop until the sink has caught up.
     var isFull: Bool { !isFailing && collector.pendingBytes >= 2 * OutputCollector.batchLimit }
     /// Whether reading may resume; a failing sink loses output but never blocks a run.
-    var hasRoom: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
+    var hasCapacity: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
     var isFailing: Bool { failures > 0 }
 
     /// Adds task output, which is due at once after a quiet period unless the log
     /// ``canStoreWhole``.
     ///
     /// Followers then see it without delay. `share` caps the bytes buffered while the sink fails.
-    mutating func take(
+    mutating func append(
         _ bytes: [UInt8],
         from stream: LogStream,
         within share: Int,
-        company: Duration,
+        quietPeriod: Duration,
         at now: MonotonicInstant,
         _ wall: Instant
     ) {
         if !bytes.isEmpty, stream != .note { isHeldBack = false }
         collector.limit = isFailing ? share : OutputCollector.pendingLimit
-        collector.take(bytes, from: stream, at: wall)
-        if lastPrinted.map({ $0.duration(to: now) >= company }) ?? true { isDue = true }
+        collector.append(bytes, from: stream, at: wall)
+        if lastPrinted.map({ $0.duration(to: now) >= quietPeriod }) ?? true { isDue = true }
         lastPrinted = now
     }
 
     /// Adds a line of Rota's own.
-    mutating func note(_ text: String, at wall: Instant) {
-        collector.note(covered(text), at: wall)
+    mutating func addNote(_ text: String, at wall: Instant) {
+        collector.addNote(masked(text), at: wall)
     }
 
     /// Sets a result that the task cannot change; an empty value removes it.
     mutating func record(result name: String, _ value: String) {
         progress.reserve(name)
         facts.results[name] = value.isEmpty ? nil : value
-        hasNews = true
+        hasNewFacts = true
     }
 
     /// The sizes of secrets also masked in base64, whose three forms take four times the space.
@@ -155,7 +155,7 @@ struct RunLog {
     }
 
     /// Returns `text` with the run's secrets masked, since other programs' messages may quote them.
-    func covered(_ text: String) -> String { mask.covering(text) }
+    func masked(_ text: String) -> String { mask.masking(text) }
 
     /// The results that the task has set, including in unwritten lines, and those that were
     /// dropped.
@@ -166,9 +166,9 @@ struct RunLog {
         while case let batch = rest.collector.takeBatch(), !batch.isEmpty { rest.read(batch) }
         var dropped = rest.progress.dropped
         let all = rest.facts.results.filter { dropped[$0.key] == nil }
-        let travelling = all.travelling
-        for name in all.keys where travelling[name] == nil { dropped[name] = .total }
-        return (travelling, dropped)
+        let passed = all.travelling
+        for name in all.keys where passed[name] == nil { dropped[name] = .total }
+        return (passed, dropped)
     }
 
     /// Marks the end of the output.
@@ -176,13 +176,13 @@ struct RunLog {
         collector.endLines(at: wall)
         isEnding = true
         isHeldBack = false
-        giveUpAt = now.advanced(by: Self.patience)
+        giveUpAt = now.advanced(by: Self.retryTimeout)
     }
 
     /// Whether lines or facts are pending, and will only be written by a later flush.
-    var isWaiting: Bool { !collector.isEmpty || hasUnnotedFacts }
+    var isWaiting: Bool { !collector.isEmpty || hasPendingFacts }
     /// Whether facts are pending because they changed too soon after the last write.
-    var hasUnnotedFacts: Bool { hasNews && isOpen && !isFailing }
+    var hasPendingFacts: Bool { hasNewFacts && isOpen && !isFailing }
 
     /// The next write, or `nil` if there is nothing to do now.
     mutating func next(at now: MonotonicInstant) -> Work? {
@@ -191,21 +191,21 @@ struct RunLog {
         canStoreWhole = false
         if let retryAt, now < retryAt { return nil }
         guard isOpen else { return .open }
-        guard let end else { return .find }
-        if let untaken { return .append(untaken, at: end) }
+        guard let end else { return .findEnd }
+        if let unacknowledged { return .append(unacknowledged, at: end) }
         if isDue || isEnding || collector.pendingBytes >= OutputCollector.batchLimit {
             let batch = collector.takeBatch()
             if !batch.isEmpty {
                 read(batch)
-                untaken = batch
+                unacknowledged = batch
                 return .append(batch, at: end)
             }
         }
         isDue = false
-        if hasNews, isEnding || mayNote(at: now) {
-            hasNews = false
-            lastNoted = now
-            return .note(facts)
+        if hasNewFacts, isEnding || mayWriteFacts(at: now) {
+            hasNewFacts = false
+            factsWrittenAt = now
+            return .saveFacts(facts)
         }
         return isEnding ? .close : nil
     }
@@ -218,7 +218,7 @@ struct RunLog {
         var lines = LogBatch()
         while case let batch = collector.takeBatch(), !batch.isEmpty { lines.append(batch) }
         read(lines)
-        untaken = lines.isEmpty ? nil : lines
+        unacknowledged = lines.isEmpty ? nil : lines
         canStoreWhole = false
         isWriting = true
         mayBeStored = true
@@ -232,11 +232,11 @@ struct RunLog {
         let lines = progress.read(batch)
         guard !lines.isEmpty else { return }
         facts.update(with: lines)
-        hasNews = true
+        hasNewFacts = true
     }
 
-    private func mayNote(at now: MonotonicInstant) -> Bool {
-        lastNoted.map { $0.duration(to: now) >= Self.noteInterval } ?? true
+    private func mayWriteFacts(at now: MonotonicInstant) -> Bool {
+        factsWrittenAt.map { $0.duration(to: now) >= Self.factsInterval } ?? true
     }
 }
 
@@ -250,11 +250,11 @@ extension RunLog {
         loss = nil
         switch work {
         case .open: isOpen = true
-        case .find: self.end = end
+        case .findEnd: self.end = end
         case .append:
             self.end = end
-            untaken = nil
-        case .note: break
+            unacknowledged = nil
+        case .saveFacts: break
         case .close: isComplete = true
         }
     }
@@ -265,7 +265,7 @@ extension RunLog {
         switch error {
         case .closed:
             // This is expected for a log inherited from a previous process.
-            if case .find = work {
+            if case .findEnd = work {
                 isComplete = true
             } else if mayBeStored {
                 isComplete = true
@@ -275,19 +275,19 @@ extension RunLog {
             return
         case .noSuchLog:
             switch work {
-            case .find, .close:
+            case .findEnd, .close:
                 isComplete = true
                 return
-            case .open, .append, .note: beginAgain(at: wall)
+            case .open, .append, .saveFacts: restart(at: wall)
             }
         case .gap(_, from: let present, to: let start):
-            say("\(max(0, start - present)) bytes are missing here: the log store lost them", wall)
+            prependNote("\(max(0, start - present)) bytes are missing here: the log store lost them", wall)
             end = present
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
         case .unavailable, .misconfigured: break
         }
         // The next write of the facts supersedes this one.
-        if case .note = work { hasNews = true }
+        if case .saveFacts = work { hasNewFacts = true }
         if let giveUpAt, now >= giveUpAt {
             isAbandoned = true
             return giveUp()
@@ -298,24 +298,24 @@ extension RunLog {
     }
 
     /// Restarts the log from offset 0 after the sink has lost it.
-    private mutating func beginAgain(at wall: Instant) {
+    private mutating func restart(at wall: Instant) {
         if let end, end > 0 {
-            say("\(end) bytes are missing here: the log store lost them", wall)
+            prependNote("\(end) bytes are missing here: the log store lost them", wall)
         }
         isOpen = false
         end = 0
     }
 
     /// Inserts `text` as a note before the pending lines.
-    private mutating func say(_ text: String, _ wall: Instant) {
+    private mutating func prependNote(_ text: String, _ wall: Instant) {
         var batch = LogBatch([LogLine(stream: .note, at: wall, text: Array(text.utf8))])
-        if let untaken { batch.append(untaken) }
-        untaken = batch
+        if let unacknowledged { batch.append(unacknowledged) }
+        unacknowledged = batch
     }
 
     private mutating func giveUp() {
-        lostBytes = (untaken?.size ?? 0) + collector.discard()
-        untaken = nil
+        lostBytes = (unacknowledged?.size ?? 0) + collector.discard()
+        unacknowledged = nil
         isComplete = true
     }
 
@@ -325,7 +325,7 @@ extension RunLog {
         rest.isOpen = isOpen
         rest.end = nil
         if lostBytes > 0 {
-            rest.note(
+            rest.addNote(
                 "\(lostBytes) bytes are missing here: the log store did not take them in time",
                 at: wall
             )

@@ -17,7 +17,7 @@ extension RunMachine {
         /// The exit statuses with which the task reports that it had nothing to do.
         package var skips: [ExitStatus] = []
         /// For an approval, the outcome if it times out.
-        package var unanswered: ApprovalTask.Fallback?
+        package var approvalFallback: ApprovalTask.Fallback?
         /// The resource limits of the task's processes, used to explain some exits.
         package var limits = TaskLimits()
         /// What to do with processes that remain after the main one has exited.
@@ -27,7 +27,7 @@ extension RunMachine {
         /// The delay between TERM and KILL for leftover processes.
         package var leftoverGrace = Duration.seconds(1)
         /// How long the kernel may take to end processes after KILL.
-        package var killPatience = Duration.seconds(10)
+        package var killTimeout = Duration.seconds(10)
         /// How long the rest of the output may take once every process is gone.
         package var flushing = Duration.seconds(1)
         /// The interval between checks of whether the processes are gone.
@@ -64,18 +64,18 @@ extension RunMachine {
                 grace = (task.grace ?? grace) + .seconds(5)
                 isContainer = true
                 outlivesNode = true
-                killPatience = RunMachine.ever
+                killTimeout = RunMachine.forever
                 poll = .seconds(1)
             case .container:
                 isContainer = true
                 // By then the podman calls that a stop waits for have timed out.
-                lingering = Podman.patience
-                killPatience = Podman.patience
+                lingering = Podman.timeout
+                killTimeout = Podman.timeout
             // A tenant's default timeout must not decide an approval.
             case .approval(let task):
-                (timeout, unanswered) = (task.deadline, task.otherwise)
+                (timeout, approvalFallback) = (task.deadline, task.otherwise)
             case .worker, .executor:
-                (isRemote, killPatience, poll) = (true, RunMachine.ever, .seconds(1))
+                (isRemote, killTimeout, poll) = (true, RunMachine.forever, .seconds(1))
             case .sql, .message, .ping: break
             }
         }
@@ -93,7 +93,7 @@ extension RunMachine {
         /// A statement returned and changed no rows, which its job treats as nothing to do.
         case noRows
         /// The state that an application reported, or that its silence implies.
-        case told(RunState, Reason?)
+        case reported(RunState, Reason?)
         /// An application confirmed that it stopped the handler, which a reported `lost` does not.
         case cancelled(Reason?)
         /// A request or statement was given up, and its server may go on with the work.
@@ -135,7 +135,7 @@ extension RunMachine {
         /// `grace` caps the delay between TERM and KILL; `nil` leaves the job's own.
         case sessionLost(grace: Duration?)
         /// The node stops; the run may go on for `patience` before it is ended.
-        case shutdown(patience: Duration)
+        case shutdown(grace: Duration)
         /// Another node is to watch the run's Pod; other kinds of task ignore this.
         case handOver
         /// A previously requested wake-up, which may be stale.

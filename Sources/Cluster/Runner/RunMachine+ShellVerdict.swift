@@ -12,7 +12,7 @@ extension RunMachine.Rules {
             switch code {
             case 126 where !isContainer: "the shell may not execute the command"
             case 127 where !isContainer: "the shell found no such command"
-            case 129...192: limitWords(forSignal: code - 128)
+            case 129...192: limitDescription(forSignal: code - 128)
             case _: nil
             }
         if let meaning { return (.failed, .relaying("\(exit): \(meaning)")) }
@@ -21,16 +21,16 @@ extension RunMachine.Rules {
         return (.failed, exit.adding(note: .relaying("what counts as success is \(wanted)")))
     }
 
-    func words(forSignal number: Int32) -> String {
+    func description(forSignal number: Int32) -> String {
         let status = ExitStatus.signal(number).description
-        if let words = limitWords(forSignal: number) { return "\(words) (\(status))" }
+        if let description = limitDescription(forSignal: number) { return "\(description) (\(status))" }
         return "ended by \(status), which Rota did not send"
     }
 
     /// The limit that the kernel enforces with this signal, if the task has it.
     ///
     /// - SeeAlso: setrlimit(2).
-    private func limitWords(forSignal number: Int32) -> String? {
+    private func limitDescription(forSignal number: Int32) -> String? {
         switch number {
         case 24:
             limits.cpuTime.map { "it used up its limit of \(DurationText.format($0)) of CPU time" }

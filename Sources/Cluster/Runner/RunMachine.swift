@@ -97,22 +97,22 @@ package struct RunMachine: Equatable, Sendable {
             return ended(ending, at: now)
         case .outputClosed:
             isOutputClosed = true
-            return settle(at: now)
+            return finishIfDone(at: now)
         case .treeGone:
             // If the main process has not exited, this responds to an outdated check.
             guard ending != nil else { return [] }
             isTreeGone = true
-            return settle(at: now)
+            return finishIfDone(at: now)
         case .treeAlive, .handOver:
             return []
         case .leftovers(let names):
-            return noteLeftovers(names)
+            return recordLeftovers(names)
         case .kill(let author, let grace):
             return end(.killed(by: author), grace: grace ?? rules.grace, at: now)
         case .sessionLost(let most):
             return end(.sessionLost, grace: min(most ?? rules.grace, rules.grace), at: now)
         case .shutdown(let patience):
-            return shutDown(patience: patience, at: now)
+            return shutDown(grace: patience, at: now)
         case .deadlineReached:
             return deadlineReached(at: now)
         }
@@ -179,14 +179,14 @@ package struct RunMachine: Equatable, Sendable {
     /// The time until which leftover processes may continue as part of the run.
     private func lingeringEnd(from now: MonotonicInstant) -> MonotonicInstant {
         guard rules.leftovers == .wait else { return now.advanced(by: rules.lingering) }
-        return [timeoutAt, shutdownAt].compactMap(\.self).min() ?? now.advanced(by: Self.ever)
+        return [timeoutAt, shutdownAt].compactMap(\.self).min() ?? now.advanced(by: Self.forever)
     }
 
-    private mutating func shutDown(patience: Duration, at now: MonotonicInstant) -> [Action] {
-        guard patience > .zero, phase != .idle else {
+    private mutating func shutDown(grace: Duration, at now: MonotonicInstant) -> [Action] {
+        guard grace > .zero, phase != .idle else {
             return end(.shutdown, grace: rules.grace, at: now)
         }
-        let due = now.advanced(by: patience)
+        let due = now.advanced(by: grace)
         shutdownAt = shutdownAt.map { min($0, due) } ?? due
         if case .closing(.lingering, let until) = phase, due < until {
             phase = .closing(.lingering, until: due)
@@ -236,7 +236,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     private mutating func kill(at now: MonotonicInstant) -> [Action] {
-        let until = now.advanced(by: rules.killPatience)
+        let until = now.advanced(by: rules.killTimeout)
         phase = .closing(.killing, until: until)
         return [.end(.kill), .wake(at: until)] + poll(at: now)
     }
@@ -301,7 +301,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     /// Names the leftover processes that are being ended, in the log and in the run's report.
-    private mutating func noteLeftovers(_ names: [String]) -> [Action] {
+    private mutating func recordLeftovers(_ names: [String]) -> [Action] {
         guard !names.isEmpty else { return [] }
         let count = names.count == 1 ? "a process" : "\(names.count) processes"
         let some = Set(names).sorted().prefix(8).joined(separator: ", ")
@@ -312,7 +312,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     /// Finishes once the task, its processes and its output are all over.
-    private mutating func settle(at now: MonotonicInstant) -> [Action] {
+    private mutating func finishIfDone(at now: MonotonicInstant) -> [Action] {
         guard ending != nil, isTreeGone else { return [] }
         if isOutputClosed { return finish() }
         switch phase {
@@ -332,37 +332,37 @@ package struct RunMachine: Equatable, Sendable {
         let isLostInApp = state == .lost && rules.isRemote
         let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
         let notes: [Reason?] = [
-            remoteDoubt?.note,
+            remoteUnconfirmedEnd?.note,
             isLostInApp && stop != nil && hasHandlerStopped
                 ? Reasons.endings.handlerStopped() : nil,
             leftoverNote.map(Reason.relaying),
             survivedKill ? Reasons.endings.survivedKill() : nil,
         ]
         let whole = notes.reduce(RunEnding(reason)) { $0.adding(note: $1) }.reason
-        let doubt = survivedKill ? .survivedKill : remoteDoubt ?? silence
+        let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
         // Masters of earlier releases look for this line in the log of a lost run.
-        let logLines = remoteDoubt?.note.map { [Action.note($0.text)] } ?? []
-        return logLines + [.finish(state, status, RunEnding(whole, doubt: doubt))]
+        let logLines = remoteUnconfirmedEnd?.note.map { [Action.note($0.text)] } ?? []
+        return logLines + [.finish(state, status, RunEnding(whole, doubt: unconfirmed))]
     }
 }
 
 // MARK: Words
 
 extension RunMachine {
-    static let ever = Duration.seconds(100 * 365 * 86_400)
+    static let forever = Duration.seconds(100 * 365 * 86_400)
 
     private var status: ExitStatus? {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _), .overdue(let status, _): status
-        case .failed, .noRows, .told, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
+        case .failed, .noRows, .reported, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
         }
     }
 
     /// Why the work may still be running on another machine, if it may.
-    private var remoteDoubt: UnconfirmedEnd? {
+    private var remoteUnconfirmedEnd: UnconfirmedEnd? {
         switch ending {
-        case .told(let state, _): state == .lost ? .handlerSilent : nil
+        case .reported(let state, _): state == .lost ? .handlerSilent : nil
         case .abandoned, .vanished, .unreachable: .serverSilent
         case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, nil: nil
         }
@@ -372,7 +372,7 @@ extension RunMachine {
     private var hasHandlerStopped: Bool {
         switch ending {
         case .cancelled, .judged: true
-        case .told(let state, _): state != .lost
+        case .reported(let state, _): state != .lost
         case .exit, .limited, .failed, .noRows, .abandoned, .overdue, .vanished, .unreachable, nil:
             false
         }
@@ -380,17 +380,17 @@ extension RunMachine {
 
     private var verdict: (RunState, Reason?) {
         // A run is not lost with its node if it never began, or if its handler completed it.
-        if case .told(let told, let why) = ending,
-            told == .returned || told.wentWell && !isKilledOrTimedOut,
+        if case .reported(let reported, let why) = ending,
+            reported == .returned || reported.wentWell && !isKilledOrTimedOut,
             stop.map(state) == .lost
         {
-            return (told, why)
+            return (reported, why)
         }
-        if case .told(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut {
+        if case .reported(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut {
             return (.failed, why)
         }
         if let stop {
-            if state(for: stop) == .timedOut, let fallback = rules.unanswered {
+            if state(for: stop) == .timedOut, let fallback = rules.approvalFallback {
                 return (fallback.verdict.0, .relaying(fallback.verdict.1))
             }
             guard ignoredTerm else { return (state(for: stop), reason(for: stop)) }
@@ -403,7 +403,7 @@ extension RunMachine {
         return switch ending {
         case .noRows: (.skipped, Reasons.endings.noRows())
         case .exit(let status): verdict(for: status)
-        case .told(let state, let why): (state, why)
+        case .reported(let state, let why): (state, why)
         case .overdue(_, let limit): (.timedOut, reason(for: .timeout(limit)))
         case .vanished: (.lost, Reasons.endings.podGone())
         case .cancelled(let why): (.lost, why)
@@ -428,7 +428,7 @@ extension RunMachine {
         switch stop {
         case .timeout(let limit): Reasons.endings.timedOut(limit)
         // A decision on an approval ends its wait in the same way as a kill.
-        case .killed(let author) where rules.unanswered != nil:
+        case .killed(let author) where rules.approvalFallback != nil:
             Reasons.endings.waitEnded(author)
         case .killed(let author): Reasons.endings.killed(author)
         case .sessionLost: Reasons.endings.sessionLost()
@@ -440,7 +440,7 @@ extension RunMachine {
     private func verdict(for status: ExitStatus) -> (RunState, Reason?) {
         switch status {
         case .code(let code): rules.verdict(forExitCode: code)
-        case .signal(let number): (.failed, .relaying(rules.words(forSignal: number)))
+        case .signal(let number): (.failed, .relaying(rules.description(forSignal: number)))
         case .httpStatus(let number): verdict(forHTTPStatus: number)
         }
     }

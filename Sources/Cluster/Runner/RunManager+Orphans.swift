@@ -7,7 +7,7 @@ internal import Workers
 extension RunManager {
     /// The delay between TERM and KILL, and the timeout for KILL to take effect.
     private static let orphanGrace = Duration.seconds(2)
-    private static let orphanPatience = Duration.seconds(10)
+    private static let orphanKillTimeout = Duration.seconds(10)
 
     static let survivorNote = "the runner was started again meanwhile; some output may be missing"
 
@@ -39,10 +39,10 @@ extension RunManager {
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
             keep(report, of: order)
-            let doubt = report.ending.doubt?.note.map { "; \($0)" } ?? ""
+            let unconfirmedEnd = report.ending.doubt?.note.map { "; \($0)" } ?? ""
             endLog(
                 leftOpenBy: order,
-                saying: "the runner was ended before it had written all of this log" + doubt
+                closingWith: "the runner was ended before it had written all of this log" + unconfirmedEnd
             )
         }
         let open = entries.filter { $0.report == nil }
@@ -54,7 +54,7 @@ extension RunManager {
             journal: journal
         )
         let snapshot = takeOrphanSnapshot()
-        let living = orphans.living(in: snapshot)
+        let living = orphans.liveCount(in: snapshot)
         var survivors: Set<RunID> = []
         if !orphans.areGone(in: snapshot) {
             await end(orphans)
@@ -73,7 +73,7 @@ extension RunManager {
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
             conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
-            return endLog(leftOpenBy: order, saying: reason.text)
+            return endLog(leftOpenBy: order, closingWith: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
@@ -85,14 +85,14 @@ extension RunManager {
         }
         let reason =
             isOfThisBoot ? Reasons.endings.runnerEnded() : Reasons.endings.machineRestarted()
-        let doubt = hasSurvivors ? .survivedKill : Self.doubt(ofOrphan: order.spec.task)
-        let ending = RunEnding(reason, doubt: doubt).adding(note: doubt?.note)
+        let unconfirmedEnd = hasSurvivors ? .survivedKill : Self.unconfirmedEnd(ofOrphan: order.spec.task)
+        let ending = RunEnding(reason, doubt: unconfirmedEnd).adding(note: unconfirmedEnd?.note)
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
-        endLog(leftOpenBy: order, saying: Self.orphanNote(for: ending))
+        endLog(leftOpenBy: order, closingWith: Self.orphanNote(for: ending))
     }
 
     /// Why `task` may still be running elsewhere after its runner and local processes are gone.
-    private static func doubt(ofOrphan task: TaskSpec) -> UnconfirmedEnd? {
+    private static func unconfirmedEnd(ofOrphan task: TaskSpec) -> UnconfirmedEnd? {
         switch task {
         case .worker, .executor: .handlerSilent
         case .sql: .serverSilent
@@ -104,7 +104,7 @@ extension RunManager {
     private func end(_ orphans: Orphans) async {
         orphans.end(.terminate, in: takeOrphanSnapshot())
         if await areGone(orphans, within: Self.orphanGrace) { return }
-        let deadline = SystemClock.monotonic.advanced(by: Self.orphanPatience)
+        let deadline = SystemClock.monotonic.advanced(by: Self.orphanKillTimeout)
         repeat {
             orphans.end(.kill, in: takeOrphanSnapshot())
         } while await !areGone(orphans, within: .milliseconds(200))

@@ -12,16 +12,16 @@ extension RunManager {
     private static let outageBytes = 32 << 20
     private static let smallestShare = 16_384
     /// How many abandoned logs are remembered, and how many are closed at a time after recovery.
-    private static let remnantLimit = 10_000
-    private static let remnantStep = 16
+    private static let abandonedLogLimit = 10_000
+    private static let abandonedLogBatch = 16
 
     func collect(_ bytes: [UInt8], from stream: LogStream, of run: RunID) {
         let share = max(Self.smallestShare, Self.outageBytes / max(1, logs.count))
-        logs[run]?.take(
+        logs[run]?.append(
             bytes,
             from: stream,
             within: share,
-            company: Self.flushDelay,
+            quietPeriod: Self.flushDelay,
             at: SystemClock.monotonic,
             SystemClock.wall
         )
@@ -33,8 +33,8 @@ extension RunManager {
         armFlush()
     }
 
-    func note(_ text: String, in run: RunID) {
-        logs[run]?.note(text, at: SystemClock.wall)
+    func addNote(_ text: String, in run: RunID) {
+        logs[run]?.addNote(text, at: SystemClock.wall)
         armFlush()
     }
 
@@ -48,11 +48,11 @@ extension RunManager {
     }
 
     /// Closes a log that a previous process left open, if it did, with `text` as its last line.
-    func endLog(leftOpenBy order: RunOrder, saying text: String) {
+    func endLog(leftOpenBy order: RunOrder, closingWith text: String) {
         let run = order.grant.run
         logs[run] = RunLog(
             leftOpenBy: order,
-            saying: text,
+            closingWith: text,
             at: SystemClock.monotonic,
             SystemClock.wall
         )
@@ -74,7 +74,7 @@ extension RunManager {
             if logs[run]?.isHeldBack == false { logs[run]?.canStoreWhole = false }
             write(run)
         }
-        if logs.values.contains(where: \.hasUnnotedFacts) { armFlush() }
+        if logs.values.contains(where: \.hasPendingFacts) { armFlush() }
     }
 
     /// Performs the log's pending writes, unless a write is already in progress.
@@ -91,11 +91,11 @@ extension RunManager {
             do throws(LogError) {
                 let end = try await callLogStore(.storeCall(work.name)) {
                     () async throws(LogError) in
-                    try await carryOut(work, of: run)
+                    try await perform(work, of: run)
                 }
                 logs[run]?.succeeded(work, end: end)
-                if case .append = work { isSinkDoubted = false }
-                endRemnants()
+                if case .append = work { isSinkDegraded = false }
+                closeAbandonedLogs()
             } catch {
                 // Log only the first failure of an outage.
                 let isFirst = logs[run]?.isFailing == false
@@ -117,30 +117,30 @@ extension RunManager {
             forgetLog(of: run)
         } else if let due = logs[run]?.retryAt {
             loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.write(run) } }
-        } else if logs[run]?.hasUnnotedFacts == true {
+        } else if logs[run]?.hasPendingFacts == true {
             armFlush()
         }
         releaseStopWaiters()
     }
 
     /// Performs `work` on the sink, and returns the log's end offset if the call yields it.
-    private func carryOut(_ work: RunLog.Work, of run: RunID) async throws(LogError) -> Int64? {
+    private func perform(_ work: RunLog.Work, of run: RunID) async throws(LogError) -> Int64? {
         guard let entry = logs[run] else { return nil }
         switch work {
         case .open: try await sink.open(run, job: entry.job, keep: entry.keep)
-        case .find:
+        case .findEnd:
             let page = try await sink.read(run, from: .max, limit: 0)
             guard !page.isComplete else { throw .closed(run) }
             return page.end
         case .append(let batch, let start): return try await sink.append(batch, to: run, at: start)
-        case .note(let facts): try await sink.record(facts, of: run)
+        case .saveFacts(let facts): try await sink.record(facts, of: run)
         case .close: try await sink.close(run)
         }
         return nil
     }
 
     private func resume(_ run: RunID) {
-        guard runs[run]?.isPaused == true, logs[run]?.hasRoom == true else { return }
+        guard runs[run]?.isPaused == true, logs[run]?.hasCapacity == true else { return }
         runs[run]?.isPaused = false
         runs[run]?.task?.resumeOutput()
     }
@@ -150,16 +150,16 @@ extension RunManager {
         if entry.lostBytes > 0 {
             log.warning("log.lost", ["run": run.text, "bytes": "\(entry.lostBytes)"])
         }
-        if entry.isAbandoned, remnants.count < Self.remnantLimit {
-            remnants[run] = entry.remnant(at: SystemClock.wall)
+        if entry.isAbandoned, abandonedLogs.count < Self.abandonedLogLimit {
+            abandonedLogs[run] = entry.remnant(at: SystemClock.wall)
         }
-        forgetNote(of: run)
+        dropFromJournal(of: run)
     }
 
     /// Closes some abandoned logs; called when the sink responds again.
-    func endRemnants() {
-        for (run, entry) in remnants.prefix(Self.remnantStep) {
-            remnants[run] = nil
+    func closeAbandonedLogs() {
+        for (run, entry) in abandonedLogs.prefix(Self.abandonedLogBatch) {
+            abandonedLogs[run] = nil
             logs[run] = entry
             endLog(of: run)
         }

@@ -9,14 +9,14 @@ extension RunManager {
     private static let commitPause = Duration.milliseconds(3)
     private static let commitLimit = 256
     /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
-    private static let reportPatience = Duration.milliseconds(100)
+    private static let reportTimeout = Duration.milliseconds(100)
 
     /// Whether a run that starts now should briefly hold its log, to store it whole at its end.
     ///
     /// A lone run has no others to share a commit with, so its first line is written at once.
-    func beginsAmongOthers() -> Bool {
+    func startsInBurst() -> Bool {
         let now = SystemClock.monotonic
-        guard let last = exchange(&lastBegin, with: now), !isSinkDoubted else { return false }
+        guard let last = exchange(&lastBegin, with: now), !isSinkDegraded else { return false }
         return last.duration(to: now) < Self.flushDelay
     }
 
@@ -25,13 +25,13 @@ extension RunManager {
             let batch = Array(shortLogs.prefix(Self.commitLimit))
             shortLogs.removeFirst(batch.count)
             let isStored = await ifSuccessful { try await storeWhole(batch) } != nil
-            isSinkDoubted = !isStored
+            isSinkDegraded = !isStored
             for log in batch {
                 logs[log.run]?.isWriting = false
                 if isStored { forgetLog(of: log.run) } else { write(log.run) }
                 releaseReport(of: log.run)
             }
-            if isStored { endRemnants() }
+            if isStored { closeAbandonedLogs() }
             releaseStopWaiters()
             if shortLogs.count < Self.commitLimit { await loop.sleep(for: Self.commitPause) }
         }
@@ -45,11 +45,11 @@ extension RunManager {
     }
 
     /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.
-    func reportBehindLog(_ made: RunReport) {
-        guard let log = shortLogs.last, log.run == made.run, !log.lines.isEmpty else {
-            return report(made)
+    func reportAfterLog(_ runReport: RunReport) {
+        guard let log = shortLogs.last, log.run == runReport.run, !log.lines.isEmpty else {
+            return report(runReport)
         }
-        heldReports[made.run] = (made, SystemClock.monotonic.advanced(by: Self.reportPatience))
+        heldReports[runReport.run] = (runReport, SystemClock.monotonic.advanced(by: Self.reportTimeout))
         if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
     }
 
@@ -60,7 +60,7 @@ extension RunManager {
     private func releaseOverdueReports() {
         let now = SystemClock.monotonic
         for (run, held) in heldReports where held.until <= now {
-            isSinkDoubted = true
+            isSinkDegraded = true
             releaseReport(of: run)
         }
         guard let next = heldReports.values.map(\.until).min() else {

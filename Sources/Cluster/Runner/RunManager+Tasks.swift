@@ -18,7 +18,7 @@ extension RunManager {
         switch order.spec.task {
         case .shell(let task):
             return try ShellRun(
-                TaskVariables.giving(values, to: task, of: order.spec),
+                TaskVariables.applying(values, to: task, of: order.spec),
                 for: order,
                 at: tenantHost,
                 secrets: secrets,
@@ -48,7 +48,7 @@ extension RunManager {
                 values: values,
                 at: tenantHost,
                 children: sqlChildren,
-                hand: handMessages,
+                submit: sendMessages,
                 receive: receive
             )
         case .worker(let task):
@@ -59,7 +59,7 @@ extension RunManager {
             return ExecutorRun(call, on: loop, receive: receive)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            note("waits for a person: rota run approve \(run), or refuse", in: run)
+            addNote("waits for a person: rota run approve \(run), or refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)
@@ -74,7 +74,7 @@ extension RunManager {
         _ values: [String: String],
         _ secrets: [String: String]
     ) throws(SpawnError) -> ContainerRun {
-        let filled = try TaskVariables.giving(values, to: task, of: order.spec)
+        let filled = try TaskVariables.applying(values, to: task, of: order.spec)
         let plan = try host.plan(for: filled, of: order, secrets: secrets)
         // Podman refuses all work while a process that it remembers is a zombie.
         reapStrays(in: snapshotOfThisTurn())

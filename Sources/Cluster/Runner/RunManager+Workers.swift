@@ -42,9 +42,9 @@ extension RunManager {
 
     /// Handles a worker's report and responds for each run; an end is journaled before the
     /// response.
-    func hear(_ report: WorkReport) -> WorkAnswer {
+    func handleReport(_ report: WorkReport) -> WorkAnswer {
         let now = SystemClock.monotonic
-        var answer = WorkAnswer()
+        var response = WorkAnswer()
         for item in report.items {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
@@ -57,11 +57,11 @@ extension RunManager {
                     at: now
                 )
             else {
-                answer.runs[run.text] = WorkAnswer.refusal
+                response.runs[run.text] = WorkAnswer.refusal
                 continue
             }
             if isNew, let owner = runs[run]?.lease?.owner {
-                note("runs in \(owner.name), build \(owner.build)", in: run)
+                addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
             let isVoid = outcome.end?.state.wentWell == true && runs[run]?.isSuccessBarred == true
@@ -72,13 +72,13 @@ extension RunManager {
             } else {
                 barSuccessIfNeeded(of: run, after: outcome.output)
             }
-            answer.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
-            if outcome.answer["go"] == true { answer.grant(lease, to: run.text) }
+            response.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
+            if outcome.answer["go"] == true { response.grant(lease, to: run.text) }
             if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
                 cancelledBy = trust.until.advanced(by: WorkerLease.reaction)
             }
         }
-        return answer
+        return response
     }
 
     /// The lease to grant; it cannot be recalled, so it must not outlast a dead node's takeover.
@@ -98,11 +98,11 @@ extension RunManager {
             runs[run]?.hasResults =
                 last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
         }
-        guard let entry = runs[run], !entry.isBarNoted,
+        guard let entry = runs[run], !entry.isBarJournaled,
             entry.hasResults || entry.machine.isKilledOrTimedOut
         else { return }
         // On a full disk, the next report tries again.
-        runs[run]?.isBarNoted = ifSuccessful { try journal.barSuccess(of: run) } != nil
+        runs[run]?.isBarJournaled = ifSuccessful { try journal.barSuccess(of: run) } != nil
     }
 
     /// Ends a run that no worker has started; one that has started goes on.
@@ -124,14 +124,14 @@ extension RunManager {
         loop.call { [weak self] in
             self?.assumeIsolated {
                 $0.giveBack(run)
-                if endsNow { $0.handle(.ended(.told(.lost, .relaying(reason))), for: run) }
+                if endsNow { $0.handle(.ended(.reported(.lost, .relaying(reason))), for: run) }
             }
         }
     }
 
     private func close(_ run: RunID, _ end: WorkerLease.End) {
         runs[run]?.retry = end.retry
-        handle(.ended(.told(end.state, end.reason)), for: run)
+        handle(.ended(.reported(end.state, end.reason)), for: run)
     }
 
     private func armLeaseCheck() {

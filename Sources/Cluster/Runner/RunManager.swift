@@ -29,7 +29,7 @@ package actor RunManager {
         /// Whether its worker may have set results.
         var hasResults = false
         /// Whether this process has journaled a bar on success, and whether a previous one did.
-        var isBarNoted = false
+        var isBarJournaled = false
         var isSuccessBarred = false
         var retry: Duration?
         /// When its machine asked to be woken.
@@ -42,7 +42,7 @@ package actor RunManager {
     }
 
     /// How many early kills and finished runs are remembered.
-    private static let memory = 1_024
+    private static let historyLimit = 1_024
 
     let loop: EventLoop
     let sink: any LogSink
@@ -62,11 +62,11 @@ package actor RunManager {
     var runs: [RunID: Active] = [:]
     var logs: [RunID: RunLog] = [:]
     /// The final writes still pending for abandoned logs.
-    var remnants: [RunID: RunLog] = [:]
+    var abandonedLogs: [RunID: RunLog] = [:]
     /// Complete short logs that wait for the next commit.
     var shortLogs: [WholeLog] = []
     /// Whether the sink has failed or been slow, and taken no lines since.
-    var isSinkDoubted = false
+    var isSinkDegraded = false
     var logStoreHealth: LogStoreHealth
     var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
@@ -81,7 +81,7 @@ package actor RunManager {
     /// The ids of sendmail processes whose exit is being awaited.
     var mailers: Set<Int32> = []
     /// Passes a run's messages to the node for sending.
-    var handMessages: @Sendable (MessageOrder) -> Void = { _ in }
+    var sendMessages: @Sendable (MessageOrder) -> Void = { _ in }
     private var alarm: MonotonicInstant?
     private var unchecked: Set<RunID> = []
     /// The earliest time for the next process snapshot.
@@ -95,8 +95,8 @@ package actor RunManager {
     var nodeAddress: String?
     private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
     private var stopWaiters: [CheckedContinuation<Void, Never>] = []
-    private var earlyKills = BoundedMap<KillOrder>(limit: memory)
-    private var finished = BoundedMap<RunState>(limit: memory)
+    private var earlyKills = BoundedMap<KillOrder>(limit: historyLimit)
+    private var finished = BoundedMap<RunState>(limit: historyLimit)
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -157,7 +157,7 @@ package actor RunManager {
     /// The runs that have been reported but are not yet recorded in the store.
     package var reported: [(order: RunOrder, report: RunReport)] { Array(unrecorded.values) }
     /// Whether a takeover would mark as lost a run that is known to have ended otherwise.
-    var hasEndsToLose: Bool { unrecorded.values.contains { $0.report.state != .lost } }
+    var hasUnrecordedResults: Bool { unrecorded.values.contains { $0.report.state != .lost } }
 
     /// Whether `run` has an unrecorded end, and a takeover would start it again.
     func isRepeatedIfLost(_ run: RunID) -> Bool {
@@ -176,7 +176,7 @@ package actor RunManager {
     }
 
     /// Like ``start(_:)``, for an order whose journal entry is already encoded.
-    func start(_ order: RunOrder, noting intent: RunJournal.Intent?) {
+    func start(_ order: RunOrder, journaling intent: RunJournal.Intent?) {
         if let intent, finished[intent.run] == nil { journal.prepare(intent) }
         start(order)
     }
@@ -202,10 +202,10 @@ package actor RunManager {
         runs[run] = Active(order: order, machine: RunMachine(rules))
         var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
-        output.canStoreWhole = beginsAmongOthers()
+        output.canStoreWhole = startsInBurst()
         logs[run] = output
         if isStopping {
-            handle(.shutdown(patience: .zero), for: run)
+            handle(.shutdown(grace: .zero), for: run)
         } else if let kill = earlyKills[run] {
             if rules.isAdopted { handle(.granted, for: run) }
             self.kill(kill)
@@ -236,14 +236,14 @@ package actor RunManager {
     /// Drops the report of `run`, whose end the store has now recorded.
     package func recorded(_ run: RunID) {
         unrecorded[run] = nil
-        forgetNote(of: run)
+        dropFromJournal(of: run)
     }
 
     /// Removes a run from the journal once it is recorded and its log is closed.
     ///
     /// A restarted runner recovers any run that is still in the journal.
-    func forgetNote(of run: RunID) {
-        guard runs[run] == nil, unrecorded[run] == nil, logs[run] == nil, remnants[run] == nil
+    func dropFromJournal(of run: RunID) {
+        guard runs[run] == nil, unrecorded[run] == nil, logs[run] == nil, abandonedLogs[run] == nil
         else { return }
         journal.forget(run)
     }
@@ -259,8 +259,8 @@ package actor RunManager {
         while !waiting.isEmpty, SystemClock.monotonic < end { await pause() }
         isStopping = true
         while !waiting.isEmpty { startNext() }
-        let patience = max(.zero, SystemClock.monotonic.duration(to: end))
-        for run in active { handle(.shutdown(patience: patience), for: run) }
+        let remaining = max(.zero, SystemClock.monotonic.duration(to: end))
+        for run in active { handle(.shutdown(grace: remaining), for: run) }
         await withCheckedContinuation { continuation in
             stopWaiters.append(continuation)
             releaseStopWaiters()
@@ -271,7 +271,7 @@ package actor RunManager {
     package nonisolated var spareIDs: Set<Int32> { sqlChildren.spareIDs }
 
     /// Ends the idle SQL helper processes, and returns when their cgroups are removed.
-    package func dismissSpares() async { await sqlChildren.dismissSpares() }
+    package func stopSpares() async { await sqlChildren.stopSpares() }
 
     /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
     package func awaitRemovals() async {
@@ -280,7 +280,7 @@ package actor RunManager {
     }
 
     /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
-    package func dismissPodman() async {
+    package func stopPodman() async {
         let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
         while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
         guard let cgroup = containers.cgroup else { return }
@@ -298,7 +298,7 @@ package actor RunManager {
     }
 
     /// Handles the connection of the node, which serves at `host:port` or `https://host:port`.
-    package func nodeCame(servingAt address: String) {
+    package func nodeConnected(servingAt address: String) {
         // The handshake includes all reports, so release the held ones now to avoid duplicates.
         for run in heldReports.keys { releaseReport(of: run) }
         nodeAddress = address.isEmpty ? nil : address
@@ -327,7 +327,7 @@ package actor RunManager {
                 handle(.leftovers(names), for: run)
             case .leave: runs[run]?.task?.leave()
             case .closeOutput: runs[run]?.task?.closeOutput()
-            case .note(let text): note(text, in: run)
+            case .note(let text): addNote(text, in: run)
             case .wake(let due):
                 runs[run]?.wakes.append(due)
                 arm(for: due)
@@ -343,7 +343,7 @@ package actor RunManager {
             return handle(.declined(why), for: run)
         }
         do throws(SystemError) {
-            try journal.intend(order)
+            try journal.recordIntent(order)
         } catch {
             // Without a journal entry, the run's processes could outlive the runner undetected.
             return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
@@ -372,7 +372,7 @@ package actor RunManager {
 
     /// Handles a callback that reports the end of asynchronous work; false for an unknown token.
     package func callback(_ run: RunID, token: String, outcome: CallbackOutcome) -> Bool {
-        if token == CallbackAddress.vouched, let task = runs[run]?.task as? ExecutorRun {
+        if token == CallbackAddress.preauthenticated, let task = runs[run]?.task as? ExecutorRun {
             task.settle(outcome)
             return true
         }
@@ -395,17 +395,17 @@ package actor RunManager {
         case .output(let stream, let bytes): collect(bytes, from: stream, of: run)
         case .result(let name, let value):
             logs[run]?.record(result: name, value)
-            if !value.isEmpty { note("\(name) \(value)", in: run) }
+            if !value.isEmpty { addNote("\(name) \(value)", in: run) }
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
         }
     }
 
-    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ told: RunEnding) {
+    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ reported: RunEnding) {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
-        let whole = told.adding(note: logs[run]?.loss.map(Reason.relaying))
-        let ending = whole.replacingText(with: logs[run]?.covered(whole.text) ?? whole.text)
+        let whole = reported.adding(note: logs[run]?.loss.map(Reason.relaying))
+        let ending = whole.replacingText(with: logs[run]?.masked(whole.text) ?? whole.text)
         log.debug(
             "run.finished",
             ["run": run.text, "state": state.rawValue, "reason": ending.text]
@@ -420,11 +420,11 @@ package actor RunManager {
         }
         // Results that are not passed on matter only if a job follows, which the store decides.
         for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
-            note("the result \(name) \(loss.reason.text)", in: run)
+            addNote("the result \(name) \(loss.reason.text)", in: run)
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if entry.lease?.isInherited == true {
-            note(state.wentWell ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
+            addNote(state.wentWell ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }
         endLog(of: run)
         conclude(report, of: entry.order)
@@ -432,21 +432,21 @@ package actor RunManager {
     }
 
     /// Writes a report to the journal, then sends it.
-    func conclude(_ made: RunReport, of order: RunOrder) {
+    func conclude(_ runReport: RunReport, of order: RunOrder) {
         do throws(SystemError) {
-            try journal.conclude(made, of: order)
+            try journal.recordReport(runReport, of: order)
         } catch {
             // The report is lost only if this process ends before the store has it.
-            log.warning("run.unnoted", ["run": made.run.text, "error": "\(error)"])
+            log.warning("run.unnoted", ["run": runReport.run.text, "error": "\(error)"])
         }
-        keep(made, of: order)
-        reportBehindLog(made)
+        keep(runReport, of: order)
+        reportAfterLog(runReport)
     }
 
     /// Keeps a report until the store has it.
-    func keep(_ made: RunReport, of order: RunOrder) {
-        finished[made.run] = made.state
-        unrecorded[made.run] = (order, made)
+    func keep(_ runReport: RunReport, of order: RunOrder) {
+        finished[runReport.run] = runReport.state
+        unrecorded[runReport.run] = (order, runReport)
     }
 }
 
@@ -483,13 +483,13 @@ extension RunManager {
     }
 
     private func checkTrees() {
-        let asking = unchecked
+        let pending = unchecked
         unchecked = []
         let begin = SystemClock.monotonic
         // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = takeSnapshot()
         var isGone: [(RunID, Bool)] = []
-        for run in asking { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
+        for run in pending { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.

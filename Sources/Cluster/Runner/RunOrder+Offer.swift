@@ -31,11 +31,11 @@ extension RunOrder {
                 ?? ifValid({ try filling(task.payload, with: values) })
         else { return nil }
         let key = grant.key
-        let instant = key.instant.description
+        let scheduledTime = key.instant.description
         var offer: [String: Value] = [
             "run": .string(grant.run.text), "fence": .integer(grant.fence.rawValue),
             "job": .string(name.name), "handler": .string(task.handler),
-            "instant": .string(instant), "attempt": .of(key.attempt),
+            "instant": .string(scheduledTime), "attempt": .of(key.attempt),
             "shard": .string(key.shard.description), "payload": payload,
             "key": .string(idempotencyKey),
         ]

@@ -41,7 +41,7 @@ package struct RunOrder: Equatable, Sendable {
 
 extension RunOrder {
     /// Whether the order is small enough to encode in microseconds.
-    package var isBrief: Bool {
+    package var isSmall: Bool {
         body.bytes?.count ?? .max <= 2_048 && grant.inputs.isEmpty && secrets.values.isEmpty
     }
 }

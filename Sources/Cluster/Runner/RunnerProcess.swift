@@ -32,7 +32,7 @@ package enum RunnerProcess {
         let sink = try settings.logStore.sink(reread: settings.logStoreSetting().current)
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }
-        let door = RunnerServer(
+        let server = RunnerServer(
             loop: loop,
             settings: settings,
             cgroups: host.cgroups,
@@ -47,26 +47,26 @@ package enum RunnerProcess {
             dataFolder: settings.dataFolder,
             reapsStrays: true,
             log: log,
-            report: { [weak door] report in door?.assumeIsolated { $0.tell(report) } }
+            report: { [weak server] report in server?.assumeIsolated { $0.send(report) } }
         )
         log.info("runner.started", ["pid": "\(Machine.processID)"])
         await manager.adoptOrphans()
-        try await door.open(manager)
+        try await server.open(manager)
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await door.ended() }
+            group.addTask { await server.ended() }
             group.addTask {
                 for await _ in stopping.requests { break }
                 guard !Task.isCancelled else { return }
-                await door.refuseStarts()
+                await server.refuseStarts()
                 await manager.stopAll(grace: settings.service?.grace ?? .zero)
             }
             async let _ = settings.service == nil ? () : report(on: manager)
             await group.next()
             group.cancelAll()
         }
-        await door.close()
-        await manager.dismissSpares()
-        await manager.dismissPodman()
+        await server.close()
+        await manager.stopSpares()
+        await manager.stopPodman()
         await manager.awaitRemovals()
         log.info("runner.stopped", ["unrecorded": "\(await manager.reported.count)"])
         return 0
@@ -87,11 +87,11 @@ package enum RunnerProcess {
         host.addresses = try AddressRule(settings.host.addresses)
         host.taskUser = settings.host.taskUser
         do throws(SystemError) {
-            let company: CgroupRoot.Occupancy = settings.service == nil ? .shared : .alone
+            let occupancy: CgroupRoot.Occupancy = settings.service == nil ? .shared : .alone
             let cgroups = try CgroupRoot(
                 named: "rota-\(settings.name)",
                 of: settings.dataFolder,
-                company
+                occupancy
             )
             host.cgroups = cgroups
             try FileStore.rewrite(

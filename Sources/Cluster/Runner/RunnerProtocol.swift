@@ -14,7 +14,7 @@ package enum RunnerRequest: Equatable, Sendable {
     /// its node restarts.
     case hold(path: String)
     /// The session whose runs may start and continue; `nil` ends all runs.
-    case rely(SessionTrust?)
+    case trust(SessionTrust?)
     case start(RunOrder)
     case kill(KillOrder)
     /// The store has recorded the run's end, so the runner may forget the run.
@@ -86,7 +86,7 @@ extension Line {
         self.init(value)
     }
 
-    fileprivate func bytes(saying word: String) -> [UInt8] {
+    fileprivate func bytes(ofType word: String) -> [UInt8] {
         var line = self
         line[.word] = .string(word)
         return JSON.bytes(line.value)
@@ -103,7 +103,7 @@ extension Line {
 }
 
 extension RunnerRequest {
-    private enum Word: String {
+    private enum MessageType: String {
         case hello, hold, trust, distrust, start, kill, recorded, callback, prune, stop
         // Since version 2.
         case deliver, settled, work
@@ -115,14 +115,14 @@ extension RunnerRequest {
     }
 
     package var line: [UInt8] {
-        let (word, members) = said
-        return members.bytes(saying: word.rawValue)
+        let (word, members) = encoded
+        return members.bytes(ofType: word.rawValue)
     }
 
-    private var said: (Word, Line) {
+    private var encoded: (MessageType, Line) {
         switch self {
-        case .hello(let spoken, let address):
-            (.hello, spoken.members.with([.address: .string(address)]))
+        case .hello(let versions, let address):
+            (.hello, versions.members.with([.address: .string(address)]))
         case .callback(let number, let run, let token, let outcome):
             (
                 .callback,
@@ -136,8 +136,8 @@ extension RunnerRequest {
         case .successor(let run, let time):
             (.successor, [.run: .string(run.text), .until: .integer(time.unixMilliseconds)])
         case .hold(let path): (.hold, [.path: .string(path)])
-        case .rely(nil): (.distrust, [:])
-        case .rely(let trust?): (.trust, trust.members)
+        case .trust(nil): (.distrust, [:])
+        case .trust(let trust?): (.trust, trust.members)
         case .start(let order):
             (.start, Line(order.secrets.added(to: [:])).with([.order: order.value]))
         case .kill(let order): (.kill, [.order: order.value])
@@ -149,18 +149,18 @@ extension RunnerRequest {
 
     /// Decodes a request; `nil` if it is not valid in this protocol version.
     package init?(line bytes: [UInt8]) {
-        guard let line = Line(bytes: bytes), let word = Word(rawValue: line.text(.word)),
+        guard let line = Line(bytes: bytes), let word = MessageType(rawValue: line.text(.word)),
             let request = Self.read(word, line)
         else { return nil }
         self = request
     }
 
-    private static func read(_ word: Word, _ line: Line) -> Self? {
+    private static func read(_ word: MessageType, _ line: Line) -> Self? {
         switch word {
         case .hello: return .hello(ProtocolVersions(line), address: line.text(.address))
         case .hold: return line[.path]?.string.map { .hold(path: $0) }
-        case .trust: return SessionTrust(line).map { .rely($0) }
-        case .distrust: return .rely(nil)
+        case .trust: return SessionTrust(line).map { .trust($0) }
+        case .distrust: return .trust(nil)
         case .start:
             guard var order = line[.order].flatMap(RunOrder.init) else { return nil }
             order.secrets = OpenedSecrets(in: line.value)
@@ -192,18 +192,18 @@ extension RunnerRequest {
 }
 
 extension RunnerEvent {
-    private enum Word: String {
+    private enum MessageType: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
     }
 
     package var line: [UInt8] {
-        let (word, members) = said
-        return members.bytes(saying: word.rawValue)
+        let (word, members) = encoded
+        return members.bytes(ofType: word.rawValue)
     }
 
-    private var said: (Word, Line) {
+    private var encoded: (MessageType, Line) {
         switch self {
-        case .hello(let spoken): (.hello, spoken.members)
+        case .hello(let versions): (.hello, versions.members)
         case .rule(let path): (.rule, [.path: .string(path)])
         case .known(let order): (.known, [.order: order.value])
         case .report(let report): (.report, [.report: report.value])
@@ -211,7 +211,7 @@ extension RunnerEvent {
         case .callback(let number, let isKnown):
             (.callback, [.number: .integer(number), .known: .bool(isKnown)])
         case .tried(let number, let attempt): (.tried, Line(attempt.value, number: number))
-        case .worked(let number, let answer): (.worked, Line(answer, number: number))
+        case .worked(let number, let response): (.worked, Line(response, number: number))
         case .messages(let order): (.messages, order.members)
         case .stopped: (.stopped, [:])
         }
@@ -219,13 +219,13 @@ extension RunnerEvent {
 
     /// Decodes an event; `nil` if it is not valid in this protocol version.
     package init?(line bytes: [UInt8]) {
-        guard let line = Line(bytes: bytes), let word = Word(rawValue: line.text(.word)),
-            let news = Self.read(word, line)
+        guard let line = Line(bytes: bytes), let word = MessageType(rawValue: line.text(.word)),
+            let event = Self.read(word, line)
         else { return nil }
-        self = news
+        self = event
     }
 
-    private static func read(_ word: Word, _ line: Line) -> Self? {
+    private static func read(_ word: MessageType, _ line: Line) -> Self? {
         switch word {
         case .hello: return .hello(ProtocolVersions(line))
         case .rule: return .rule(path: line.text(.path))

@@ -26,9 +26,9 @@ package actor RunnerServer {
     private(set) var isStopping = false
     /// Whether a stop has finished, so that every run is reported.
     private var hasStopped = false
-    private var isLeaving = false
+    private var isExiting = false
     private var isOutdated = false
-    private var takesStarts = true
+    private var acceptsStarts = true
     /// The tenant of each job that has run since the logs were last pruned.
     private var newTenants: [UID: String] = [:]
     private var waiter: CheckedContinuation<Void, Never>?
@@ -56,7 +56,7 @@ package actor RunnerServer {
     package func open(_ manager: RunManager) throws(SystemError) {
         self.manager = manager
         manager.assumeIsolated {
-            $0.handMessages = { [weak self] order in
+            $0.sendMessages = { [weak self] order in
                 self?.assumeIsolated {
                     if $0.hasGreeted { $0.node?.send(RunnerEvent.messages(order).line) }
                 }
@@ -65,22 +65,22 @@ package actor RunnerServer {
         let listener = try Socket.listener(in: settings.socketFolder, called: RunnerPaths.socket)
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
-        lookAroundLater()
+        scheduleExitCheck()
     }
 
     /// Returns once the runner has been stopped or is no longer needed.
     package func ended() async {
-        guard !isLeaving else { return }
+        guard !isExiting else { return }
         await withTaskCancellationHandler {
             await withCheckedContinuation { waiter = $0 }
         } onCancel: {
-            loop.call { self.assumeIsolated { $0.leave() } }
+            loop.call { self.assumeIsolated { $0.beginExit() } }
         }
     }
 
     /// Ignores further starts; the node resends them to the next runner.
     func refuseStarts() {
-        takesStarts = false
+        acceptsStarts = false
     }
 
     package func close() {
@@ -93,7 +93,7 @@ package actor RunnerServer {
     }
 
     /// Sends a report if a node is connected; the next node to connect requests it again.
-    func tell(_ report: RunReport) {
+    func send(_ report: RunReport) {
         if hasGreeted { node?.sendBatched(RunnerEvent.report(report).line) }
         // This process may die together with its node, and the run would then be done again.
         if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
@@ -116,9 +116,9 @@ package actor RunnerServer {
         let channel = LineChannel(socket, on: loop)
         node = channel
         channel.start { [weak self, weak channel] event in
-            self?.assumeIsolated { door in
-                guard let channel, door.node === channel else { return }
-                door.receive(event)
+            self?.assumeIsolated { server in
+                guard let channel, server.node === channel else { return }
+                server.receive(event)
             }
         }
     }
@@ -129,46 +129,46 @@ package actor RunnerServer {
             node = nil
             hasGreeted = false
             releaseHold()
-            if !isStopping { lookAroundLater() } else if hasStopped { leave() }
+            if !isStopping { scheduleExitCheck() } else if hasStopped { beginExit() }
         case .line(let line) where line.count <= RequestQueue.shortLine:
-            for item in requests.add(RequestQueue.Item(line: line)) { carryOut(item) }
-        case .line(let line): decodeAside(line)
+            for item in requests.add(RequestQueue.Item(line: line)) { perform(item) }
+        case .line(let line): decodeOffLoop(line)
         }
     }
 
     /// Decodes a long line off the loop, which must keep receiving trust renewals.
     ///
     /// Otherwise one tenant's large order could end every tenant's runs.
-    private func decodeAside(_ line: [UInt8]) {
-        requests.keepPlace()
+    private func decodeOffLoop(_ line: [UInt8]) {
+        requests.reserveSlot()
         decoder.compute {
             RequestQueue.Item(line: line)
         } then: { [weak self, weak node] item in
-            self?.assumeIsolated { door in
-                guard let node, door.node === node else { return }
-                for item in door.requests.decoded(item) { door.carryOut(item) }
+            self?.assumeIsolated { server in
+                guard let node, server.node === node else { return }
+                for item in server.requests.decoded(item) { server.perform(item) }
             }
         }
     }
 
-    private func carryOut(_ item: RequestQueue.Item) {
+    private func perform(_ item: RequestQueue.Item) {
         guard let request = item.request else {
             return log.error("runner.unknown-word", ["bytes": "\(item.byteCount)"])
         }
         guard let manager else { return }
-        if case .hello(let spoken, let address) = request {
-            manager.assumeIsolated { $0.nodeCame(servingAt: address) }
-            greet(spoken, manager)
+        if case .hello(let versions, let address) = request {
+            manager.assumeIsolated { $0.nodeConnected(servingAt: address) }
+            greet(versions, manager)
             return checkWhetherOutdated()
         }
         guard hasGreeted else { return }
         switch request {
         case .hello: break
         case .hold(let path): lock(hold: path)
-        case .rely(let trust): manager.assumeIsolated { $0.rely(on: trust) }
+        case .trust(let trust): manager.assumeIsolated { $0.rely(on: trust) }
         case .start(let order):
             newTenants[order.grant.key.job] = order.name.tenant
-            if takesStarts { manager.assumeIsolated { $0.start(order, noting: item.intent) } }
+            if acceptsStarts { manager.assumeIsolated { $0.start(order, journaling: item.intent) } }
         case .kill(let order): manager.assumeIsolated { $0.kill(order) }
         case .recorded(let run): manager.assumeIsolated { $0.recorded(run) }
         case .callback(let number, let run, let token, let outcome):
@@ -188,9 +188,9 @@ package actor RunnerServer {
             do { report = try WorkReport(passedOn: value) } catch {
                 return log.error("runner.unreadable-report", ["error": "\(error)"])
             }
-            let answer = manager.assumeIsolated { $0.hear(report) }
+            let response = manager.assumeIsolated { $0.handleReport(report) }
             prolongHold()
-            node?.send(RunnerEvent.worked(number, answer.value).line)
+            node?.send(RunnerEvent.worked(number, response.value).line)
         case .giveBack(let run): manager.assumeIsolated { $0.giveBack(run) }
         case .handOver(let run): manager.assumeIsolated { $0.handle(.handOver, for: run) }
         case .successor(let run, let time):
@@ -200,18 +200,18 @@ package actor RunnerServer {
         }
     }
 
-    private func greet(_ spoken: ProtocolVersions, _ manager: RunManager) {
+    private func greet(_ versions: ProtocolVersions, _ manager: RunManager) {
         guard let node else { return }
-        node.send(RunnerEvent.hello(settings.words).line)
-        guard settings.words.common(with: spoken) != nil else {
-            log.error("runner.other-version", ["node": "\(spoken)", "runner": "\(settings.words)"])
+        node.send(RunnerEvent.hello(settings.protocolVersions).line)
+        guard settings.protocolVersions.common(with: versions) != nil else {
+            log.error("runner.other-version", ["node": "\(versions)", "runner": "\(settings.protocolVersions)"])
             // An incompatible node must not keep this runner alive.
             node.close()
             self.node = nil
-            return lookAroundLater()
+            return scheduleExitCheck()
         }
         hasGreeted = true
-        if min(spoken.newest, settings.words.newest) >= 3 {
+        if min(versions.newest, settings.protocolVersions.newest) >= 3 {
             node.send(RunnerEvent.rule(path: settings.host.ruleFile).line)
         }
         let (active, reported) = manager.assumeIsolated { ($0.activeOrders, $0.reported) }
@@ -268,7 +268,7 @@ package actor RunnerServer {
     /// Those runs would be lost otherwise, and perhaps repeated.
     private func holdForUnrecordedEnds() {
         guard hold != nil, let manager else { return }
-        let (trust, hasEnds) = manager.assumeIsolated { ($0.trust, $0.hasEndsToLose) }
+        let (trust, hasEnds) = manager.assumeIsolated { ($0.trust, $0.hasUnrecordedResults) }
         if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
@@ -296,7 +296,7 @@ package actor RunnerServer {
             await manager.stopAll(grace: grace)
             hasStopped = true
             node?.send(RunnerEvent.stopped.line)
-            if node == nil { leave() }
+            if node == nil { beginExit() }
         }
     }
 
@@ -318,15 +318,15 @@ package actor RunnerServer {
         } catch {
             log.warning("runner.outdated-not-noted", ["error": "\(error)"])
         }
-        leaveOnceIdle()
+        exitOnceIdle()
     }
 
     /// Exits once idle; under systemd it also waits for processes that runs left on purpose, which
     /// would be killed with the unit.
-    private func leaveOnceIdle() {
-        if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return leave() }
+    private func exitOnceIdle() {
+        if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return beginExit() }
         loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(230))) { [weak self] in
-            self?.assumeIsolated { $0.leaveOnceIdle() }
+            self?.assumeIsolated { $0.exitOnceIdle() }
         }
     }
 
@@ -334,9 +334,9 @@ package actor RunnerServer {
         manager?.assumeIsolated { $0.active.isEmpty && !$0.isWriting } ?? true
     }
 
-    private func lookAroundLater() {
+    private func scheduleExitCheck() {
         guard settings.service == nil else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: settings.patience)) { [weak self] in
+        loop.call(at: SystemClock.monotonic.advanced(by: settings.idleTimeout)) { [weak self] in
             self?.assumeIsolated { $0.exitIfUnused() }
         }
     }
@@ -344,12 +344,12 @@ package actor RunnerServer {
     /// Exits if no node has reconnected, nothing runs and every log is written; unrecorded reports
     /// are safe on disk.
     private func exitIfUnused() {
-        guard node == nil, !isLeaving else { return }
-        if isIdle { leave() } else { lookAroundLater() }
+        guard node == nil, !isExiting else { return }
+        if isIdle { beginExit() } else { scheduleExitCheck() }
     }
 
-    private func leave() {
-        isLeaving = true
+    private func beginExit() {
+        isExiting = true
         refuseStarts()
         waiter?.resume()
         waiter = nil

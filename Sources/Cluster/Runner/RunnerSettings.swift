@@ -10,10 +10,10 @@ package struct RunnerSettings: Sendable {
     /// The data folder of the runner's node.
     package var dataFolder: String
     /// How long a runner with no node and no runs waits before exiting.
-    package var patience = Duration.seconds(30)
+    package var idleTimeout = Duration.seconds(30)
     package var host = RunnerHost()
     /// The versions of the runner protocol that it supports.
-    package var words = runnerProtocolVersions
+    package var protocolVersions = runnerProtocolVersions
     /// The settings for running under systemd; `nil` if the node started the runner.
     package var service: RunnerService?
 

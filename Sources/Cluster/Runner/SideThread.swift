@@ -16,18 +16,18 @@ package final class SideThread: Sendable {
         own.stop()
     }
 
-    /// Runs `work` after all earlier work, and passes the result to `take` on the loop.
+    /// Runs `work` after all earlier work, and passes the result to `completion` on the loop.
     ///
-    /// `isBrief` work is cheaper than waking a thread, so it runs on the loop and out of order.
+    /// `isSmall` work is cheaper than waking a thread, so it runs on the loop and out of order.
     package func compute<Result: Sendable>(
-        isBrief: Bool = false,
+        isSmall: Bool = false,
         _ work: @escaping @Sendable () -> Result,
-        then take: @escaping @Sendable (Result) -> Void
+        then completion: @escaping @Sendable (Result) -> Void
     ) {
-        if isBrief { return home.call { take(work()) } }
+        if isSmall { return home.call { completion(work()) } }
         own.call { [home] in
             let result = work()
-            home.call { take(result) }
+            home.call { completion(result) }
         }
     }
 }

@@ -163,7 +163,7 @@ package actor RunnerConnection {
     /// Sets which session's runs may continue, and until when; `nil` ends every run.
     package func rely(on trust: SessionTrust?) {
         self.trust = .some(trust)
-        send(.rely(trust))
+        send(.trust(trust))
     }
 
     /// Changes ``RunOrder/successorAt`` of a run.
@@ -362,7 +362,7 @@ package actor RunnerConnection {
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.capacity > 0 else { return }
         isEncoding = true
         let orders = queue.next
-        encoder.compute(isBrief: orders.allSatisfy(\.isBrief)) { [room = queue.capacity] in
+        encoder.compute(isSmall: orders.allSatisfy(\.isSmall)) { [room = queue.capacity] in
             OrderQueue.encode(of: orders, filling: room)
         } then: { [weak self, weak channel] lines in
             self?.assumeIsolated { connection in
@@ -553,7 +553,7 @@ package actor RunnerConnection {
         let orders = inherited.values.sorted { $0.grant.run < $1.grant.run }
         if !orders.isEmpty { notify(.known(orders)) }
         if let holdPath { send(.hold(path: holdPath)) }
-        if let trust { send(.rely(trust)) }
+        if let trust { send(.trust(trust)) }
         for (run, order) in ordered.sorted(by: { $0.key < $1.key }) where known[run] == nil {
             enqueue(order)
         }

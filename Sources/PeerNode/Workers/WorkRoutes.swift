@@ -161,7 +161,7 @@ final class WorkRoutes: Sendable {
         guard
             await node.runner.callback(
                 RunID(call.capture("id")),
-                token: CallbackAddress.vouched,
+                token: CallbackAddress.preauthenticated,
                 outcome: outcome
             ) != nil
         else { throw Refusals.nodes.runnerSilent() }

@@ -155,10 +155,10 @@ import Vocabulary
     }
 
     @Test func `stands while its file is being saved, and goes once that stays empty`() throws {
-        let memory = RuleMemory()
+        let memory = HostRuleCache()
         let walled = try rule("tenant shop user clerk")
         func steady(_ found: HostRule, at seconds: Int) -> HostRule {
-            memory.steady(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
+            memory.effectiveRule(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
         }
         #expect(steady(walled, at: 0) == walled)
         #expect(steady(HostRule(), at: 100) == walled)

@@ -11,7 +11,7 @@ package struct KubernetesCluster: Equatable, Sendable {
     let tokenFile: String
 
     /// The cluster in which this process runs, accessed with its Pod's service account.
-    fileprivate static var surrounding: Self? {
+    fileprivate static var inCluster: Self? {
         guard let host = ProcessVariables.value(of: "KUBERNETES_SERVICE_HOST") else { return nil }
         let port = ProcessVariables.value(of: "KUBERNETES_SERVICE_PORT") ?? "443"
         let folder = "/var/run/secrets/kubernetes.io/serviceaccount/"
@@ -37,7 +37,7 @@ extension HostRule {
     }
 
     func cluster(named name: String) -> KubernetesCluster? {
-        clusters[name] ?? (name == PodSite.standardName ? .surrounding : nil)
+        clusters[name] ?? (name == PodSite.standardName ? .inCluster : nil)
     }
 
     func permit(_ site: PodSite) throws(HostRefusal) -> KubernetesCluster {

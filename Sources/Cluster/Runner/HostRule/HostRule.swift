@@ -45,7 +45,7 @@ package struct HostRule: Equatable, Sendable {
     package init() {}
 
     /// Whether the rule has `serve` or `tenant` lines.
-    package var keepsTenantsApart: Bool { served != .all || !tenants.isEmpty }
+    package var isolatesTenants: Bool { served != .all || !tenants.isEmpty }
 
     /// The resources of this host that are granted to one tenant alone.
     package struct TenantRule: Equatable, Sendable {
@@ -89,7 +89,7 @@ package struct HostRule: Equatable, Sendable {
         package let user: String
         package let limits: TaskLimits
         /// The program's path and arguments; a script's path is appended later.
-        package let words: [String]
+        package let command: [String]
     }
 }
 
@@ -114,28 +114,28 @@ extension HostRule {
     ) throws(HostRefusal) -> Permit {
         let user = task.user ?? own
         try check(user: user, own: own)
-        let words = try checkedWords(of: task)
+        let command = try checkedCommand(of: task)
         try check(files: task.files)
-        let variables = task.environment.filter { !UnsafeVariables.isHarmless($0, saying: $1) }
+        let variables = task.environment.filter { !UnsafeVariables.isHarmless($0, setTo: $1) }
         try check(variables: variables.keys.sorted() + secrets.sorted())
         try check(directory: task.directory)
         try check(task.limits)
         if let niceness = task.niceness, niceness < lowestNiceness {
             throw refusal("a niceness of \(niceness)", "write \(lowestNiceness) or more")
         }
-        return Permit(user: user, limits: task.limits.within(limits), words: words)
+        return Permit(user: user, limits: task.limits.within(limits), command: command)
     }
 
     /// Returns the command for `task` if it is allowed; for a script, that is its interpreter.
-    private func checkedWords(of task: ShellTask) throws(HostRefusal) -> [String] {
+    private func checkedCommand(of task: ShellTask) throws(HostRefusal) -> [String] {
         guard let script = task.script else {
             try check(program: task.executable)
             return [task.executable] + task.arguments
         }
-        let words = interpreter(of: script, in: task.environment)
+        let command = interpreter(of: script, in: task.environment)
         let all = (programs ?? []).joined(separator: ", ")
-        try check(program: words.first ?? "", fix: "write one of \(all) in the script's #! line")
-        return words
+        try check(program: command.first ?? "", fix: "write one of \(all) in the script's #! line")
+        return command
     }
 
     /// Throws unless tasks may run as `user`; `own` is the default user for tasks.
@@ -159,7 +159,7 @@ extension HostRule {
     func check(program: String, fix: String? = nil) throws(HostRefusal) {
         guard let programs else { return }
         let isAllowed =
-            Self.isPlain(program)
+            Self.isNormalized(program)
             && programs.contains {
                 $0.hasSuffix("/") ? program.hasPrefix($0) : program == $0
             }
@@ -186,9 +186,9 @@ extension HostRule {
     /// Rejects variables that load code, since they would bypass the list of allowed programs.
     private func check(variables: [String]) throws(HostRefusal) {
         guard programs != nil else { return }
-        let odd = variables.first(where: UnsafeVariables.bringsCode)
-        guard let odd else { return }
-        throw refusal("the variable \(odd), which brings code into a program", "leave it out")
+        let forbidden = variables.first(where: UnsafeVariables.loadsCode)
+        guard let forbidden else { return }
+        throw refusal("the variable \(forbidden), which brings code into a program", "leave it out")
     }
 
     /// Why SQL tasks may not use the fully expanded connection string `text`; `nil` if they may.
@@ -223,7 +223,7 @@ extension HostRule {
             throw refusal("a task without a directory", "write one in \(all)")
         }
         let isAllowed =
-            Self.isPlain(directory)
+            Self.isNormalized(directory)
             && directories.contains { allowed in
                 directory == allowed || directory.hasPrefix(allowed == "/" ? "/" : allowed + "/")
             }
@@ -231,27 +231,27 @@ extension HostRule {
         throw refusal("the directory \(directory)", "write one in \(all)")
     }
 
-    func check(_ asked: TaskLimits) throws(HostRefusal) {
+    func check(_ requested: TaskLimits) throws(HostRefusal) {
         let sizes = [
-            ("memory", asked.memory, limits.memory),
-            ("file_size", asked.fileSize, limits.fileSize),
+            ("memory", requested.memory, limits.memory),
+            ("file_size", requested.fileSize, limits.fileSize),
         ]
-        for case (let name, let asked?, let most?) in sizes where asked > most {
+        for case (let name, let requested?, let maximum?) in sizes where requested > maximum {
             throw refusal(
-                "a limit of \(SizeText.format(asked)) on \(name)",
-                "write \(SizeText.format(most)) or less"
+                "a limit of \(SizeText.format(requested)) on \(name)",
+                "write \(SizeText.format(maximum)) or less"
             )
         }
         let counts = [
-            ("processes", asked.processes, limits.processes), ("files", asked.files, limits.files),
+            ("processes", requested.processes, limits.processes), ("files", requested.files, limits.files),
         ]
-        for case (let name, let asked?, let most?) in counts where asked > most {
-            throw refusal("a limit of \(asked) on \(name)", "write \(most) or less")
+        for case (let name, let requested?, let maximum?) in counts where requested > maximum {
+            throw refusal("a limit of \(requested) on \(name)", "write \(maximum) or less")
         }
-        if let asked = asked.cpuTime, let most = limits.cpuTime, asked > most {
+        if let requested = requested.cpuTime, let maximum = limits.cpuTime, requested > maximum {
             throw refusal(
-                "a limit of \(DurationText.format(asked)) on cpu",
-                "write \(DurationText.format(most)) or less"
+                "a limit of \(DurationText.format(requested)) on cpu",
+                "write \(DurationText.format(maximum)) or less"
             )
         }
     }
@@ -262,7 +262,7 @@ extension HostRule {
     }
 
     /// Whether `path` is absolute and normalized; `..` could escape any folder.
-    static func isPlain(_ path: String) -> Bool {
+    static func isNormalized(_ path: String) -> Bool {
         let steps = path.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
         return path.hasPrefix("/") && steps.allSatisfy { !["", ".", ".."].contains($0) }
     }

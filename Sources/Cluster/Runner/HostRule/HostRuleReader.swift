@@ -25,7 +25,7 @@ package struct HostRuleReader {
     package static let limit = 65_536
 
     /// The keyword that starts a line.
-    private enum Word: String, CaseIterable {
+    private enum Keyword: String, CaseIterable {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
         case jobFiles = "job-files"
@@ -34,7 +34,7 @@ package struct HostRuleReader {
         case advice
 
         /// A hint that describes the keyword's values.
-        var form: String {
+        var usage: String {
             switch self {
             case .user: "write names of users, such as user backup www-data"
             case .program:
@@ -63,13 +63,13 @@ package struct HostRuleReader {
         /// Whether finding this keyword among a line's values means that two lines were joined.
         ///
         /// The other keywords could be names of users or data sources.
-        var isTelltale: Bool {
+        var isUnambiguous: Bool {
             ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace, .advice].contains(self)
         }
     }
 
     /// The keyword that follows a tenant's name.
-    private enum TenantWord: String {
+    private enum TenantKeyword: String {
         case user, secrets, image, mount, namespace
     }
 
@@ -89,9 +89,9 @@ package struct HostRuleReader {
         for line in SavedText.lines(in: text) {
             reader.line += 1
             try reader.checkCharacters(of: line)
-            let spoken = line.prefix { $0 != "#" }.split { $0.isWhitespace }.map(String.init)
-            guard let word = spoken.first else { continue }
-            try reader.apply(word, Array(spoken.dropFirst()))
+            let tokens = line.prefix { $0 != "#" }.split { $0.isWhitespace }.map(String.init)
+            guard let word = tokens.first else { continue }
+            try reader.apply(word, Array(tokens.dropFirst()))
         }
         return reader.rule
     }
@@ -103,25 +103,25 @@ package struct HostRuleReader {
     /// Rejects invisible characters, and ambiguous line breaks that could hide a rule in a comment.
     private func checkCharacters(of line: Substring) throws(HostRuleError) {
         let comment = line.unicodeScalars.firstIndex(of: "#") ?? line.endIndex
-        let odd =
+        let invalid =
             line[..<comment].unicodeScalars.first { $0 != " " && $0 != "\t" && $0.isInvisible }
             ?? line[comment...].unicodeScalars.first(where: Self.lineEnds.contains)
-        guard let odd else { return }
-        throw error("there is \(String(odd).showingTheInvisible) in this line; type the line anew")
+        guard let invalid else { return }
+        throw error("there is \(String(invalid).showingTheInvisible) in this line; type the line anew")
     }
 
     private mutating func apply(_ first: String, _ values: [String]) throws(HostRuleError) {
-        guard let word = Word(rawValue: first) else {
-            let words = Word.allCases.map(\.rawValue)
+        guard let word = Keyword(rawValue: first) else {
+            let words = Keyword.allCases.map(\.rawValue)
             let nearest = words.min { $0.editDistance(to: first) < $1.editDistance(to: first) }
             let meant = nearest.flatMap { $0.editDistance(to: first) <= 2 ? $0 : nil }
             let advice =
                 meant.map { "did you mean \($0)?" } ?? "write \(words.joined(separator: ", "))"
             throw error("there is no rule \"\(first)\": \(advice)")
         }
-        guard !values.isEmpty else { throw error("\(first) says nothing; \(word.form)") }
+        guard !values.isEmpty else { throw error("\(first) says nothing; \(word.usage)") }
         if word != .serve, word != .tenant, word != .advice,
-            let second = values.dropLast().first(where: { Word(rawValue: $0)?.isTelltale == true })
+            let second = values.dropLast().first(where: { Keyword(rawValue: $0)?.isUnambiguous == true })
         {
             throw error("\(second) stands behind \(first); begin a new line with it")
         }
@@ -131,38 +131,38 @@ package struct HostRuleReader {
         case .program: rule.programs = (rule.programs ?? []) + (try paths(word, values))
         case .directory: rule.directories = (rule.directories ?? []) + (try folders(word, values))
         case .database: rule.databases = (rule.databases ?? []) + values
-        case .limit: try takeLimit(values)
+        case .limit: try parseLimit(values)
         case .nice: rule.lowestNiceness = try number(first, values, in: -20...19)
         case .newPrivileges: rule.allowsNewPrivileges = try isYes(word, values)
         case .jobFiles: rule.allowsJobFiles = try isYes(word, values)
         case .image: rule.images += try images(values)
         case .mount: rule.mounts += try mounts(values)
-        case .cluster: try takeCluster(values)
+        case .cluster: try parseCluster(values)
         case .namespace: rule.sites += try sites(values)
         case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
-        case .serve: try takeServed(values)
-        case .tenant: try takeTenant(values)
+        case .serve: try parseServed(values)
+        case .tenant: try parseTenant(values)
         }
     }
 
     private func users(_ values: [String]) throws(HostRuleError) -> [String] {
-        let odd = values.first { $0.contains { "/:,*!".contains($0) } }
-        guard let odd else { return values }
-        throw error("\"\(odd)\" is no name of a user; \(Word.user.form)")
+        let invalid = values.first { $0.contains { "/:,*!".contains($0) } }
+        guard let invalid else { return values }
+        throw error("\"\(invalid)\" is no name of a user; \(Keyword.user.usage)")
     }
 
     private func images(_ values: [String]) throws(HostRuleError) -> [ImagePattern] {
         try values.map { value throws(HostRuleError) in
-            guard Word(rawValue: value) == nil, let pattern = ImagePattern(value) else {
-                throw error("image is \"\(value)\"; \(Word.image.form)")
+            guard Keyword(rawValue: value) == nil, let pattern = ImagePattern(value) else {
+                throw error("image is \"\(value)\"; \(Keyword.image.usage)")
             }
             return pattern
         }
     }
 
-    private mutating func takeCluster(_ values: [String]) throws(HostRuleError) {
+    private mutating func parseCluster(_ values: [String]) throws(HostRuleError) {
         guard values.count == 4, PodSite.isName(values[0]), values[1].hasPrefix("https://") else {
-            throw error("this is no cluster; \(Word.cluster.form)")
+            throw error("this is no cluster; \(Keyword.cluster.usage)")
         }
         let files = try paths(.cluster, Array(values[2...]))
         rule.clusters[values[0]] = KubernetesCluster(
@@ -175,10 +175,10 @@ package struct HostRuleReader {
     private func sites(_ values: [String]) throws(HostRuleError) -> [PodSite] {
         try values.map { value throws(HostRuleError) in
             guard let site = PodSite(value) else {
-                throw error("namespace is \"\(value)\"; \(Word.namespace.form)")
+                throw error("namespace is \"\(value)\"; \(Keyword.namespace.usage)")
             }
             guard rule.cluster(named: site.cluster) != nil else {
-                throw error("there is no cluster \(site.cluster) above; \(Word.cluster.form)")
+                throw error("there is no cluster \(site.cluster) above; \(Keyword.cluster.usage)")
             }
             return site
         }
@@ -187,32 +187,32 @@ package struct HostRuleReader {
     private func mounts(_ values: [String]) throws(HostRuleError) -> [Mount] {
         try values.map { value throws(HostRuleError) in
             guard let mount = Mount(value), mount.source == mount.target else {
-                throw error("mount is \"\(value)\"; \(Word.mount.form)")
+                throw error("mount is \"\(value)\"; \(Keyword.mount.usage)")
             }
             return mount
         }
     }
 
-    private func folders(_ word: Word, _ values: [String]) throws(HostRuleError) -> [String] {
+    private func folders(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> [String] {
         try paths(word, values.map { $0.count > 1 && $0.hasSuffix("/") ? "\($0.dropLast())" : $0 })
     }
 
-    private func paths(_ word: Word, _ values: [String]) throws(HostRuleError) -> [String] {
+    private func paths(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> [String] {
         for value in values {
             let isFolder = word == .program && value.hasSuffix("/")
-            guard value == "/" || HostRule.isPlain(isFolder ? String(value.dropLast()) : value)
-            else { throw error("\(word.rawValue) is \"\(value)\"; \(word.form)") }
+            guard value == "/" || HostRule.isNormalized(isFolder ? String(value.dropLast()) : value)
+            else { throw error("\(word.rawValue) is \"\(value)\"; \(word.usage)") }
         }
         return values
     }
 
-    private func check(tenant: String, behind word: Word) throws(HostRuleError) {
+    private func check(tenant: String, after word: Keyword) throws(HostRuleError) {
         guard !ObjectKey.isValid(name: tenant) else { return }
-        throw error("\"\(tenant)\" is no name of a tenant; \(word.form)")
+        throw error("\"\(tenant)\" is no name of a tenant; \(word.usage)")
     }
 
-    private mutating func takeServed(_ values: [String]) throws(HostRuleError) {
-        for name in values { try check(tenant: name, behind: .serve) }
+    private mutating func parseServed(_ values: [String]) throws(HostRuleError) {
+        for name in values { try check(tenant: name, after: .serve) }
         guard let served = ServedTenants(only: (rule.served.names ?? []).union(values)) else {
             throw error(
                 "the tenants behind serve have more than \(ServedTenants.byteLimit) bytes, which "
@@ -222,29 +222,29 @@ package struct HostRuleReader {
         rule.served = served
     }
 
-    private mutating func takeTenant(_ values: [String]) throws(HostRuleError) {
-        guard values.count >= 3, let part = TenantWord(rawValue: values[1]) else {
-            let said = values.joined(separator: " ")
-            throw error("tenant is \"\(said)\"; \(Word.tenant.form)")
+    private mutating func parseTenant(_ values: [String]) throws(HostRuleError) {
+        guard values.count >= 3, let keyword = TenantKeyword(rawValue: values[1]) else {
+            let text = values.joined(separator: " ")
+            throw error("tenant is \"\(text)\"; \(Keyword.tenant.usage)")
         }
         let name = values[0]
         let given = Array(values.dropFirst(2))
-        try check(tenant: name, behind: .tenant)
+        try check(tenant: name, after: .tenant)
         var own = rule.tenants[name] ?? HostRule.TenantRule()
-        switch part {
+        switch keyword {
         case .secrets: own.secretFolders += try folders(.tenant, given)
         case .image: own.images += try images(given)
         case .namespace: own.sites += try sites(given)
         case .mount: own.mounts += try mounts(given)
-        case .user where given.dropLast().contains(TenantWord.secrets.rawValue):
+        case .user where given.dropLast().contains(TenantKeyword.secrets.rawValue):
             throw error("secrets stands behind user; begin a new line with tenant \(name) secrets")
         case .user: own.users += try users(given)
         }
         rule.tenants[name] = own
     }
 
-    private mutating func takeLimit(_ values: [String]) throws(HostRuleError) {
-        guard values.count == 2 else { throw error("limit takes two words; \(Word.limit.form)") }
+    private mutating func parseLimit(_ values: [String]) throws(HostRuleError) {
+        guard values.count == 2 else { throw error("limit takes two words; \(Keyword.limit.usage)") }
         let name = values[0]
         let value = values[1]
         switch name {
@@ -260,7 +260,7 @@ package struct HostRuleReader {
             }
             rule.limits.cpuTime = time
         case _:
-            throw error("there is no limit \"\(name)\"; \(Word.limit.form)")
+            throw error("there is no limit \"\(name)\"; \(Keyword.limit.usage)")
         }
     }
 
@@ -279,19 +279,19 @@ package struct HostRuleReader {
     ) throws(HostRuleError) -> Int {
         guard values.count == 1, let number = Int(values[0]), range.contains(number) else {
             let bounds = "\(range.lowerBound) to \(range.upperBound)"
-            let said = values.joined(separator: " ")
-            throw error("\(word) is \"\(said)\"; write a whole number from \(bounds)")
+            let text = values.joined(separator: " ")
+            throw error("\(word) is \"\(text)\"; write a whole number from \(bounds)")
         }
         return number
     }
 
-    private func isYes(_ word: Word, _ values: [String]) throws(HostRuleError) -> Bool {
+    private func isYes(_ word: Keyword, _ values: [String]) throws(HostRuleError) -> Bool {
         switch values {
         case ["yes"]: return true
         case ["no"]: return false
         case _:
-            let said = values.joined(separator: " ")
-            throw error("\(word.rawValue) is \"\(said)\"; write yes or no")
+            let text = values.joined(separator: " ")
+            throw error("\(word.rawValue) is \"\(text)\"; write yes or no")
         }
     }
 

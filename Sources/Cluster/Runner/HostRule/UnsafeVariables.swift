@@ -30,13 +30,13 @@ enum UnsafeVariables {
     ]
 
     /// Whether the variable is a `PATH` of system folders only, as jobs from a crontab have.
-    static func isHarmless(_ name: String, saying value: String) -> Bool {
+    static func isHarmless(_ name: String, setTo value: String) -> Bool {
         name == "PATH" && !value.isEmpty
             && value.split(separator: ":", omittingEmptySubsequences: false)
                 .allSatisfy { systemFolders.contains(String($0)) }
     }
 
-    static func bringsCode(_ name: String) -> Bool {
+    static func loadsCode(_ name: String) -> Bool {
         names.contains(name) || prefixes.contains { name.hasPrefix($0) }
     }
 }

@@ -59,7 +59,7 @@ extension RunMachine.Ending {
         guard case .exit(let status) = self, status != .code(0), let memoryLimit, let cgroup,
             cgroup.memoryKills > 0
         else { return self }
-        let words = "killed at its limit of \(SizeText.format(memoryLimit)) of memory"
-        return .limited(status, .relaying(words))
+        let message = "killed at its limit of \(SizeText.format(memoryLimit)) of memory"
+        return .limited(status, .relaying(message))
     }
 }

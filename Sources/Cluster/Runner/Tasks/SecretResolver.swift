@@ -64,19 +64,19 @@ package struct SecretResolver: Equatable, Sendable {
         do throws(SecretFile.Refusal) {
             return try SecretFile.read(path, below: folders, reserved: reserved)
         } catch {
-            throw Failure(description: "\(name): \(words(for: error, path))")
+            throw Failure(description: "\(name): \(message(for: error, path))")
         }
     }
 
-    private func words(for refusal: SecretFile.Refusal, _ path: String) -> String {
+    private func message(for refusal: SecretFile.Refusal, _ path: String) -> String {
         let allowed = folders.joined(separator: ", ")
         switch refusal {
         case .unreadable(let error): return "\(error)"
-        case .elsewhere(let place):
-            let way = place == path ? path : "\(path), which leads to \(place),"
+        case .elsewhere(let target):
+            let subject = target == path ? path : "\(path), which leads to \(target),"
             return folders.isEmpty
                 ? "this node has no folder of secrets for jobs"
-                : "\(way) is not below \(allowed), where this node's owner keeps secrets for jobs"
+                : "\(subject) is not below \(allowed), where this node's owner keeps secrets for jobs"
         case .reserved: return "\(path) is in a folder that this host keeps for another tenant"
         case .notAFile: return "\(path) is no file; write a file's path"
         case .openToAll(let mode):

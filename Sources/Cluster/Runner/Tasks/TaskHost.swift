@@ -36,7 +36,7 @@ package struct TaskHost: Sendable {
     /// Where the folders of runs are made.
     package var temporaryFolder =
         ProcessVariables.value(of: "TMPDIR").flatMap(FileStore.realPath) ?? "/tmp"
-    private let memory = RuleMemory()
+    private let ruleCache = HostRuleCache()
 
     package init(
         rules: RuleSource = .fixed(HostRule()),
@@ -58,7 +58,7 @@ extension TaskHost {
     func serving(_ tenant: String) throws(SpawnError) -> TenantHost {
         let rule: HostRule
         do throws(HostRuleError) {
-            rule = memory.steady(try rules.current(), at: SystemClock.monotonic)
+            rule = ruleCache.effectiveRule(try rules.current(), at: SystemClock.monotonic)
         } catch {
             throw .forbidden("the host's rule cannot be read: \(error)")
         }

@@ -11,10 +11,10 @@ extension TaskVariables {
         secrets: [String: String]
     ) -> [String: String] {
         var own: [String: String] = [:]
-        for fact in RunVariable.allCases {
+        for variable in RunVariable.allCases {
             // A job with timers may also start by hand or by schedule.
-            let isBlank = fact.isOfTimer && order.spec.timers != nil
-            own[fact.rawValue] = order[fact] ?? (isBlank ? "" : nil)
+            let isBlank = variable.isOfTimer && order.spec.timers != nil
+            own[variable.rawValue] = order[variable] ?? (isBlank ? "" : nil)
         }
         return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }.merging(
             order.grant.inputs
@@ -24,7 +24,7 @@ extension TaskVariables {
     /// `task` with its parameters and the results of other jobs in its environment.
     ///
     /// The host rule checks these afterwards, like all other variables.
-    static func giving<Process: ProcessTask>(
+    static func applying<Process: ProcessTask>(
         _ values: [String: String],
         to task: Process,
         of spec: JobSpec
@@ -57,7 +57,7 @@ extension TaskVariables {
 
 extension RunOrder {
     subscript(fact: RunVariable) -> String? {
-        switch fact {
+        switch variable {
         case .job: name.name
         case .tenant: name.tenant
         case .run: grant.run.text

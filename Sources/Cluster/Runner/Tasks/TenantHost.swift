@@ -38,7 +38,7 @@ struct TenantHost: Sendable {
         let permit = try SpawnError.forbidding { () throws(HostRefusal) in
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
         }
-        if task.script != nil { task.form = .program(permit.words) }
+        if task.script != nil { task.form = .program(permit.command) }
         let user = try task.user.map(Self.lookUp)
         var command = command(task.executable, task.arguments, as: user)
         command.environment = TaskVariables.environment(
@@ -189,10 +189,10 @@ struct TenantHost: Sendable {
 }
 
 extension SpawnError {
-    /// Returns the result of `ask`, converting a host refusal to ``forbidden(_:)``.
-    static func forbidding<Answer>(_ ask: () throws(HostRefusal) -> Answer) throws(Self) -> Answer {
+    /// Returns the result of `body`, converting a host refusal to ``forbidden(_:)``.
+    static func forbidding<Answer>(_ body: () throws(HostRefusal) -> Answer) throws(Self) -> Answer {
         do throws(HostRefusal) {
-            return try ask()
+            return try body()
         } catch {
             throw .forbidden("\(error)")
         }

@@ -30,14 +30,14 @@ final class ContainerEngine: Sendable {
     let cgroups: CgroupRoot?
     /// The state of podman repairs, keyed by user.
     private let repairs = Mutex<[String: Repair]>([:])
-    private let notes: String
+    private let markerFolder: String
     private let loop: EventLoop
     private let log: DaemonLog
     private let calls = Mutex<[Int: Call]>([:])
     private let lastNumber = Atomic(0)
 
     init(dataFolder: String, cgroups: CgroupRoot?, on loop: EventLoop, log: DaemonLog) {
-        notes = dataFolder + "/containers"
+        markerFolder = dataFolder + "/containers"
         self.cgroups = cgroups
         self.loop = loop
         self.log = log
@@ -49,15 +49,16 @@ final class ContainerEngine: Sendable {
     /// The cgroup of podman's own processes, which may not exist.
     var cgroup: CgroupFolder? { cgroups.map { CgroupFolder(path: $0.path + "/podman") } }
 
-    /// Starts `command` with the timeout `patience`; `answer` is called once, after this returns.
+    /// Starts `command` with the timeout `timeout`; `completion` is called once, after this
+    /// returns.
     ///
     /// If `forward` is set, it receives all output as it arrives.
     @discardableResult
     func call(
         _ command: ChildCommand,
-        within patience: Duration?,
+        within timeout: Duration?,
         forward: (@Sendable (ChildStream, [UInt8]) -> Void)? = nil,
-        answer: @escaping @Sendable (Podman.Answer) -> Void
+        completion: @escaping @Sendable (Podman.Response) -> Void
     ) -> ChildProcess? {
         let number = lastNumber.add(1, ordering: .relaxed).newValue
         do {
@@ -74,26 +75,26 @@ final class ContainerEngine: Sendable {
                         keep(bytes, stream, of: number)
                     }
                 case .closed: break
-                case .exited(let exit): finish(number, with: exit).map(answer)
+                case .exited(let exit): finish(number, with: exit).map(completion)
                 }
             }
             calls.withLock { $0[number] = Call(child: child) }
-            if let patience { limit(number, to: patience) }
+            if let timeout { limit(number, to: timeout) }
             return child
         } catch {
-            loop.call { answer(.failed("\(error)")) }
+            loop.call { completion(.failed("\(error)")) }
             return nil
         }
     }
 
     /// Writes a container's marker file before the container is created.
-    func intend(_ plan: ContainerPlan) throws(SystemError) {
-        try FileStore.makeFolder(notes, mode: 0o700)
-        try FileStore.rewrite("\(notes)/\(plan.name)", with: Array(plan.user.name.utf8))
+    func writeMarker(_ plan: ContainerPlan) throws(SystemError) {
+        try FileStore.makeFolder(markerFolder, mode: 0o700)
+        try FileStore.rewrite("\(markerFolder)/\(plan.name)", with: Array(plan.user.name.utf8))
     }
 
     /// Removes a container's marker file; a leftover one only costs the next runner one call.
-    func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
+    func forget(_ name: String) { FileStore.discard("\(markerFolder)/\(name)") }
 
     /// Removes a container; on failure its marker file stays, and removal is retried every minute.
     func remove(
@@ -102,12 +103,12 @@ final class ContainerEngine: Sendable {
         tries: Int = removalTries,
         then done: @escaping @Sendable () -> Void
     ) {
-        let asked = SystemClock.monotonic
-        call(Podman.removal(of: name, as: user), within: Podman.patience) { [self] answer in
-            switch answer {
+        let startedAt = SystemClock.monotonic
+        call(Podman.removal(of: name, as: user), within: Podman.timeout) { [self] completion in
+            switch completion {
             case .done: forget(name)
             case .failed(let why) where tries > 1 && Podman.needsRepair(why):
-                return repair(for: user, brokenAt: asked) { [self] in
+                return repair(for: user, brokenAt: startedAt) { [self] in
                     remove(name, of: user, tries: tries - 1, then: done)
                 }
             case .failed where tries > 1:
@@ -138,7 +139,7 @@ final class ContainerEngine: Sendable {
             return $0[user.name]?.waiting.count == 1
         }
         guard isFirst else { return }
-        call(Podman.command(["system", "migrate"], as: user), within: Podman.patience) { [self] _ in
+        call(Podman.command(["system", "migrate"], as: user), within: Podman.timeout) { [self] _ in
             let over = repairs.withLock {
                 $0.updateValue(Repair(end: SystemClock.monotonic), forKey: user.name)
             }
@@ -147,14 +148,14 @@ final class ContainerEngine: Sendable {
     }
 
     /// Removes the previous process's containers one by one; call it before the first run.
-    func removeLeftovers() { remove(inTurn: (FileStore.names(in: notes) ?? [])[...]) }
+    func removeLeftovers() { remove(inTurn: (FileStore.names(in: markerFolder) ?? [])[...]) }
 
     private func remove(inTurn names: ArraySlice<String>) {
         guard let name = names.first else { return }
         let next: @Sendable () -> Void = { [self] in remove(inTurn: names.dropFirst()) }
         do throws(SystemError) {
-            let note = try FileStore.read("\(notes)/\(name)")
-            if let user = try HostUser.named(String(decoding: note, as: UTF8.self)) {
+            let marker = try FileStore.read("\(markerFolder)/\(name)")
+            if let user = try HostUser.named(String(decoding: marker, as: UTF8.self)) {
                 return remove(name, of: user, then: next)
             }
             forget(name)
@@ -171,16 +172,16 @@ final class ContainerEngine: Sendable {
         }
     }
 
-    private func limit(_ number: Int, to patience: Duration) {
-        loop.call(at: SystemClock.monotonic.advanced(by: patience)) { [weak self] in
+    private func limit(_ number: Int, to timeout: Duration) {
+        loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
             self?.calls.withLock { calls in
-                calls[number]?.overrun = patience
+                calls[number]?.overrun = timeout
                 calls[number]?.child.end(.kill)
             }
         }
     }
 
-    private func finish(_ number: Int, with exit: ChildExit) -> Podman.Answer? {
+    private func finish(_ number: Int, with exit: ChildExit) -> Podman.Response? {
         // Processes that podman started may keep the pipes open for much longer.
         calls.withLock { $0[number]?.child }?.closeOutput()
         guard let call = calls.withLock({ $0.removeValue(forKey: number) }) else { return nil }
@@ -188,7 +189,7 @@ final class ContainerEngine: Sendable {
         if let overrun = call.overrun {
             return .failed("podman took longer than \(DurationText.format(overrun))")
         }
-        return Podman.Answer(
+        return Podman.Response(
             exit,
             output: call.printed[.out] ?? [],
             errors: call.printed[.err] ?? []

@@ -25,7 +25,7 @@ struct ContainerMachine: Equatable, Sendable {
 
     enum Event: Equatable, Sendable {
         case begun
-        case answered(Podman.Answer)
+        case responded(Podman.Response)
         /// The response to ``Action/confine(_:)``, with the error if it failed.
         case confined(failure: String?)
         /// A stop request; `hasProgram` is whether the task's program exists to receive a signal.
@@ -66,20 +66,20 @@ struct ContainerMachine: Equatable, Sendable {
     mutating func handle(_ event: Event) -> [Action] {
         switch event {
         case .begun: call(.findImage)
-        case .answered(let answer): step.map { take(answer, of: $0) } ?? []
+        case .responded(let response): step.map { handleResponse(response, of: $0) } ?? []
         case .confined(nil): call(.attach)
         case .confined(let why?): fail(Reasons.endings.containerNotStarted(why))
         case .stop(let signal, let hasProgram): stop(signal, hasProgram: hasProgram)
         }
     }
 
-    private mutating func take(_ answer: Podman.Answer, of step: Step) -> [Action] {
-        switch (step, answer) {
+    private mutating func handleResponse(_ response: Podman.Response, of step: Step) -> [Action] {
+        switch (step, response) {
         case (.attach, _): return call(.readExit)
-        case (.readExit, _): return takeExit(answer)
+        case (.readExit, _): return handleExit(response)
         case (_, _) where isStopped: return fail(Reasons.endings.neverStarted())
-        case (.findImage, .done(let words)):
-            return pull == .always && !isPulled ? beginPull() : create(from: words)
+        case (.findImage, .done(let fields)):
+            return pull == .always && !isPulled ? beginPull() : create(from: fields)
         case (.findImage, .failed(let why)) where Podman.meansNoImage(why) && !isPulled:
             return pull == .never
                 ? fail(Reasons.endings.imageMissing(image.reference)) : beginPull()
@@ -91,8 +91,8 @@ struct ContainerMachine: Equatable, Sendable {
             return fail(Reasons.endings.pullFailed(image.reference, why))
         case (.create, .done): return call(.prepare)
         case (.prepare, .done): return call(.findProcess)
-        case (.findProcess, .done(let words)):
-            guard let process = words.first.flatMap({ Int32($0) }), process > 1 else {
+        case (.findProcess, .done(let fields)):
+            guard let process = fields.first.flatMap({ Int32($0) }), process > 1 else {
                 return fail(Reasons.endings.containerNotStarted("podman names no process"))
             }
             return [.confine(process)]
@@ -108,21 +108,21 @@ struct ContainerMachine: Equatable, Sendable {
     }
 
     /// Creates the container by image id, so that the recorded image runs even if its tag moves.
-    private mutating func create(from words: [String]) -> [Action] {
-        guard words.count == 2,
-            let pinned = ImageName("\(image.repository)@\(image.digest ?? words[1])")
+    private mutating func create(from fields: [String]) -> [Action] {
+        guard fields.count == 2,
+            let pinned = ImageName("\(image.repository)@\(image.digest ?? fields[1])")
         else { return fail(Reasons.endings.containerNotStarted("podman names no digest")) }
         isCreated = true
-        return [.recordImage(pinned.reference)] + call(.create(imageID: words[0]))
+        return [.recordImage(pinned.reference)] + call(.create(imageID: fields[0]))
     }
 
-    private mutating func takeExit(_ answer: Podman.Answer) -> [Action] {
-        switch answer {
+    private mutating func handleExit(_ response: Podman.Response) -> [Action] {
+        switch response {
         case .failed(let why): return fail(Reasons.endings.containerLost(why))
-        case .done(let words):
-            guard words.count == 2, ["exited", "stopped"].contains(words[0]),
-                let code = UInt8(words[1])
-            else { return fail(Reasons.endings.containerLost(words.joined(separator: " "))) }
+        case .done(let fields):
+            guard fields.count == 2, ["exited", "stopped"].contains(fields[0]),
+                let code = UInt8(fields[1])
+            else { return fail(Reasons.endings.containerLost(fields.joined(separator: " "))) }
             return end(.exit(.code(Int32(code))))
         }
     }

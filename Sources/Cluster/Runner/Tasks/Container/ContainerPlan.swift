@@ -27,7 +27,7 @@ struct ContainerPlan: Sendable {
             )
         }
         let unfit = task.environment.filter { Self.line($0, $1) == nil }.keys
-        if let name = unfit.filter(Podman.obeys).min() {
+        if let name = unfit.filter(Podman.isAffectedBy).min() {
             throw .forbidden(
                 "the variable \(name) has several lines or a very long one, and podman itself "
                     + "would act on it. Give it another name"
@@ -60,17 +60,17 @@ struct ContainerPlan: Sendable {
     }
 
     /// The timeout of `step`; `nil` for none.
-    func patience(for step: ContainerMachine.Step) -> Duration? {
+    func timeout(for step: ContainerMachine.Step) -> Duration? {
         switch step {
         case .pull: task.pullTimeout
         case .attach: nil
-        case .findImage, .create, .prepare, .findProcess, .readExit: Podman.patience
+        case .findImage, .create, .prepare, .findProcess, .readExit: Podman.timeout
         }
     }
 
     private var interactive: String { "--interactive=\(task.input != nil)" }
 
-    private func podman(_ words: String...) -> ChildCommand { Podman.command(words, as: user) }
+    private func podman(_ arguments: String...) -> ChildCommand { Podman.command(arguments, as: user) }
 
     /// The `create` command; variables' values stay out of its arguments, which any user can read.
     private func creation(from image: String) -> ChildCommand {

@@ -35,7 +35,7 @@ final class ContainerRun: RunningTask {
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
         do throws(SystemError) {
-            try engine.intend(plan)
+            try engine.writeMarker(plan)
             cgroup = try engine.cgroups?.makeFolder(named: plan.run.text)
         } catch {
             engine.forget(plan.name)
@@ -114,9 +114,9 @@ final class ContainerRun: RunningTask {
         }
         let child = engine.call(
             command,
-            within: plan.patience(for: step),
+            within: plan.timeout(for: step),
             forward: step == .attach ? forward : nil,
-            answer: { [self] in handle(.answered($0)) }
+            completion: { [self] in handle(.responded($0)) }
         )
         state.withLock { $0.call = child }
     }

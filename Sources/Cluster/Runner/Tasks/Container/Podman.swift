@@ -8,14 +8,14 @@ internal import Vocabulary
 /// - SeeAlso: podman(1).
 package enum Podman {
     /// The result of a podman call.
-    enum Answer: Equatable, Sendable {
+    enum Response: Equatable, Sendable {
         /// The call succeeded and printed these words.
         case done([String])
         case failed(String)
     }
 
     /// The timeout of calls other than pull and attach; some storage drivers copy the whole image.
-    static let patience = Duration.seconds(300)
+    static let timeout = Duration.seconds(300)
 
     /// The environment variables that podman inherits from the runner.
     private static let inherited = [
@@ -66,13 +66,13 @@ package enum Podman {
     static func meansNoImage(_ failure: String) -> Bool { failure.contains("image not known") }
 
     /// Whether podman, or a library of it, would act on a variable of this name.
-    static func obeys(variable name: String) -> Bool {
+    static func isAffectedBy(variable name: String) -> Bool {
         let prefixes = [
             "_", "BUILDAH", "CNI_", "CONMON", "CONTAINER", "DBUS_", "LISTEN_", "OCI", "PODMAN",
             "REGISTRIES_", "REGISTRY_AUTH", "SSL_CERT_", "STORAGE_DRIVER", "STORAGE_OPTS", "XDG_",
         ]
         let names = ["DOCKER_CONFIG", "DOCKER_HOST", "GODEBUG", "HOME", "NOTIFY_SOCKET", "TMPDIR"]
-        return UnsafeVariables.bringsCode(name) || (names + inherited + ["USER"]).contains(name)
+        return UnsafeVariables.loadsCode(name) || (names + inherited + ["USER"]).contains(name)
             || prefixes.contains { name.hasPrefix($0) }
     }
 
@@ -82,7 +82,7 @@ package enum Podman {
     }
 }
 
-extension Podman.Answer {
+extension Podman.Response {
     init(_ exit: ChildExit, output: [UInt8], errors: [UInt8]) {
         guard exit != .code(0) else {
             let words = String(decoding: output, as: UTF8.self).split(
@@ -92,9 +92,9 @@ extension Podman.Answer {
             return
         }
         let lines = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline)
-        let mark = "Error: "
-        let last = lines.lastIndex { $0.hasPrefix(mark) }.map {
-            lines[$0...].joined(separator: " ").dropFirst(mark.count)
+        let prefix = "Error: "
+        let last = lines.lastIndex { $0.hasPrefix(prefix) }.map {
+            lines[$0...].joined(separator: " ").dropFirst(prefix.count)
         }
         let words = last ?? lines.last ?? "podman has ended without a word"
         self = .failed(String(words).plain.cut(to: 600))

@@ -63,21 +63,21 @@ struct ExecutorCall: Sendable {
 
     /// The first executor that responds, or the first idle one if the task requires that.
     func choose() async -> Executor? {
-        var doubtful: [(executor: Executor, isThere: Bool)] = []
+        var fallbacks: [(executor: Executor, isThere: Bool)] = []
         for executor in executors {
-            let answer = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
+            let response = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
             // Accept any JSON for a beat: if the run is then refused, its error gives the cause.
-            if task.pick == .idle ? answer.isSuccess : answer.body != .null { return executor }
+            if task.pick == .idle ? response.isSuccess : response.body != .null { return executor }
             // The executor lacks `beat`, or a proxy responded in its place.
-            if task.pick != .idle, answer.status != nil {
-                doubtful.append((executor, answer.isThere))
+            if task.pick != .idle, response.status != nil {
+                fallbacks.append((executor, response.isFromExecutor))
             }
         }
-        return (doubtful.first(where: \.isThere) ?? doubtful.first)?.executor
+        return (fallbacks.first(where: \.isThere) ?? fallbacks.first)?.executor
     }
 
     /// Starts the run; overlap is decided by the store, and the timeout is enforced by the runner.
-    func run(at executor: Executor) async -> ExecutorAnswer {
+    func run(at executor: Executor) async -> ExecutorResponse {
         await send(
             "run",
             to: executor,
@@ -91,7 +91,7 @@ struct ExecutorCall: Sendable {
     }
 
     /// The log from `line` on, counted from 1.
-    func read(from line: Int, at executor: Executor) async -> ExecutorAnswer {
+    func read(from line: Int, at executor: Executor) async -> ExecutorResponse {
         await send(
             "log",
             to: executor,
@@ -99,7 +99,7 @@ struct ExecutorCall: Sendable {
         )
     }
 
-    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorAnswer {
+    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorResponse {
         let url = executor.address + (executor.address.hasSuffix("/") ? "" : "/") + path
         var call = HTTPCall(
             method: "POST",
@@ -113,9 +113,9 @@ struct ExecutorCall: Sendable {
         if !executor.token.isEmpty { call.headers.append(("XXL-JOB-ACCESS-TOKEN", executor.token)) }
         call.addresses = addresses
         do throws(HTTPClientError) {
-            return ExecutorAnswer(.success(try await http.send(call)))
+            return ExecutorResponse(.success(try await http.send(call)))
         } catch {
-            return ExecutorAnswer(.failure(error))
+            return ExecutorResponse(.failure(error))
         }
     }
 }

@@ -21,19 +21,19 @@ final class ExecutorRun: ProcesslessTask {
     private struct Copy {
         var line = 1
         /// Why copying stopped before the end of the log.
-        var obstacle: String?
+        var failure: String?
         /// Set if a response was too large; executors return the whole rest, so retries would fail.
         var isGivenUp = false
     }
 
     private let call: ExecutorCall
-    private let tell: TaskReceiver
+    private let emit: TaskReceiver
     private let state = Mutex(State())
 
     init(_ call: ExecutorCall, on loop: EventLoop, receive: @escaping TaskReceiver) {
         self.call = call
-        tell = { event in loop.call { receive(event) } }
-        Task { tell(.ended(await run())) }
+        emit = { event in loop.call { receive(event) } }
+        Task { emit(.ended(await run())) }
     }
 
     /// Records the outcome from a callback; only the first one counts.
@@ -53,7 +53,7 @@ final class ExecutorRun: ProcesslessTask {
         }
     }
 
-    private func note(_ text: String) { tell(.output(.note, Array("\(text)\n".utf8))) }
+    private func addNote(_ text: String) { emit(.output(.note, Array("\(text)\n".utf8))) }
 
     private func run() async -> RunMachine.Ending {
         guard let executor = await call.choose(), !state.withLock(\.isCancelled) else {
@@ -61,17 +61,17 @@ final class ExecutorRun: ProcesslessTask {
                 "no executor of \(call.task.app) \(call.task.pick == .idle ? "is idle" : "answers")"
             )
         }
-        note("runs at \(executor.address)")
+        addNote("runs at \(executor.address)")
         // The run may have begun even without a response, so the request is never resent.
-        if let refusal = await call.run(at: executor).refusal { return refusal }
+        if let refusal = await call.run(at: executor).failure { return refusal }
         return await follow(at: executor)
     }
 
     private func follow(at executor: ExecutorCall.Executor) async -> RunMachine.Ending {
         var copy = Copy()
         defer {
-            if let why = copy.obstacle {
-                note("from line \(copy.line) on, its log is only at the executor: \(why)")
+            if let why = copy.failure {
+                addNote("from line \(copy.line) on, its log is only at the executor: \(why)")
             }
         }
         var watch = ExecutorWatch(startedAt: SystemClock.monotonic)
@@ -81,26 +81,26 @@ final class ExecutorRun: ProcesslessTask {
                 $0.pause = pause
                 return $0
             }
-            if known.isCancelled, known.outcome == nil, !watch.isKillTaken,
+            if known.isCancelled, known.outcome == nil, !watch.isKillAccepted,
                 await call.send("kill", to: executor).isSuccess
             {
-                watch.hearKillTaken(at: SystemClock.monotonic)
+                watch.recordKillAccepted(at: SystemClock.monotonic)
             }
             if known.isGraceOver { watch.endGrace(at: SystemClock.monotonic) }
             if known.isReleased { break }
             let line = copy.line
             await copyLog(&copy, pages: known.outcome == nil ? 5 : 200, from: executor)
-            if copy.line > line { watch.hearOutput(at: SystemClock.monotonic) }
+            if copy.line > line { watch.recordOutput(at: SystemClock.monotonic) }
             if let outcome = known.outcome {
-                if !outcome.message.isEmpty { note(outcome.message) }
+                if !outcome.message.isEmpty { addNote(outcome.message) }
                 return .judged(nil, failure: outcome.succeeded ? nil : outcome.message)
             }
             if let beat = await call.send("idleBeat", to: executor).beat {
-                watch.hear(beat, at: SystemClock.monotonic)
+                watch.record(beat, at: SystemClock.monotonic)
             }
             await pause.value
         }
-        return .told(
+        return .reported(
             .lost,
             .relaying("\(executor.address) is gone or idle, and has not told the end")
         )
@@ -110,18 +110,18 @@ final class ExecutorRun: ProcesslessTask {
     {
         guard !copy.isGivenUp else { return }
         for _ in 0..<pages {
-            let answer = await call.read(from: copy.line, at: executor)
-            switch answer.result {
+            let reply = await call.read(from: copy.line, at: executor)
+            switch reply.result {
             case .success(let response):
-                copy.obstacle = answer.body == .null ? "HTTP \(response.status), without JSON" : nil
+                copy.failure = reply.body == .null ? "HTTP \(response.status), without JSON" : nil
             case .failure(let error):
-                copy.obstacle = "\(error)"
+                copy.failure = "\(error)"
                 if case .tooLarge = error.kind { copy.isGivenUp = true }
             }
-            guard let page = answer.page(from: copy.line) else { return }
-            tell(.output(.out, Array(page.text.utf8)))
+            guard let page = reply.page(from: copy.line) else { return }
+            emit(.output(.out, Array(page.text.utf8)))
             copy.line = page.next
         }
-        copy.obstacle = "it has too many pages"
+        copy.failure = "it has too many pages"
     }
 }

@@ -11,48 +11,48 @@ struct ExecutorWatch {
     enum Beat { case busy, idle, unsupported }
 
     /// The silence after which an executor counts as gone; they repeat a callback every 30 s.
-    private static let silence = Duration.seconds(90)
+    private static let silenceTimeout = Duration.seconds(90)
     /// The idle timeout for an executor that has never reported busy, the same as the admin's.
-    private static let doubtfulIdleness = Duration.seconds(600)
+    private static let neverBusyTimeout = Duration.seconds(600)
     private static let shortestGrace = Duration.seconds(3)
 
-    private var answeredAt: MonotonicInstant
+    private var respondedAt: MonotonicInstant
     /// The last time at which the run may have been active.
     private var activeAt: MonotonicInstant
     private var wasBusy = false
-    private var killTakenAt: MonotonicInstant?
+    private var killAcceptedAt: MonotonicInstant?
     private var graceEndedAt: MonotonicInstant?
 
     init(startedAt now: MonotonicInstant) {
-        answeredAt = now
+        respondedAt = now
         activeAt = now
     }
 
-    var isKillTaken: Bool { killTakenAt != nil }
+    var isKillAccepted: Bool { killAcceptedAt != nil }
 
-    mutating func hear(_ beat: Beat, at now: MonotonicInstant) {
+    mutating func record(_ beat: Beat, at now: MonotonicInstant) {
         // The executor supported `idleBeat` before, so this is something else, such as a proxy.
         guard beat != .unsupported || !wasBusy else { return }
-        answeredAt = now
+        respondedAt = now
         wasBusy = wasBusy || beat == .busy
         if beat != .idle { activeAt = now }
     }
 
-    mutating func hearOutput(at now: MonotonicInstant) {
-        answeredAt = now
+    mutating func recordOutput(at now: MonotonicInstant) {
+        respondedAt = now
         activeAt = now
     }
 
-    mutating func hearKillTaken(at now: MonotonicInstant) { killTakenAt = killTakenAt ?? now }
+    mutating func recordKillAccepted(at now: MonotonicInstant) { killAcceptedAt = killAcceptedAt ?? now }
     mutating func endGrace(at now: MonotonicInstant) { graceEndedAt = graceEndedAt ?? now }
 
     /// Whether the run ends without its callback.
     func givesUp(at now: MonotonicInstant) -> Bool {
-        if answeredAt.duration(to: now) >= Self.silence { return true }
-        if let killTakenAt {
-            return graceEndedAt != nil && killTakenAt.duration(to: now) >= Self.shortestGrace
+        if respondedAt.duration(to: now) >= Self.silenceTimeout { return true }
+        if let killAcceptedAt {
+            return graceEndedAt != nil && killAcceptedAt.duration(to: now) >= Self.shortestGrace
         }
-        if let graceEndedAt, graceEndedAt.duration(to: now) >= Self.silence { return true }
-        return activeAt.duration(to: now) >= (wasBusy ? Self.silence : Self.doubtfulIdleness)
+        if let graceEndedAt, graceEndedAt.duration(to: now) >= Self.silenceTimeout { return true }
+        return activeAt.duration(to: now) >= (wasBusy ? Self.silenceTimeout : Self.neverBusyTimeout)
     }
 }

@@ -16,10 +16,10 @@ package struct CallbackOutcome: Equatable, Sendable {
 
     package init(succeeded: Bool, message: String = "") {
         self.succeeded = succeeded
-        var room = 4 * Self.messageLimit
+        var bytesLeft = 4 * Self.messageLimit
         let kept = message.prefix(Self.messageLimit).prefix { character in
-            room -= character.utf8.count
-            return room >= 0
+            bytesLeft -= character.utf8.count
+            return bytesLeft >= 0
         }
         self.message = String(
             kept
@@ -52,7 +52,7 @@ package struct CallbackOutcome: Equatable, Sendable {
 /// The URL and token with which the end of one run's asynchronous work is reported.
 package struct CallbackAddress: Equatable, Sendable {
     /// Replaces the token when a member has authenticated the caller; no URL path can contain it.
-    package static let vouched = ""
+    package static let preauthenticated = ""
 
     /// The URL sent to the server in `Rota-Callback`, which includes the token.
     package let url: String

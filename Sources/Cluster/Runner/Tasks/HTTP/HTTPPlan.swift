@@ -16,7 +16,7 @@ struct HTTPPlan {
     private var redirectsLeft: Int
     private let redirectLimit: Int
     /// The headers that are safe to send to another origin: Rota's own, without the callback.
-    private let harmless: [(name: String, value: String)]
+    private let crossOriginHeaders: [(name: String, value: String)]
 
     /// Plans the first request, with `values` in the task's templates.
     ///
@@ -40,7 +40,7 @@ struct HTTPPlan {
             }
         }
         var headers = TaskVariables.headers(for: order, task: task)
-        harmless = headers.filter { task.headers[$0.name] == nil }
+        crossOriginHeaders = headers.filter { task.headers[$0.name] == nil }
         let payload = task.takesPayload ? order.payload : nil
         if let payload, !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
             headers.append(("Content-Type", mediaType(of: payload)))
@@ -95,7 +95,7 @@ struct HTTPPlan {
 
     /// Why a redirect is not followed.
     struct Refusal: Error, Equatable {
-        let words: String
+        let message: String
     }
 
     /// Makes the redirect's target the next request.
@@ -106,15 +106,15 @@ struct HTTPPlan {
     /// - SeeAlso: RFC 9110, section 15.4.
     mutating func follow(_ status: Int, to location: String) throws(Refusal) {
         guard redirectsLeft > 0 else {
-            throw Refusal(words: "HTTP \(status): more than \(redirectLimit) redirects")
+            throw Refusal(message: "HTTP \(status): more than \(redirectLimit) redirects")
         }
         redirectsLeft -= 1
         guard let redirect = Redirect(location: location, from: call.url) else {
-            throw Refusal(words: "HTTP \(status) leads to what is no URL")
+            throw Refusal(message: "HTTP \(status) leads to what is no URL")
         }
         guard !redirect.isDowngrade else {
             throw Refusal(
-                words: "HTTP \(status) leads from https to http, where everybody could read along; "
+                message: "HTTP \(status) leads from https to http, where everybody could read along; "
                     + "it was not followed"
             )
         }
@@ -127,11 +127,11 @@ struct HTTPPlan {
         if !redirect.isSameOrigin {
             guard ["GET", "HEAD"].contains(call.method), call.body.isEmpty else {
                 throw Refusal(
-                    words: "HTTP \(status) leads \(call.method) to another server; it was not "
+                    message: "HTTP \(status) leads \(call.method) to another server; it was not "
                         + "followed, for the body was not meant for that one"
                 )
             }
-            call.headers = harmless
+            call.headers = crossOriginHeaders
             call.identity.certificateText = nil
             call.identity.keyText = nil
         }
@@ -141,20 +141,20 @@ struct HTTPPlan {
     /// The request that cancels asynchronous work at the `location` from its 202 response.
     ///
     /// - Returns: `nil` if `location` is on another server.
-    func ending(at location: String) -> HTTPCall? {
-        guard let place = Redirect(location: location, from: call.url), place.isSameOrigin else {
+    func cancelCall(at location: String) -> HTTPCall? {
+        guard let target = Redirect(location: location, from: call.url), target.isSameOrigin else {
             return nil
         }
-        var ending = call
-        ending.method = "DELETE"
-        ending.url = place.url
-        ending.body = []
-        ending.flowControl = nil
-        ending.timeout = .seconds(5)
-        ending.headers.removeAll {
+        var cancelCall = call
+        cancelCall.method = "DELETE"
+        cancelCall.url = target.url
+        cancelCall.body = []
+        cancelCall.flowControl = nil
+        cancelCall.timeout = .seconds(5)
+        cancelCall.headers.removeAll {
             ["content-type", Self.callbackHeader.lowercased()].contains($0.name.lowercased())
         }
-        return ending
+        return cancelCall
     }
 }
 

@@ -49,7 +49,7 @@ final class HTTPRun: RunningTask {
     private let http: any HTTPSending
     private let task: HTTPTask
     private let callback: CallbackAddress?
-    private let valve = TransferFlowControl()
+    private let flowControl = TransferFlowControl()
     private let state = Mutex(State())
 
     /// Sends the request of `task`, with `values` in its templates; events arrive after this
@@ -105,7 +105,7 @@ final class HTTPRun: RunningTask {
         let (request, plan, location) = state.withLock { ($0.request, $0.waiting, $0.location) }
         request?.cancel()
         if signal == .terminate, let plan {
-            endElsewhere(plan, location)
+            cancelRemoteWork(plan, location)
         }
         // Defer this, because the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was given up")) } }
@@ -115,7 +115,7 @@ final class HTTPRun: RunningTask {
 
     func pauseOutput() {
         state.withLock { $0.isPaused = true }
-        valve.close()
+        flowControl.close()
     }
 
     func resumeOutput() {
@@ -123,7 +123,7 @@ final class HTTPRun: RunningTask {
             state.isPaused = false
             return state.pending > Self.pendingLimit
         }
-        if !isFull { valve.open() }
+        if !isFull { flowControl.open() }
     }
 
     func closeOutput() {}
@@ -136,7 +136,7 @@ final class HTTPRun: RunningTask {
             state.waiting = nil
             state.head = []
         }
-        valve.open()
+        flowControl.open()
     }
 
     /// Handles a callback that reports the work as finished; `false` if its token is wrong.
@@ -162,7 +162,7 @@ extension HTTPRun {
         let start = SystemClock.monotonic
         while true {
             var call = plan.call
-            call.flowControl = valve
+            call.flowControl = flowControl
             state.withLock { ($0.status, $0.location) = (nil, nil) }
             do throws(HTTPClientError) {
                 let rules = plan
@@ -171,23 +171,23 @@ extension HTTPRun {
                 guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
                     return broken(error)
                 }
-                note("\(error). Nothing was sent; trying \(next)")
+                addNote("\(error). Nothing was sent; trying \(next)")
                 continue
             }
             let (status, location) = state.withLock { ($0.status, $0.location) }
             guard let status else { return .failed("the answer had no status") }
             guard plan.isRedirected(status, location), let location else {
-                return await judge(status, plan, since: start)
+                return await evaluate(status, plan, since: start)
             }
             do throws(HTTPPlan.Refusal) {
                 try plan.follow(status, to: location)
             } catch {
-                return .judged(.httpStatus(status), failure: error.words)
+                return .judged(.httpStatus(status), failure: error.message)
             }
         }
     }
 
-    private func note(_ text: String) {
+    private func addNote(_ text: String) {
         loop.call { [self] in
             guard !state.withLock({ $0.isOver }) else { return }
             receive(.output(.note, Array("\(text)\n".utf8)))
@@ -219,7 +219,7 @@ extension HTTPRun {
                 return state.pending > Self.pendingLimit
             }
             guard let isFull else { return }
-            if isFull { valve.close() }
+            if isFull { flowControl.close() }
             loop.call { self.deliver(bytes) }
         }
     }
@@ -231,19 +231,19 @@ extension HTTPRun {
             return state.isOver
         }
         if !isOver { receive(.output(.out, bytes)) }
-        let hasRoom = state.withLock { !$0.isPaused && $0.pending <= Self.pendingLimit }
-        if hasRoom { valve.open() }
+        let hasCapacity = state.withLock { !$0.isPaused && $0.pending <= Self.pendingLimit }
+        if hasCapacity { flowControl.open() }
     }
 
     /// Derives the task's outcome from a complete response.
-    private func judge(
+    private func evaluate(
         _ status: Int,
         _ plan: HTTPPlan,
         since start: MonotonicInstant
     ) async -> RunMachine.Ending? {
         let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
         let milliseconds = start.duration(to: SystemClock.monotonic) / .milliseconds(1)
-        note("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
+        addNote("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
         if task.isAsynchronous, status == 202 {
             let early = state.withLock { state in
                 state.waiting = plan
@@ -285,19 +285,19 @@ extension HTTPRun {
     }
 
     /// Asks the server to cancel the asynchronous work, which it may ignore.
-    private func endElsewhere(_ plan: HTTPPlan, _ location: String?) {
-        let call = location.flatMap(plan.ending(at:))
+    private func cancelRemoteWork(_ plan: HTTPPlan, _ location: String?) {
+        let call = location.flatMap(plan.cancelCall(at:))
         Task { [self] in
-            var words = "its server did not say where its work could be ended"
+            var message = "its server did not say where its work could be ended"
             if let call {
                 do throws(HTTPClientError) {
                     let status = try await http.send(call).status
-                    words = "its server was told to end it: HTTP \(status)"
+                    message = "its server was told to end it: HTTP \(status)"
                 } catch {
-                    words = "its server could not be told to end it: \(error)"
+                    message = "its server could not be told to end it: \(error)"
                 }
             }
-            let ending = words
+            let ending = message
             loop.call { [self] in
                 if !state.withLock({ $0.isOver }) {
                     receive(.output(.note, Array("\(ending)\n".utf8)))

@@ -65,11 +65,11 @@ struct Mailer: Sendable {
         done: @escaping @Sendable (Attempt) -> Void
     ) throws(SpawnError) {
         let running = Mutex<ChildProcess?>(nil)
-        let said = Mutex<[UInt8]>([])
+        let output = Mutex<[UInt8]>([])
         let name = "mail-\(Machine.processID)-\(Self.count.add(1, ordering: .relaxed).newValue)"
         let child = try host.spawn(command, named: name, on: loop) { event, cgroup in
             if case .output(_, let bytes) = event {
-                said.withLock { $0 = ($0 + bytes).suffix(400) }
+                output.withLock { $0 = ($0 + bytes).suffix(400) }
             }
             guard case .exited(let exit) = event, let child = running.withLock({ $0.take() }) else {
                 return
@@ -83,12 +83,12 @@ struct Mailer: Sendable {
             guard case .code(let code) = exit else {
                 return done(Attempt(.unknown, "sendmail did not end by itself"))
             }
-            let words = String(decoding: said.withLock(\.self), as: UTF8.self)
-            done(Channel.sendmail.outcome(ChannelResponse(status: Int(code), body: words)))
+            let text = String(decoding: output.withLock(\.self), as: UTF8.self)
+            done(Channel.sendmail.outcome(ChannelResponse(status: Int(code), body: text)))
         }.child
         running.withLock { $0 = child }
         watch(child.processID, true)
-        loop.call(at: SystemClock.monotonic.advanced(by: Sender.patience)) {
+        loop.call(at: SystemClock.monotonic.advanced(by: Sender.timeout)) {
             running.withLock(\.self)?.endTree(.kill)
         }
     }

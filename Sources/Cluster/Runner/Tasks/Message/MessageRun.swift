@@ -24,15 +24,15 @@ final class MessageRun: RunningTask {
         var isOver = false
     }
 
-    private static let revealing =
+    private static let secretInRowsMessage =
         "nothing was sent: the rows have a secret of the statement's parameters in them"
-    private static let unsent = "not all of its messages were sent"
+    private static let unsentMessage = "not all of its messages were sent"
 
     private let loop: EventLoop
     private let receive: TaskReceiver
     private let state = Mutex(State())
 
-    /// Starts the task; `hand` is called on the loop once the rows are available.
+    /// Starts the task; `submit` is called on the loop once the rows are available.
     ///
     /// - Throws: ``SpawnError`` if its statement cannot be started.
     init(
@@ -41,7 +41,7 @@ final class MessageRun: RunningTask {
         values: [String: String],
         at host: TenantHost,
         children: SQLChildren,
-        hand: @escaping @Sendable (MessageOrder) -> Void,
+        submit: @escaping @Sendable (MessageOrder) -> Void,
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
         loop = children.loop
@@ -50,8 +50,8 @@ final class MessageRun: RunningTask {
         let post: @Sendable () -> Void = { [self] in
             let table = state.withLock { $0.query?.table ?? [] }
             // Fail rather than mask, which would change the message's address or text.
-            guard table.joined().allSatisfy({ mask.covering($0) == $0 }) else {
-                return finish(.failed(Self.revealing))
+            guard table.joined().allSatisfy({ mask.masking($0) == $0 }) else {
+                return finish(.failed(Self.secretInRowsMessage))
             }
             state.withLock {
                 $0.order = MessageOrder(
@@ -60,7 +60,7 @@ final class MessageRun: RunningTask {
                     table: table
                 )
             }
-            waiting.map(hand)
+            waiting.map(submit)
         }
         guard let statement = task.query else {
             loop.call(post)
@@ -73,7 +73,7 @@ final class MessageRun: RunningTask {
             case .output, .result: receive(event)
             case .outputClosed: break
             case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding): post()
-            case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsent))
+            case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsentMessage))
             case .ended(let ending): finish(ending)
             }
         }
@@ -104,7 +104,7 @@ final class MessageRun: RunningTask {
         query?.end(signal, in: snapshot)
         // If the statement is still running, its end finishes the run.
         guard state.withLock({ $0.order != nil || $0.query == nil }) else { return }
-        loop.call { self.finish(.failed(Self.unsent)) }
+        loop.call { self.finish(.failed(Self.unsentMessage)) }
     }
 
     func isGone(in snapshot: ProcessSnapshot) -> Bool {
@@ -131,7 +131,7 @@ extension MessageTask {
 
 extension SecretMask {
     /// `text` with `***` for each of the secrets.
-    func covering(_ text: String) -> String {
+    func masking(_ text: String) -> String {
         guard !isEmpty else { return text }
         var filter = SecretFilter(self)
         return String(decoding: filter.redact(Array(text.utf8)) + filter.end(), as: UTF8.self)

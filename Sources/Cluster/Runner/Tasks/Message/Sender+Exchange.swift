@@ -6,7 +6,7 @@ internal import Platform
 internal import Vocabulary
 
 extension Sender {
-    /// Sends a request and any follow-up of the same attempt, within ``Sender/patience``.
+    /// Sends a request and any follow-up of the same attempt, within ``Sender/timeout``.
     struct Exchange: Sendable {
         /// How long to wait for the other replicas once one has accepted the request.
         ///
@@ -17,7 +17,7 @@ extension Sender {
         /// The delivery, with its channel's secrets already resolved.
         let delivery: Delivery
         let identity: HTTPIdentity
-        let end = SystemClock.monotonic.advanced(by: Sender.patience)
+        let end = SystemClock.monotonic.advanced(by: Sender.timeout)
 
         private var channel: Channel { delivery.channel }
 
@@ -27,8 +27,8 @@ extension Sender {
             guard channel.replicaURLs.isEmpty else { return await sendToReplicas(request) }
             let result = await perform(call(request))
             let first = attempt(of: result)
-            guard case .success(let answer) = result,
-                let followUp = channel.followUp(to: answer, for: delivery.message)
+            guard case .success(let response) = result,
+                let followUp = channel.followUp(to: response, for: delivery.message)
             else { return first }
             return followUp.outcome(first: first, second: await send(followUp))
         }
@@ -120,12 +120,12 @@ extension Sender {
             let client = HTTPClient()
             defer { withExtendedLifetime(client) {} }
             do throws(HTTPClientError) {
-                let answer = try await client.send(call)
+                let response = try await client.send(call)
                 return .success(
                     ChannelResponse(
-                        status: answer.status,
-                        body: String(decoding: answer.body.prefix(16_384), as: UTF8.self),
-                        retryAfter: answer.header("retry-after"),
+                        status: response.status,
+                        body: String(decoding: response.body.prefix(16_384), as: UTF8.self),
+                        retryAfter: response.header("retry-after"),
                         at: SystemClock.wall
                     )
                 )
@@ -136,7 +136,7 @@ extension Sender {
 
         private func attempt(of result: Result<ChannelResponse, HTTPClientError>) -> Attempt {
             switch result {
-            case .success(let answer): channel.outcome(answer)
+            case .success(let response): channel.outcome(response)
             case .failure(let error): Attempt(error.kind, channel.masking("\(error)"))
             }
         }
@@ -145,16 +145,16 @@ extension Sender {
 
 extension Attempt {
     /// The outcome of an attempt whose request got no response.
-    init(_ problem: HTTPClientError.Kind, _ words: String) {
+    init(_ problem: HTTPClientError.Kind, _ message: String) {
         switch problem {
-        case .forbiddenAddress: self = .hostFailure(.refused, words)
+        case .forbiddenAddress: self = .hostFailure(.refused, message)
         // A firewall that drops a closed network's outbound traffic appears as a timeout.
-        case .cannotResolve, .noRoute, .connectTimedOut: self = .hostFailure(.later, words)
-        case .cannotConnect, .notTrusted, .offeredTLSFailed: self.init(.later, words)
-        case .timedOut, .broken, .tooLarge, .cancelled: self.init(.unknown, words)
+        case .cannotResolve, .noRoute, .connectTimedOut: self = .hostFailure(.later, message)
+        case .cannotConnect, .notTrusted, .offeredTLSFailed: self.init(.later, message)
+        case .timedOut, .broken, .tooLarge, .cancelled: self.init(.unknown, message)
         case .malformedURL, .unsupportedScheme, .unsendable, .unusableCertificate,
             .tooManyRedirects:
-            self.init(.refused, words)
+            self.init(.refused, message)
         }
     }
 }

@@ -10,7 +10,7 @@ internal import Vocabulary
 ///
 /// The host's rules on secrets, programs and addresses apply, as for a task of the same tenant.
 struct Sender: Sendable {
-    static let patience = Duration.seconds(20)
+    static let timeout = Duration.seconds(20)
 
     let host: TaskHost
     /// The sendmail launcher; `nil` if this process may not start programs.
@@ -39,8 +39,8 @@ struct Sender: Sendable {
                 sheet = try Spreadsheet.bytes(of: message.document.table)
             }
         } catch {
-            let isTheHosts = error is SecretResolver.Failure || error is SpawnError
-            return isTheHosts ? .hostFailure(.later, "\(error)") : Attempt(.refused, "\(error)")
+            let isHostError = error is SecretResolver.Failure || error is SpawnError
+            return isHostError ? .hostFailure(.later, "\(error)") : Attempt(.refused, "\(error)")
         }
         let channel = delivery.channel
         let now = SystemClock.wall

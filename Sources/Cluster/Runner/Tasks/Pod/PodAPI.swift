@@ -6,7 +6,7 @@ internal import Platform
 internal import Vocabulary
 
 /// Kubernetes' response to a request about one Pod.
-enum PodAnswer: Equatable, Sendable {
+enum PodResponse: Equatable, Sendable {
     case done(Value)
     case exists, missing
     /// The request had no effect, and would be rejected again.
@@ -16,7 +16,7 @@ enum PodAnswer: Equatable, Sendable {
 
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
     init(status: Int, body: Value) {
-        let words = (body["message"]?.string ?? "HTTP \(status)").plain.cut(to: 600)
+        let message = (body["message"]?.string ?? "HTTP \(status)").plain.cut(to: 600)
         let isOfPod = body.text(at: "details.kind") == "pods"
         self =
             switch status {
@@ -24,9 +24,9 @@ enum PodAnswer: Equatable, Sendable {
                 .done(body)
             case 404 where isOfPod: .missing
             case 409 where body["reason"] == "AlreadyExists": .exists
-            case 403 where words.contains("exceeded quota"): .unanswered(words)
-            case 400, 403, 404, 413, 422: .refused(words)
-            case _: .unanswered(words)
+            case 403 where message.contains("exceeded quota"): .unanswered(message)
+            case 400, 403, 404, 413, 422: .refused(message)
+            case _: .unanswered(message)
             }
     }
 }
@@ -37,7 +37,7 @@ enum PodAnswer: Equatable, Sendable {
 package struct PodAPI: Sendable {
     /// Why Pods could not be listed or removed.
     package struct Failure: Error {
-        package let words: String
+        package let message: String
     }
 
     private let cluster: KubernetesCluster
@@ -71,24 +71,24 @@ package struct PodAPI: Sendable {
         if !pod.isDeleted {
             _ = try Self.document(await delete(pod.name, pod.uid, grace: nil))
         }
-        guard let place = pod.finalizer else { return }
+        guard let index = pod.finalizer else { return }
         let steps = Self.removal(
             of: .string(PodLabel.finalizer),
-            at: "/metadata/finalizers/\(place)"
+            at: "/metadata/finalizers/\(index)"
         )
         _ = try Self.document(await patch(pod.name, pod.uid, steps))
     }
 
-    func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodAnswer {
+    func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodResponse {
         switch call {
         case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
         case .read: return await withWarning(send("GET", "/" + plan.name))
-        case .openGate(let uid, let place):
+        case .openGate(let uid, let index):
             let gate: Value = ["name": .string(PodLabel.gate)]
             return await patch(
                 plan.name,
                 uid,
-                Self.removal(of: gate, at: "/spec/schedulingGates/\(place)")
+                Self.removal(of: gate, at: "/spec/schedulingGates/\(index)")
             )
         case .expire(let uid):
             let step: Value = ["op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1]
@@ -117,23 +117,23 @@ package struct PodAPI: Sendable {
         call.maximumResponse = .max
         call.flowControl = valve
         do { try await http.stream(call, receive: receive) } catch {
-            throw Failure(words: "\(error)")
+            throw Failure(message: "\(error)")
         }
     }
 
     /// Adds the Pod's last warning event, if Rota may list events; only they show mount failures.
-    private func withWarning(_ answer: PodAnswer) async -> PodAnswer {
-        guard case .done(let pod) = answer, PodState(pod).waitsWithoutReason else { return answer }
+    private func withWarning(_ response: PodResponse) async -> PodResponse {
+        guard case .done(let pod) = response, PodState(pod).waitsWithoutReason else { return response }
         let selector = TaskTemplate.escapedForURL(
             "type=Warning,involvedObject.uid=" + PodState(pod).uid
         )
         guard case .done(let list) = await send("GET", "?fieldSelector=" + selector, of: "events"),
             let event = list.items("items").last
-        else { return answer }
+        else { return response }
         return .done(pod.with([PodState.warningField: event]))
     }
 
-    private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodAnswer {
+    private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodResponse {
         let options: Value = ["preconditions": ["uid": .string(uid)]]
         // With no grace at all, Kubernetes would not wait for its kubelet.
         return await send(
@@ -145,7 +145,7 @@ package struct PodAPI: Sendable {
         )
     }
 
-    private func patch(_ name: String, _ uid: String, _ steps: [Value]) async -> PodAnswer {
+    private func patch(_ name: String, _ uid: String, _ steps: [Value]) async -> PodResponse {
         let test: Value = ["op": "test", "path": "/metadata/uid", "value": .string(uid)]
         return await send("PATCH", "/" + name, .array([test] + steps))
     }
@@ -157,11 +157,11 @@ package struct PodAPI: Sendable {
         ]
     }
 
-    private static func document(_ answer: PodAnswer) throws(Failure) -> Value {
-        switch answer {
+    private static func document(_ response: PodResponse) throws(Failure) -> Value {
+        switch response {
         case .done(let document): document
         case .exists, .missing: .null
-        case .refused(let words), .unanswered(let words): throw Failure(words: words)
+        case .refused(let message), .unanswered(let message): throw Failure(message: message)
         }
     }
 
@@ -170,18 +170,18 @@ package struct PodAPI: Sendable {
         _ path: String,
         _ body: Value? = nil,
         of kind: String = "pods"
-    ) async -> PodAnswer {
+    ) async -> PodResponse {
         do {
             var call = try request(method, kind + path)
             let type = method == "PATCH" ? "json-patch+json" : "json"
             call.headers.append(("Content-Type", "application/" + type))
             call.body = body.map { JSON.bytes($0) } ?? []
-            let answer = try await http.send(call)
+            let response = try await http.send(call)
             let document =
-                ifValid { try JSON.parse(answer.body, limit: call.maximumResponse) } ?? .null
-            return PodAnswer(status: answer.status, body: document)
+                ifValid { try JSON.parse(response.body, limit: call.maximumResponse) } ?? .null
+            return PodResponse(status: response.status, body: document)
         } catch {
-            return .unanswered((error as? Failure)?.words ?? "\(error)")
+            return .unanswered((error as? Failure)?.message ?? "\(error)")
         }
     }
 
@@ -189,7 +189,7 @@ package struct PodAPI: Sendable {
         let token: String
         do {
             token = try SavedText.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
-        } catch { throw Failure(words: "its token cannot be read: \(error)") }
+        } catch { throw Failure(message: "its token cannot be read: \(error)") }
         return HTTPCall(
             method: method,
             url: url + path,

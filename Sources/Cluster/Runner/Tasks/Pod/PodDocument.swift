@@ -63,14 +63,14 @@ struct PodDocument: Equatable, Sendable {
 
     struct Status: Equatable, Sendable {
         let hasFailed: Bool
-        let remark: Remark
+        let statusReason: StatusReason
         let startedAt: Instant?
         let initContainers: [Container]
         let containers: [Container]
         /// Why the Pod has not been scheduled.
-        let unplaced: Remark?
+        let unscheduled: StatusReason?
         /// Why the Pod is being evicted, and since when.
-        let eviction: Remark?
+        let eviction: StatusReason?
         let evictedAt: Instant?
 
         init(_ value: Value) {
@@ -79,12 +79,12 @@ struct PodDocument: Equatable, Sendable {
             }
             let disruption = condition("DisruptionTarget", is: "True")
             hasFailed = value["phase"] == "Failed"
-            remark = Remark(value)
+            statusReason = StatusReason(value)
             startedAt = value["startTime"]?.instant
             initContainers = value.items("initContainerStatuses").map(Container.init)
             containers = value.items("containerStatuses").map(Container.init)
-            unplaced = condition("PodScheduled", is: "False").map(Remark.init)
-            eviction = disruption.map(Remark.init)
+            unscheduled = condition("PodScheduled", is: "False").map(StatusReason.init)
+            eviction = disruption.map(StatusReason.init)
             evictedAt = disruption?["lastTransitionTime"]?.instant
         }
     }
@@ -92,20 +92,20 @@ struct PodDocument: Equatable, Sendable {
     struct Container: Equatable, Sendable {
         let name: String
         let image: String
-        let wait: Remark?
+        let wait: StatusReason?
         let isRunning: Bool
         let end: End?
         let hasEndedBefore: Bool
 
         init(_ value: Value) {
             let state = value["state"]
-            let told = state?["terminated"].map(End.init)
+            let reported = state?["terminated"].map(End.init)
             name = value.text("name")
             image = value.text("imageID")
-            wait = state?["waiting"].map(Remark.init)
+            wait = state?["waiting"].map(StatusReason.init)
             isRunning = state?["running"] != nil
             // A kubelet makes up an exit code for a container that it does not know.
-            end = told?.remark.code == .statusUnknown ? nil : told
+            end = reported?.statusReason.code == .statusUnknown ? nil : reported
             hasEndedBefore = value["lastState"]?["terminated"] != nil
         }
     }
@@ -113,17 +113,17 @@ struct PodDocument: Equatable, Sendable {
     struct End: Equatable, Sendable {
         let exitCode: Int32
         let time: Instant
-        let remark: Remark
+        let statusReason: StatusReason
 
         init(_ value: Value) {
             exitCode = Int32(clamping: value.count("exitCode") ?? -1)
             time = value["finishedAt"]?.instant ?? .epoch
-            remark = Remark(value)
+            statusReason = StatusReason(value)
         }
     }
 
     /// The `reason` and `message` of a state, a condition or an event.
-    struct Remark: Equatable, Sendable {
+    struct StatusReason: Equatable, Sendable {
         /// The reasons that affect Rota's decisions.
         enum Code: String {
             case unsaid = ""
@@ -139,12 +139,12 @@ struct PodDocument: Equatable, Sendable {
 
         let code: Code?
         /// The reason and message together, sanitized for quoting.
-        let words: String
+        let text: String
 
         init(_ value: Value) {
             let reason = value.text("reason")
             code = Code(rawValue: reason)
-            words = [reason, value.text("message")].filter { !$0.isEmpty }
+            text = [reason, value.text("message")].filter { !$0.isEmpty }
                 .joined(separator: ": ").plain.cut(to: 600)
         }
     }

@@ -9,11 +9,11 @@ struct PodLog {
     enum Piece: Equatable {
         case text([UInt8])
         /// A possible gap: the following text is not known to continue the previous text.
-        case seam
+        case gap
     }
 
     /// How many timestamps to remember, since lines of two streams are not strictly in order.
-    private static let memory = 1_000
+    private static let historyLimit = 1_000
     /// The length above which a line is passed on before it is complete.
     private static let lineBytes = 1 << 20
 
@@ -28,14 +28,14 @@ struct PodLog {
     private var isRestKept: Bool?
     private var isLineCut = false
     /// The message that the kubelet sent instead of a log line.
-    private(set) var complaint: String?
+    private(set) var kubeletError: String?
 
     /// Begins a read, and returns the timestamp from which to request the log.
     mutating func begin() -> String? {
         isLineCut = isLineCut || isRestKept == true
         unfinished = []
         isRestKept = nil
-        complaint = nil
+        kubeletError = nil
         overlaps = false
         guard let first = recent.min() else { return nil }
         oldest = first
@@ -43,8 +43,8 @@ struct PodLog {
         return first
     }
 
-    mutating func take(_ chunk: [UInt8]) -> [Piece] {
-        let hadSeam = isAtSeam
+    mutating func append(_ chunk: [UInt8]) -> [Piece] {
+        let hadGap = isAtGap
         var text: [UInt8] = []
         var rest = chunk[...]
         while let end = rest.firstIndex(of: 0x0A) {
@@ -55,20 +55,20 @@ struct PodLog {
         }
         unfinished += rest
         if unfinished.count > Self.lineBytes { flush(into: &text) }
-        let hasGap = exchange(&isLineCut, with: false) || !text.isEmpty && hadSeam && !overlaps
-        return (hasGap ? [.seam] : []) + (text.isEmpty ? [] : [.text(text)])
+        let hasGap = exchange(&isLineCut, with: false) || !text.isEmpty && hadGap && !overlaps
+        return (hasGap ? [.gap] : []) + (text.isEmpty ? [] : [.text(text)])
     }
 
     /// Finishes the final read, whose last line may lack a newline.
     mutating func end() -> [Piece] {
-        let hadSeam = isAtSeam
+        let hadGap = isAtGap
         var text: [UInt8] = []
         if !unfinished.isEmpty { flush(into: &text) }
-        return (hadSeam && !overlaps && complaint == nil ? [.seam] : [])
+        return (hadGap && !overlaps && kubeletError == nil ? [.gap] : [])
             + (text.isEmpty ? [] : [.text(text)])
     }
 
-    private var isAtSeam: Bool { repeats != nil && !overlaps }
+    private var isAtGap: Bool { repeats != nil && !overlaps }
 
     private mutating func flush(into text: inout [UInt8]) {
         var line = exchange(&unfinished, with: [])[...]
@@ -76,7 +76,7 @@ struct PodLog {
             let time = line.prefix(40).prefix { $0 != 0x20 }
             guard time.count >= 20, time[4] == UInt8(ascii: "-"), time[10] == UInt8(ascii: "T")
             else {
-                complaint = String(decoding: line.prefix(300), as: UTF8.self).plain
+                kubeletError = String(decoding: line.prefix(300), as: UTF8.self).plain
                 return
             }
             isRestKept = isNew(String(decoding: time, as: UTF8.self))
@@ -93,9 +93,9 @@ struct PodLog {
         }
         repeats = nil
         recent.append(time)
-        if recent.count >= 2 * Self.memory {
+        if recent.count >= 2 * Self.historyLimit {
             // Forget lines with the same timestamp together, or some of them would count as new.
-            let border = recent[recent.endIndex - Self.memory]
+            let border = recent[recent.endIndex - Self.historyLimit]
             if recent.first != border { recent = ArraySlice(Array(recent.drop { $0 != border })) }
         }
         return true

@@ -11,7 +11,7 @@ struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
         case create, read
         /// Removes the scheduling gate; allowed only while the run's session is trusted.
-        case openGate(uid: String, place: Int)
+        case openGate(uid: String, index: Int)
         /// Makes the Pod's deadline expire, which stops it but keeps its log.
         case expire(uid: String)
         /// Deletes the Pod; `grace` overrides its own grace period.
@@ -36,7 +36,7 @@ struct PodMachine: Sendable {
     /// How often a kubelet looks for logs to rotate.
     private static let rotationInterval = Duration.seconds(10)
     /// How long after the grace a kubelet may take to report an end.
-    private static let kubeletPatience = Duration.seconds(10)
+    private static let kubeletTimeout = Duration.seconds(10)
 
     private let startWithin: Duration
     private let isAdopted: Bool
@@ -82,7 +82,7 @@ struct PodMachine: Sendable {
     var call: Call {
         guard let pod else { return mayCreate ? .create : .read }
         guard isKilled || startTimeoutReason != nil || missedDeadline != nil else {
-            return pod.gate.map { .openGate(uid: pod.uid, place: $0) } ?? .read
+            return pod.gate.map { .openGate(uid: pod.uid, index: $0) } ?? .read
         }
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
         if pod.isDeleted { return .read }
@@ -92,44 +92,44 @@ struct PodMachine: Sendable {
         return failedExpiries < 3 ? .expire(uid: pod.uid) : .delete(uid: pod.uid)
     }
 
-    /// Handles the response to the call `asked`.
-    mutating func hear(_ answer: PodAnswer, to asked: Call, at now: MonotonicInstant) -> [Action] {
+    /// Handles the response to the call `request`.
+    mutating func handle(_ response: PodResponse, to request: Call, at now: MonotonicInstant) -> [Action] {
         pod = nil
-        switch (asked, answer) {
+        switch (request, response) {
         case (_, .done(let document)):
-            if asked != .read { refusedSince = nil }
-            if case .delete(_, grace: _?) = asked { isGraceSent = true }
-            return see(PodState(document), at: now)
+            if request != .read { refusedSince = nil }
+            if case .delete(_, grace: _?) = request { isGraceSent = true }
+            return observe(PodState(document), at: now)
         case (.create, .exists):
             mayCreate = false
             return []
         case (.create, .refused(let why)):
-            return say("") + [.end(.failed(Reasons.endings.podRefused(why)))]
+            return reportWait("") + [.end(.failed(Reasons.endings.podRefused(why)))]
         case (_, .missing): return end(.vanished)
         case (_, .exists): return [.pause(.seconds(1))]
         case (_, .refused(let why)), (_, .unanswered(let why)):
-            if case .expire = asked { failedExpiries += 1 }
-            if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
-            if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
-            if asked != .read, asked != .create { refusedSince = refusedSince ?? now }
+            if case .expire = request { failedExpiries += 1 }
+            if case .openGate = request, response == .unanswered(why) { mayStart = true }
+            if !mayStart, isKilled || isOverdue(at: now) { return reportWait("") + [.end(unstarted(why))] }
+            if request != .read, request != .create { refusedSince = refusedSince ?? now }
             // Hand over only once, or nodes that share an account would pass it around forever.
             let killRefusedSince = isKilled && !isAdopted ? refusedSince : nil
             let failingFor = min(seenAt, killRefusedSince ?? seenAt).duration(to: now)
             if mayStart, failingFor >= Self.silenceLimit { return [.leave(why)] }
-            return say(why) + [.pause(.seconds(1))]
+            return reportWait(why) + [.pause(.seconds(1))]
         }
     }
 
-    private mutating func see(_ pod: PodState, at now: MonotonicInstant) -> [Action] {
+    private mutating func observe(_ pod: PodState, at now: MonotonicInstant) -> [Action] {
         self.pod = pod
         mayCreate = false
         mayStart = mayStart || pod.gate == nil
         var actions: [Action] = []
-        if let speaker = pod.speaker, !exchange(&isFollowed, with: true) {
+        if let container = pod.logContainer, !exchange(&isFollowed, with: true) {
             if seenAt.duration(to: now) >= Self.rotationInterval {
                 actions = [.note("its log is read late; a long one may lack its beginning")]
             }
-            actions.append(.follow(speaker, image: pod.image))
+            actions.append(.follow(container, image: pod.image))
         }
         seenAt = now
         if var ending = pod.ending {
@@ -145,13 +145,13 @@ struct PodMachine: Sendable {
             // A sweep removes the finalizer once a second kill has closed the run.
             let isSwept = isKilled && pod.isDeleted && pod.finalizer == nil
             if pod.isForced || isSwept { return actions + end(.vanished) }
-            if refusedSince == nil { actions += say(stuckWords(of: pod)) }
+            if refusedSince == nil { actions += reportWait(stuckMessage(of: pod)) }
         } else if pod.hasStarted || pod.isPreparing {
             waitingSince = now
-            let words = isKilled ? "the kill is not proven until the container has ended" : ""
-            if refusedSince == nil { actions = say(words) + actions }
+            let text = isKilled ? "the kill is not proven until the container has ended" : ""
+            if refusedSince == nil { actions = reportWait(text) + actions }
         } else {
-            if pod.gate == nil, refusedSince == nil { actions += say(pod.wait) }
+            if pod.gate == nil, refusedSince == nil { actions += reportWait(pod.wait) }
             if isOverdue(at: now), startTimeoutReason == nil {
                 startTimeoutReason = wait.isEmpty ? pod.wait : wait
             }
@@ -169,14 +169,14 @@ struct PodMachine: Sendable {
         let isLate = pod.deadline.map { (admittedAt ?? now).duration(to: now) >= $0 } == true
         if exchange(&seenGrace, with: pod.grace) != pod.grace { endingSince = nil }
         if pod.isDeleted || isLate { endingSince = endingSince ?? now }
-        guard let endingSince, endingSince.duration(to: now) >= pod.grace + Self.kubeletPatience
+        guard let endingSince, endingSince.duration(to: now) >= pod.grace + Self.kubeletTimeout
         else { return [] }
         isStuck = true
         if !pod.isDeleted, !isKilled { missedDeadline = pod.deadline }
         return [.stuck(on: pod.machine)]
     }
 
-    private func stuckWords(of pod: PodState) -> String {
+    private func stuckMessage(of pod: PodState) -> String {
         let cause =
             if missedDeadline != nil {
                 "is past its timeout"
@@ -193,7 +193,7 @@ struct PodMachine: Sendable {
     }
 
     private mutating func end(_ ending: RunMachine.Ending) -> [Action] {
-        say("") + (isStuck ? [.stuck(on: "")] : []) + [.end(ending)]
+        reportWait("") + (isStuck ? [.stuck(on: "")] : []) + [.end(ending)]
     }
 
     private func isOverdue(at now: MonotonicInstant) -> Bool {
@@ -204,7 +204,7 @@ struct PodMachine: Sendable {
         .failed(Reasons.endings.podNotStarted(startWithin, why))
     }
 
-    private mutating func say(_ words: String) -> [Action] {
-        exchange(&wait, with: words) == words ? [] : [.wait(words)]
+    private mutating func reportWait(_ text: String) -> [Action] {
+        exchange(&wait, with: text) == text ? [] : [.wait(text)]
     }
 }

@@ -71,7 +71,7 @@ struct PodPlan: Sendable {
         for list in ["initContainers", "containers"] {
             guard let all = spec[list]?.array else { continue }
             spec[list] = .array(
-                all.map { giving($0.text("name") == container ? own : shared, to: $0) }
+                all.map { adding($0.text("name") == container ? own : shared, to: $0) }
             )
         }
         let gate: Value = ["name": .string(PodLabel.gate)]
@@ -96,7 +96,7 @@ struct PodPlan: Sendable {
     }
 
     /// Prepends `variables`, so that the container's own can refer to them as `$(NAME)`.
-    private static func giving(_ variables: [String: String], to container: Value) -> Value {
+    private static func adding(_ variables: [String: String], to container: Value) -> Value {
         // An `env` that is not a list is left for Kubernetes to reject.
         let written = container["env"] ?? .null
         guard !variables.isEmpty, written == .null || written.array != nil else { return container }

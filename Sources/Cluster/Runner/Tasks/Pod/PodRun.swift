@@ -22,12 +22,12 @@ final class PodRun: ProcesslessTask {
     private let plan: PodPlan
     private let api: PodAPI
     private let mayStart: @Sendable () async -> Bool
-    private let tell: TaskReceiver
+    private let emit: TaskReceiver
     private let state: Mutex<State>
     private let log = Mutex(PodLog())
     /// The HTTP status of the current log read.
     private let logStatus = Atomic(0)
-    private let valve = TransferFlowControl()
+    private let flowControl = TransferFlowControl()
 
     init(
         _ plan: PodPlan,
@@ -44,7 +44,7 @@ final class PodRun: ProcesslessTask {
         self.plan = plan
         self.api = api
         self.mayStart = mayStart
-        tell = { event in loop.call { receive(event) } }
+        emit = { event in loop.call { receive(event) } }
         state = Mutex(State(machine: machine))
         let work = Task { await watch() }
         state.withLock { $0.work = work }
@@ -60,15 +60,15 @@ final class PodRun: ProcesslessTask {
     /// Makes a kill use `grace` instead of the Pod's own grace period.
     func set(grace: Duration) { state.withLock { $0.machine.grace = grace } }
 
-    func pauseOutput() { valve.close() }
-    func resumeOutput() { valve.open() }
+    func pauseOutput() { flowControl.close() }
+    func resumeOutput() { flowControl.open() }
     func release() { state.withLock { $0.work.take() }?.cancel() }
 
-    private func note(_ text: String) { tell(.output(.note, Array("\(text)\n".utf8))) }
+    private func addNote(_ text: String) { emit(.output(.note, Array("\(text)\n".utf8))) }
 
     private func watch() async {
         let rest = ", taken over; its log is read again, from the kubelet's last rotation on"
-        note("pod \(plan.name)" + (plan.manifest == nil ? rest : ""))
+        addNote("pod \(plan.name)" + (plan.manifest == nil ? rest : ""))
         var copying: Task<Void, Never>?
         defer { copying?.cancel() }
         while !Task.isCancelled {
@@ -77,26 +77,26 @@ final class PodRun: ProcesslessTask {
                 await pause(.milliseconds(100))
                 continue
             }
-            let answer = await api.send(call, about: plan)
+            let response = await api.send(call, about: plan)
             guard !Task.isCancelled else { return }
             let actions = state.withLock {
-                $0.machine.hear(answer, to: call, at: SystemClock.monotonic)
+                $0.machine.handle(response, to: call, at: SystemClock.monotonic)
             }
             for action in actions {
                 switch action {
-                case .wait(let words): tell(.result(PodTask.waitResult, words))
-                case .stuck(let machine): tell(.result(PodTask.stuckResult, machine))
+                case .wait(let words): emit(.result(PodTask.waitResult, words))
+                case .stuck(let machine): emit(.result(PodTask.stuckResult, machine))
                 case .follow(let container, let image):
-                    tell(.result(ContainerTask.imageResult, image))
+                    emit(.result(ContainerTask.imageResult, image))
                     copying = Task { await copyLog(of: container) }
-                case .note(let text): note(text)
-                case .leave(let why): return tell(.ended(.unreachable(why)))
+                case .note(let text): addNote(text)
+                case .leave(let why): return emit(.ended(.unreachable(why)))
                 case .pause(let length): await pause(length)
                 case .end(let ending):
                     state.withLock { $0.hasEnded = true }
                     if let copying, ending != .vanished { await wait(for: copying) }
-                    if case .failed(let why) = ending { note(why.text) }
-                    return tell(.ended(ending))
+                    if case .failed(let why) = ending { addNote(why.text) }
+                    return emit(.ended(ending))
                 }
             }
         }
@@ -119,7 +119,7 @@ final class PodRun: ProcesslessTask {
     /// Copies the log until a read that began after the container ended has completed.
     private func copyLog(of container: String) async {
         var tries = Self.lastTries
-        var told: String?
+        var reported: String?
         while !Task.isCancelled {
             let isLast = state.withLock(\.hasEnded)
             let failure = await read(container, isLast: isLast)
@@ -127,11 +127,11 @@ final class PodRun: ProcesslessTask {
             if isLast {
                 guard let failure else { return }
                 tries -= 1
-                if tries == 0 { return note("the end of its log may be missing: \(failure)") }
+                if tries == 0 { return addNote("the end of its log may be missing: \(failure)") }
             } else if let failure, logStatus.load(ordering: .relaxed) != 200,
-                exchange(&told, with: failure) != failure
+                exchange(&reported, with: failure) != failure
             {
-                note("its log cannot be read now, and lines may be lost: \(failure)")
+                addNote("its log cannot be read now, and lines may be lost: \(failure)")
             }
             state.withLock { $0.pause?.cancel() }
             await Task.pause(for: .milliseconds(failure == nil ? 250 : 500))
@@ -148,24 +148,24 @@ final class PodRun: ProcesslessTask {
                 container,
                 since: since,
                 isFollowed: !isLast,
-                through: valve
+                through: flowControl
             ) { [self] event in
                 switch event {
                 case .head(let status, _): logStatus.store(status, ordering: .relaxed)
-                case .chunk(let bytes): pass(log.withLock { $0.take(bytes) })
+                case .chunk(let bytes): forward(log.withLock { $0.append(bytes) })
                 }
             }
-        } catch { return error.words }
+        } catch { return error.message }
         let status = logStatus.load(ordering: .relaxed)
-        if isLast, status == 200 { pass(log.withLock { $0.end() }) }
-        return log.withLock(\.complaint) ?? (status == 200 ? nil : "HTTP \(status)")
+        if isLast, status == 200 { forward(log.withLock { $0.end() }) }
+        return log.withLock(\.kubeletError) ?? (status == 200 ? nil : "HTTP \(status)")
     }
 
-    private func pass(_ pieces: [PodLog.Piece]) {
+    private func forward(_ pieces: [PodLog.Piece]) {
         for piece in pieces {
             switch piece {
-            case .text(let bytes): tell(.output(.out, bytes))
-            case .seam: note("the log was rotated or cut off here; output may be missing")
+            case .text(let bytes): emit(.output(.out, bytes))
+            case .gap: addNote("the log was rotated or cut off here; output may be missing")
             }
         }
     }

@@ -11,11 +11,11 @@ package struct PodState: Equatable, Sendable {
     static let warningField = "warning"
 
     private let pod: PodDocument
-    private let warning: PodDocument.Remark?
+    private let warning: PodDocument.StatusReason?
 
     package init(_ document: Value) {
         pod = PodDocument(document)
-        warning = document[Self.warningField].map(PodDocument.Remark.init)
+        warning = document[Self.warningField].map(PodDocument.StatusReason.init)
     }
 
     package var name: String { pod.metadata.name }
@@ -58,19 +58,19 @@ package struct PodState: Equatable, Sendable {
     var isPreparing: Bool { steps.contains(where: \.isRunning) }
 
     /// The container whose log to copy: the run's own, or the init container that failed.
-    var speaker: String? { hasStarted ? container : failedStep?.name }
+    var logContainer: String? { hasStarted ? container : failedStep?.name }
 
     var waitsWithoutReason: Bool {
-        !isPreparing && [.creating, .initializing].contains(obstacle?.code)
+        !isPreparing && [.creating, .initializing].contains(waitReason?.code)
     }
 
     /// Kubernetes' reason why it has not started.
-    var wait: String { obstacle?.words ?? "Pending" }
+    var wait: String { waitReason?.text ?? "Pending" }
 
-    private var obstacle: PodDocument.Remark? {
+    private var waitReason: PodDocument.StatusReason? {
         // The condition outlasts the last gate.
-        let isOutdated = pod.status.unplaced?.code == .gated && pod.spec.gates.isEmpty
-        let outer = [warning, isOutdated ? nil : pod.status.unplaced]
+        let isOutdated = pod.status.unscheduled?.code == .gated && pod.spec.gates.isEmpty
+        let outer = [warning, isOutdated ? nil : pod.status.unscheduled]
         let all = (outer + pod.status.initContainers.map(\.wait) + [own?.wait]).compactMap(\.self)
         return all.first { $0.code != .initializing } ?? all.first
     }
@@ -95,14 +95,14 @@ package struct PodState: Equatable, Sendable {
             return .overdue(exit, overdue)
         }
         let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
-        let isEvictedUndated = pod.status.evictedAt == nil && pod.status.remark.code == .evicted
+        let isEvictedUndated = pod.status.evictedAt == nil && pod.status.statusReason.code == .evicted
         if let disruption, isEvictedUndated || cuts.contains(where: { $0 <= end.time }) {
             return .limited(exit, Reasons.endings.podFailed(disruption))
         }
-        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.remark.code) else {
+        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.statusReason.code) else {
             return .exit(exit)
         }
-        return .limited(exit, Reasons.endings.podFailed(end.remark.words))
+        return .limited(exit, Reasons.endings.podFailed(end.statusReason.text))
     }
 
     private var own: PodDocument.Container? { pod.status.containers.first { $0.name == container } }
@@ -114,11 +114,11 @@ package struct PodState: Equatable, Sendable {
 
     private var failedStep: PodDocument.Container? { steps.first { $0.end?.exitCode ?? 0 != 0 } }
 
-    private var overdue: Duration? { pod.status.remark.code == .deadlineExceeded ? deadline : nil }
+    private var overdue: Duration? { pod.status.statusReason.code == .deadlineExceeded ? deadline : nil }
 
     /// Why something other than Rota ended the Pod.
     private var disruption: String? {
-        let causes = [pod.status.remark.words, pod.status.eviction?.words ?? ""]
+        let causes = [pod.status.statusReason.text, pod.status.eviction?.text ?? ""]
         return causes.first { !$0.isEmpty } ?? (isDeleted ? "it was deleted" : nil)
     }
 }

@@ -6,7 +6,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: MySQL 8.0, "Statements That Cause an Implicit Commit".
 enum DDLKeywords {
-    private static let words: Set = [
+    private static let keywords: Set = [
         "ALTER", "ANALYZE", "COMMENT", "CREATE", "DROP", "FLUSH", "GRANT", "LOCK", "OPTIMIZE",
         "RENAME", "REPAIR", "REVOKE", "TRUNCATE",
     ]
@@ -15,6 +15,6 @@ enum DDLKeywords {
     static func first(in text: String) -> String? {
         text.split(separator: ";").lazy
             .map { String($0.trimmed.prefix(while: \.isLetter)).uppercased() }
-            .first(where: words.contains)
+            .first(where: keywords.contains)
     }
 }

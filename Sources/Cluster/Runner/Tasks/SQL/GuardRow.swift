@@ -23,19 +23,19 @@ struct GuardRow: Equatable {
 
     let job: String
     /// The scheduled time, followed by the shard or timer if several runs share that time.
-    let instant: String
+    let scheduledTime: String
     let fence: Int64
     let run: String
 
     init(_ order: RunOrder) {
         let grant = order.grant
         job = grant.key.job.description
-        let part = grant.key.shard == .whole ? "" : "/\(grant.key.shard)"
+        let shard = grant.key.shard == .whole ? "" : "/\(grant.key.shard)"
         // A timer's key is too long for the column.
         let timer = grant.cause.timer.map { _ in
             "/" + Hashing.digest(Array(order.idempotencyKey.utf8)).description.prefix(32)
         }
-        instant = "\(grant.key.instant)\(timer ?? part)"
+        scheduledTime = "\(grant.key.instant)\(timer ?? shard)"
         fence = grant.fence.rawValue
         run = grant.run.text
     }
@@ -46,27 +46,27 @@ struct GuardRow: Equatable {
         guard let fence = members[.fence]?.integer else { return nil }
         self.fence = fence
         job = members.text(.job)
-        instant = members.text(.instant)
+        scheduledTime = members.text(.instant)
         run = members.text(.run)
     }
 
     var value: Value {
         let members: KeyedMapping<Key> = [
-            .job: .string(job), .instant: .string(instant), .fence: .integer(fence),
+            .job: .string(job), .instant: .string(scheduledTime), .fence: .integer(fence),
             .run: .string(run),
         ]
         return members.value
     }
 
     /// What an existing guard row means for this attempt.
-    enum Finding: Equatable {
+    enum CheckResult: Equatable {
         /// The effect was already committed, and not under a newer fencing token.
         case isDone(by: String)
         /// This attempt is stale: a run with a newer fencing token took over and has finished.
         case isStale(newer: Int64, by: String)
     }
 
-    func finding(fence other: Int64, run otherRun: String) -> Finding {
+    func check(fence other: Int64, run otherRun: String) -> CheckResult {
         other > fence ? .isStale(newer: other, by: otherRun) : .isDone(by: otherRun)
     }
 
@@ -75,7 +75,7 @@ struct GuardRow: Equatable {
         // The fencing token is a trusted number; inlined, it needs no type from the driver.
         try connection.statement().run(
             "INSERT INTO rota_guard (job, instant, fence, run) VALUES (?, ?, \(fence), ?)",
-            [job, instant, run]
+            [job, scheduledTime, run]
         )
     }
 
@@ -83,23 +83,23 @@ struct GuardRow: Equatable {
     func remove(on connection: Connection) throws(ODBCError) {
         try connection.statement().run(
             "DELETE FROM rota_guard WHERE job = ? AND instant = ? AND run = ?",
-            [job, instant, run]
+            [job, scheduledTime, run]
         )
         try connection.commit()
     }
 
     /// Looks up the existing row, if any, and compares it with this attempt.
-    func find(on connection: Connection) throws(ODBCError) -> Finding? {
+    func find(on connection: Connection) throws(ODBCError) -> CheckResult? {
         let statement = try connection.statement()
         try statement.run(
             "SELECT fence, run FROM rota_guard WHERE job = ? AND instant = ?",
-            [job, instant]
+            [job, scheduledTime]
         )
         guard try statement.advance() else { return nil }
         let cells = try statement.cells()
         guard cells.count == 2, case .text(let number, _) = cells[0],
             let other = Int64(number), case .text(let name, _) = cells[1]
         else { return .isDone(by: "somebody") }
-        return finding(fence: other, run: name)
+        return check(fence: other, run: name)
     }
 }

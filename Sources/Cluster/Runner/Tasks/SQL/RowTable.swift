@@ -13,12 +13,12 @@ enum RowTable {
     static func read(
         _ statement: Statement,
         limit: Int,
-        _ watch: some SQLWatch
+        _ hooks: some SQLHooks
     ) throws(SQLFailure) -> [[String]] {
         var table = [statement.header.map(\.name)]
         var size = 0
         while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
-            try watch.check()
+            try hooks.check()
             guard table.count <= limit else {
                 throw SQLFailure(
                     "there are more than \(limit) rows, so nothing was sent; raise row_limit"

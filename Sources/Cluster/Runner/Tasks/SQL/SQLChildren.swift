@@ -85,7 +85,7 @@ final class SQLChildren: Sendable {
     }
 
     private static let spareLimit = 8
-    private static let spareLife = Duration.seconds(600)
+    private static let spareLifetime = Duration.seconds(600)
     /// The runner's variables that drivers need; the others may contain the store's password.
     private static let variables: Set = [
         "FREETDSCONF", "KRB5_CONFIG", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "NLS_LANG", "ODBCINI",
@@ -97,7 +97,8 @@ final class SQLChildren: Sendable {
     private let program: String
     private let state = Mutex(State())
 
-    /// Creates the pool; `program` must act as an ``SQLProcess`` when given `SQLProcess.word`.
+    /// Creates the pool; `program` must act as an ``SQLProcess`` when given
+    /// `SQLProcess.subcommand`.
     init(program: String, on loop: EventLoop) {
         self.program = program
         self.loop = loop
@@ -137,7 +138,7 @@ final class SQLChildren: Sendable {
         at host: TenantHost
     ) throws(SpawnError) -> ChildCommand {
         let quiet = ["LIBDISPATCH_LOG": "NO", "SWIFT_BACKTRACE": "enable=no"]
-        let arguments = OwnProgram.leadingArguments + [SQLProcess.word]
+        let arguments = OwnProgram.leadingArguments + [SQLProcess.subcommand]
         var command = try host.command(running: program, arguments, environment: quiet)
         // The runner's own user can read all of them in /proc anyway.
         let inherited = Terminal.environment.filter {
@@ -148,7 +149,7 @@ final class SQLChildren: Sendable {
     }
 
     /// Ends all spares and starts no more; returns when they have exited, or after a second.
-    func dismissSpares() async {
+    func stopSpares() async {
         let spares = state.withLock { state in
             state.isClosed = true
             return exchange(&state.spares, with: [])
@@ -187,7 +188,7 @@ final class SQLChildren: Sendable {
             return state.spares.count > Self.spareLimit ? state.spares.removeFirst() : nil
         }
         if let surplus { dismiss(surplus.child) }
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.spareLife)) {
+        loop.call(at: SystemClock.monotonic.advanced(by: Self.spareLifetime)) {
             [weak self, weak child] in
             if let self, let child, withdraw(child) { dismiss(child) }
         }

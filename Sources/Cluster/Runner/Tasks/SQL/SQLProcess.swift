@@ -13,7 +13,7 @@ internal import Vocabulary
 /// rolls it back.
 package enum SQLProcess {
     /// The only command-line argument of this process.
-    package static let word = "sql"
+    package static let subcommand = "sql"
 
     /// The interval between cancel requests; the first may reach the database before the statement.
     private static let cancelInterval = Duration.milliseconds(200)
@@ -21,19 +21,19 @@ package enum SQLProcess {
     /// Runs the statement and exits the process; returns an exit code only on failure.
     package static func run() async -> Int32 {
         let stopping = StopSignals()
-        let watch = Watch()
+        let hooks = Hooks()
         do throws(SystemError) {
             try DetachedThread.start("rota-sql") {
                 guard let request = readRequest() else { Terminal.exitAtOnce(2) }
-                watch.send(.ended(SQLWork(request).run(watch)))
+                hooks.send(.ended(SQLWork(request).run(hooks)))
                 Terminal.exitAtOnce(0)
             }
         } catch {
-            watch.send(.ended(.failed("\(error)")))
+            hooks.send(.ended(.failed("\(error)")))
             return 1
         }
         for await _ in stopping.requests { break }
-        repeat { watch.cancel() } while await Task.pause(for: cancelInterval)
+        repeat { hooks.cancel() } while await Task.pause(for: cancelInterval)
         return 1
     }
 
@@ -52,7 +52,7 @@ package enum SQLProcess {
 
     /// Forwards the statement thread's output to the runner, blocking while the runner is not
     /// reading.
-    private final class Watch: SQLWatch, Sendable {
+    private final class Hooks: SQLHooks, Sendable {
         private struct State {
             var canceller: Canceller?
             var isEnding = false

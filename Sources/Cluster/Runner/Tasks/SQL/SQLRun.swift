@@ -33,7 +33,7 @@ final class SQLRun: RunningTask {
     ) throws(SpawnError) {
         self.receive = receive
         child = try children.take(at: host)
-        child.listen { self.hear($0) }
+        child.listen { self.handle($0) }
         child.channel.send(JSON.bytes(request.value))
     }
 
@@ -69,10 +69,10 @@ final class SQLRun: RunningTask {
     func closeOutput() {}
     func release() { child.release() }
 
-    private func hear(_ event: SQLChild.Event) {
+    private func handle(_ event: SQLChild.Event) {
         switch event {
         case .channel(.line(let line)):
-            guard let reply = SQLReply(line: line), take(reply) else { return giveUp() }
+            guard let reply = SQLReply(line: line), accept(reply) else { return giveUp() }
         case .channel(.ended), .process(.closed): break
         case .process(.output(_, let bytes)): receive(.output(.err, bytes))
         case .process(.exited(let exit)):
@@ -84,7 +84,7 @@ final class SQLRun: RunningTask {
     }
 
     /// Handles a reply; `false` if the process, which is as untrusted as a task, sent too much.
-    private func take(_ reply: SQLReply) -> Bool {
+    private func accept(_ reply: SQLReply) -> Bool {
         switch reply {
         case .output(let bytes): receive(.output(.out, bytes))
         case .note(let text): receive(.output(.note, Array("\(text)\n".utf8)))

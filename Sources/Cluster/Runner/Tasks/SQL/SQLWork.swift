@@ -5,14 +5,14 @@ internal import Vocabulary
 
 /// Executes one SQL request.
 ///
-/// Blocks its thread throughout. Before each step it checks `watch` for cancellation, and it gives
-/// `watch` the means to cancel the coming step.
+/// Blocks its thread throughout. Before each step it checks `hooks` for cancellation, and it gives
+/// `hooks` the means to cancel the coming step.
 struct SQLWork {
     private let task: SQLTask
     private let connection: ODBCConnectionString
     private let guardRow: GuardRow?
     private let wantsTable: Bool
-    private let connectPatience = Duration.seconds(30)
+    private let connectTimeout = Duration.seconds(30)
 
     init(_ request: SQLRequest) {
         task = request.task
@@ -22,30 +22,30 @@ struct SQLWork {
     }
 
     /// Executes the request and returns its outcome.
-    func run(_ watch: some SQLWatch) -> SQLEnd {
+    func run(_ hooks: some SQLHooks) -> SQLEnd {
         var table: [[String]] = []
         do throws(SQLFailure) {
-            let rows = try perform(watch, table: &table)
-            for row in table { watch.send(.row(row)) }
+            let rows = try perform(hooks, table: &table)
+            for row in table { hooks.send(.row(row)) }
             return rows == 0 && task.skipsWithoutRows ? .noRows : .succeeded
         } catch {
-            return .failed(error.words)
+            return .failed(error.message)
         }
     }
 
     /// Returns the number of rows found and changed; `nil` if an earlier attempt did the work.
     private func perform(
-        _ watch: some SQLWatch,
+        _ hooks: some SQLHooks,
         table: inout [[String]]
     ) throws(SQLFailure) -> Int? {
-        try watch.check()
+        try hooks.check()
         let session = try SQLFailure.wrap { () throws(ODBCError) in
-            try Connection(to: connection, within: connectPatience)
+            try Connection(to: connection, within: connectTimeout)
         }
-        try watch.check()
+        try hooks.check()
         guard task.isTransaction else {
             try SQLFailure.wrap { () throws(ODBCError) in try session.commitEachStatement() }
-            return try runStatement(on: session, watch, table: &table)
+            return try runStatement(on: session, hooks, table: &table)
         }
         if let guardRow {
             if let word = DDLKeywords.first(in: task.statement), !session.hasTransactionalDDL {
@@ -55,18 +55,18 @@ struct SQLWork {
                 )
             }
             try prepareGuard(guardRow, on: session)
-            if try isDone(guardRow, on: session, watch) { return nil }
+            if try isDone(guardRow, on: session, hooks) { return nil }
         }
         let rows: Int
         do throws(SQLFailure) {
-            rows = try runStatement(on: session, watch, table: &table)
-            try watch.check()
+            rows = try runStatement(on: session, hooks, table: &table)
+            try hooks.check()
         } catch {
-            rollBack(session, watch)
-            takeBackGuard(on: session, watch)
+            rollBack(session, hooks)
+            removeGuard(on: session, hooks)
             throw error
         }
-        try commit(session, watch)
+        try commit(session, hooks)
         return rows
     }
 
@@ -74,12 +74,12 @@ struct SQLWork {
 
     private func runStatement(
         on session: Connection,
-        _ watch: some SQLWatch,
+        _ hooks: some SQLHooks,
         table: inout [[String]]
     ) throws(SQLFailure) -> Int {
         let statement = try SQLFailure.wrap { () throws(ODBCError) in try session.statement() }
-        try watch.begin(statement.canceller)
-        defer { watch.endStatement() }
+        try hooks.begin(statement.canceller)
+        defer { hooks.endStatement() }
         try SQLFailure.wrap { () throws(ODBCError) in
             try statement.run(task.statement, task.parameters)
         }
@@ -87,33 +87,33 @@ struct SQLWork {
         repeat {
             if statement.header.isEmpty {
                 rows += statement.changedRows ?? 0
-                if let count = statement.changedRows { watch.note(Self.rows(count) + " changed") }
+                if let count = statement.changedRows { hooks.addNote(Self.rows(count) + " changed") }
             } else if wantsTable {
-                table = try RowTable.read(statement, limit: task.rowLimit, watch)
+                table = try RowTable.read(statement, limit: task.rowLimit, hooks)
                 rows += table.count - 1
             } else {
-                rows += try printRows(of: statement, watch)
+                rows += try printRows(of: statement, hooks)
             }
-            try watch.check()
+            try hooks.check()
         } while try SQLFailure.wrap({ () throws(ODBCError) in try statement.nextResult() })
         return rows
     }
 
     private func printRows(
         of statement: Statement,
-        _ watch: some SQLWatch
+        _ hooks: some SQLHooks
     ) throws(SQLFailure) -> Int {
-        watch.print(RowText.line(statement.header))
+        hooks.print(RowText.line(statement.header))
         var count = 0
         while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
             count += 1
-            try watch.check()
+            try hooks.check()
             guard count <= task.rowLimit else { continue }
             let cells = try SQLFailure.wrap { () throws(ODBCError) in try statement.cells() }
-            watch.print(RowText.line(cells))
+            hooks.print(RowText.line(cells))
         }
         let left = count - task.rowLimit
-        watch.note(Self.rows(count) + (left > 0 ? ", of which \(left) are not shown" : ""))
+        hooks.addNote(Self.rows(count) + (left > 0 ? ", of which \(left) are not shown" : ""))
         return count
     }
 
@@ -126,7 +126,7 @@ struct SQLWork {
         _ row: GuardRow,
         on session: Connection
     ) throws(SQLFailure) {
-        func isThere() -> Bool {
+        func tableExists() -> Bool {
             // In some databases, a failed statement aborts the transaction.
             defer { bestEffort { try session.rollBack() } }
             do throws(ODBCError) {
@@ -136,20 +136,20 @@ struct SQLWork {
                 return false
             }
         }
-        if isThere() { return }
-        var refusal: ODBCError?
+        if tableExists() { return }
+        var creationError: ODBCError?
         do throws(ODBCError) {
             try session.statement().run(GuardRow.definition)
             try session.commit()
         } catch {
             // Another run may have created the table first.
             bestEffort { try session.rollBack() }
-            refusal = error
+            creationError = error
         }
-        if isThere() { return }
+        if tableExists() { return }
         throw SQLFailure(
             "once needs the table rota_guard, which cannot be made or read"
-                + (refusal.map { ": \($0)" } ?? "")
+                + (creationError.map { ": \($0)" } ?? "")
                 + ". Have somebody who may run: \(GuardRow.definition)"
         )
     }
@@ -158,7 +158,7 @@ struct SQLWork {
     private func isDone(
         _ row: GuardRow,
         on session: Connection,
-        _ watch: some SQLWatch
+        _ hooks: some SQLHooks
     ) throws(SQLFailure) -> Bool {
         do throws(ODBCError) {
             try row.insert(on: session)
@@ -171,7 +171,7 @@ struct SQLWork {
             bestEffort { try session.rollBack() }
             switch found {
             case .isDone(let run):
-                watch.note("its effect is there already, by run \(run); nothing was done")
+                hooks.addNote("its effect is there already, by run \(run); nothing was done")
                 return true
             case .isStale(let newer, let run):
                 throw SQLFailure(
@@ -183,32 +183,32 @@ struct SQLWork {
     }
 
     /// Deletes a guard row that survived a rollback, or the next attempt would count as done.
-    private func takeBackGuard(on session: Connection, _ watch: some SQLWatch) {
+    private func removeGuard(on session: Connection, _ hooks: some SQLHooks) {
         defer { bestEffort { try session.rollBack() } }
         do throws(ODBCError) {
             guard let guardRow, case .isDone(guardRow.run)? = try guardRow.find(on: session) else {
                 return
             }
-            watch.note("the database had committed a part by itself: nobody knows what took effect")
+            hooks.addNote("the database had committed a part by itself: nobody knows what took effect")
             try guardRow.remove(on: session)
         } catch {
-            watch.note("if its row has stayed in rota_guard, a retry will do nothing: \(error)")
+            hooks.addNote("if its row has stayed in rota_guard, a retry will do nothing: \(error)")
         }
     }
 
     // MARK: The end
 
-    private func rollBack(_ session: Connection, _ watch: some SQLWatch) {
+    private func rollBack(_ session: Connection, _ hooks: some SQLHooks) {
         do throws(ODBCError) {
             try session.rollBack()
-            watch.note("rolled back: nothing of it took effect")
+            hooks.addNote("rolled back: nothing of it took effect")
         } catch {
             // Without a connection the database rolls back by itself.
-            watch.note("the database will roll it back: \(error)")
+            hooks.addNote("the database will roll it back: \(error)")
         }
     }
 
-    private func commit(_ session: Connection, _ watch: some SQLWatch) throws(SQLFailure) {
+    private func commit(_ session: Connection, _ hooks: some SQLHooks) throws(SQLFailure) {
         do throws(ODBCError) {
             try session.commit()
         } catch {
@@ -218,26 +218,26 @@ struct SQLWork {
                 throw SQLFailure("\(error). Nobody knows whether it took effect")
             }
             // If the database is reachable, the guard row shows whether the commit succeeded.
-            let found = ifSuccessful { try Connection(to: connection, within: connectPatience) }
+            let found = ifSuccessful { try Connection(to: connection, within: connectTimeout) }
                 .flatMap { fresh in ifSuccessful { try guardRow.find(on: fresh) } }
             guard case .isDone(guardRow.run) = found else {
                 throw SQLFailure("\(error). Whether it took effect, the next attempt will find out")
             }
-            watch.note("the answer to its commit was lost; the guard row says it took effect")
+            hooks.addNote("the answer to its commit was lost; the guard row says it took effect")
         }
     }
 }
 
 /// Why an SQL task failed, in words.
 struct SQLFailure: Error {
-    let words: String
+    let message: String
 
-    init(_ words: String) {
-        self.words = words
+    init(_ message: String) {
+        self.message = message
     }
 
     init(_ error: ODBCError) {
-        words = "\(error)"
+        message = "\(error)"
     }
 
     static func wrap<Result>(
@@ -252,7 +252,7 @@ struct SQLFailure: Error {
 }
 
 /// The cancellation and output hooks of an SQL task; called on the task's thread.
-protocol SQLWatch {
+protocol SQLHooks {
     /// Throws if the task has been cancelled.
     func check() throws(SQLFailure)
     /// Registers the canceller of the next statement; throws if the task has been cancelled.
@@ -264,6 +264,6 @@ protocol SQLWatch {
     func send(_ reply: SQLReply)
 }
 
-extension SQLWatch {
-    func note(_ text: String) { send(.note(text)) }
+extension SQLHooks {
+    func addNote(_ text: String) { send(.note(text)) }
 }

@@ -11,18 +11,19 @@ internal import Vocabulary
 /// file in the data folder names each folder and its owner, so that the next runner process finds
 /// leftovers. Any user can create entries in the parent, so its contents are not trusted.
 final class RunFolders: Sendable {
-    private let place: String
+    private let baseFolder: String
     /// The directory with one marker file per run folder, under the same name.
-    private let notes: String
+    private let markerFolder: String
     private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
     private let lastRoot = Mutex<String?>(nil)
 
-    /// Creates the parent folder in `place` when needed; every task user must be able to reach it.
-    init(in place: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
-        self.place = place
-        notes = dataFolder + "/run-folders"
+    /// Creates the parent folder in `baseFolder` when needed; every task user must be able to reach
+    /// it.
+    init(in baseFolder: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
+        self.baseFolder = baseFolder
+        markerFolder = dataFolder + "/run-folders"
         self.loop = loop
         self.log = log
     }
@@ -49,8 +50,8 @@ final class RunFolders: Sendable {
             let root = try preparedRoot()
             let folder = Folder(root: root, name: Self.unguessableName(), owner: owner)
             begun = folder
-            try FileStore.makeFolder(notes, mode: 0o700)
-            try FileStore.rewrite("\(notes)/\(folder.name)", with: folder.note)
+            try FileStore.makeFolder(markerFolder, mode: 0o700)
+            try FileStore.rewrite("\(markerFolder)/\(folder.name)", with: folder.marker)
             let parent = try OpenFolder(root)
             try owner.withFileRights { () throws(SystemError) in
                 try Self.write(files, into: parent.makeFolder(folder.name))
@@ -59,7 +60,7 @@ final class RunFolders: Sendable {
         } catch {
             if let begun { remove(begun) }
             throw .forbidden(
-                "its files could not be written: \(error). Make room in \(place), or give the "
+                "its files could not be written: \(error). Make room in \(baseFolder), or give the "
                     + "runner another TMPDIR"
             )
         }
@@ -71,13 +72,13 @@ final class RunFolders: Sendable {
     /// Removes the folders that a previous process recorded; call it before creating any.
     func removeLeftovers() {
         var left: [Folder] = []
-        for name in FileStore.names(in: notes) ?? [] {
-            let note: [UInt8]?
-            do { note = try FileStore.readIfPresent("\(notes)/\(name)") } catch {
+        for name in FileStore.names(in: markerFolder) ?? [] {
+            let marker: [UInt8]?
+            do { marker = try FileStore.readIfPresent("\(markerFolder)/\(name)") } catch {
                 log.warning("run.folder-left", ["folder": name, "error": "\(error)"])
                 continue
             }
-            if let note, let folder = Folder(named: name, note: note) {
+            if let marker, let folder = Folder(named: name, marker: marker) {
                 left.append(folder)
             } else {
                 forget(name)
@@ -112,14 +113,14 @@ final class RunFolders: Sendable {
     }
 
     /// Removes a folder's marker file; a leftover one only costs the next runner one check.
-    private func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
+    private func forget(_ name: String) { FileStore.discard("\(markerFolder)/\(name)") }
 
     /// Returns the parent folder, creating a new one unless the last is still ours.
     ///
     /// It is removed when empty, so another user may have taken its name.
     private func preparedRoot() throws(SystemError) -> String {
         if let root = lastRoot.withLock({ $0 }), Self.isOwn(root) { return root }
-        let root = "\(place)/rota-runs-\(Self.unguessableName())"
+        let root = "\(baseFolder)/rota-runs-\(Self.unguessableName())"
         try OpenFolder.makeUnlisted(root)
         lastRoot.withLock { $0 = root }
         return root
@@ -172,15 +173,15 @@ final class RunFolders: Sendable {
 
 extension RunFolders.Folder {
     /// The marker's contents: the owner's user id, group id and the parent folder, space-separated.
-    fileprivate var note: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(root)".utf8) }
+    fileprivate var marker: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(root)".utf8) }
 
     /// Parses a marker file; `nil` if it is invalid, as after a power cut.
-    fileprivate init?(named name: String, note: [UInt8]) {
-        let words = String(decoding: note, as: UTF8.self).split(separator: " ", maxSplits: 2)
-        guard words.count == 3, let user = UInt32(words[0]), let group = UInt32(words[1]) else {
+    fileprivate init?(named name: String, marker: [UInt8]) {
+        let fields = String(decoding: marker, as: UTF8.self).split(separator: " ", maxSplits: 2)
+        guard fields.count == 3, let user = UInt32(fields[0]), let group = UInt32(fields[1]) else {
             return nil
         }
         let owner = HostUser(userID: user, groupID: group)
-        self.init(root: String(words[2]), name: name, owner: owner)
+        self.init(root: String(fields[2]), name: name, owner: owner)
     }
 }

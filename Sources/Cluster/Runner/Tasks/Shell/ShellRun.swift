@@ -36,8 +36,8 @@ final class ShellRun: RunningTask {
             let other = Self.alternativesOnPath(to: task).first(where: canStart)
                 ?? (task.isRunByShell ? written : nil)
         {
-            let words = "\(other.executable), since this host lacks or forbids \(task.executable)"
-            loop.call { receive(.result(Completion.interpreterResult, words)) }
+            let message = "\(other.executable), since this host lacks or forbids \(task.executable)"
+            loop.call { receive(.result(Completion.interpreterResult, message)) }
             task = other
         }
         var command = try host.command(for: task, of: order, secrets: secrets)

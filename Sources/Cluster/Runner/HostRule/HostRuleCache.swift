@@ -7,31 +7,31 @@ package import Vocabulary
 ///
 /// An editor truncates or renames a file before writing it. Having no rule for that moment would
 /// expose every tenant's secrets to the others.
-package final class RuleMemory: Sendable {
+package final class HostRuleCache: Sendable {
     private struct State {
-        var walled: HostRule?
+        var isolating: HostRule?
         var blankSince: MonotonicInstant?
     }
 
     /// How long the file must stay missing or empty before the remembered rule is dropped.
-    static let patience = Duration.seconds(5)
+    static let gracePeriod = Duration.seconds(5)
 
     private let state = Mutex(State())
 
     package init() {}
 
     /// Returns the rule to enforce, given that the file contains `found` at `now`.
-    package func steady(_ found: HostRule, at now: MonotonicInstant) -> HostRule {
+    package func effectiveRule(_ found: HostRule, at now: MonotonicInstant) -> HostRule {
         var blank = HostRule()
         blank.origin = found.origin
         return state.withLock { state in
-            guard found == blank, let walled = state.walled else {
-                state = State(walled: found.keepsTenantsApart ? found : nil)
+            guard found == blank, let isolating = state.isolating else {
+                state = State(isolating: found.isolatesTenants ? found : nil)
                 return found
             }
             let since = state.blankSince ?? now
             state.blankSince = since
-            guard since.duration(to: now) >= Self.patience else { return walled }
+            guard since.duration(to: now) >= Self.gracePeriod else { return isolating }
             state = State()
             return found
         }

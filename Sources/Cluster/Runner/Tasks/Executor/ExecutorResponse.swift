@@ -5,7 +5,7 @@ internal import HTTPClient
 internal import Vocabulary
 
 /// The outcome of one request to an executor.
-struct ExecutorAnswer: Sendable {
+struct ExecutorResponse: Sendable {
     let result: Result<HTTPClientResponse, HTTPClientError>
     /// The parsed response body; null if it is missing or not JSON.
     let body: Value
@@ -18,33 +18,33 @@ struct ExecutorAnswer: Sendable {
     var status: Int? { ifSuccessful { try result.get().status } }
     var isSuccess: Bool { body["code"] == 200 }
     /// Whether the executor itself responded, rather than a proxy in its place.
-    var isThere: Bool { status.map { !(502...504).contains($0) } ?? false }
+    var isFromExecutor: Bool { status.map { !(502...504).contains($0) } ?? false }
 
     /// The executor's status, if this is a response to `idleBeat`.
     var beat: ExecutorWatch.Beat? {
-        guard isThere else { return nil }
+        guard isFromExecutor else { return nil }
         return isSuccess ? .idle : body["code"] == 500 ? .busy : .unsupported
     }
 
     /// The failure in a response to `run`; `nil` if the run has begun, or may have.
-    var refusal: RunMachine.Ending? {
+    var failure: RunMachine.Ending? {
         if case .failure(let error) = result, error.kind.isBeforeSending {
             return .failed("\(error)")
         }
         guard let status, !isSuccess else { return nil }
         // The executor for Go refuses with a list of callbacks.
         let entry = body.array?.first ?? body
-        let words = ["msg", "handleMsg", "executeResult.msg"].compactMap(entry.text(at:)).first {
+        let message = ["msg", "handleMsg", "executeResult.msg"].compactMap(entry.text(at:)).first {
             !$0.isEmpty
         }
-        guard let words else {
+        guard let message else {
             if body == .null, (200..<300).contains(status) { return nil }
             let why = "the executor has answered HTTP \(status), without a reason"
             return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
         }
         return .failed(
             "the executor has refused it: "
-                + CallbackOutcome(succeeded: false, message: words).message
+                + CallbackOutcome(succeeded: false, message: message).message
         )
     }
 
