@@ -32,7 +32,7 @@ import Testing
         for name in [path, path + "-wal", path + "-shm"] {
             try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: name)
         }
-        PrivateFile.take(path)
+        PrivateFile.restrict(path)
         #expect(modes == [0o600, 0o600, 0o600])
         try connection.execute("INSERT INTO t VALUES(1)")
     }

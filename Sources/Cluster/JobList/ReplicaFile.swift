@@ -95,7 +95,7 @@ final class ReplicaFile {
 
     private static func connect(_ path: String) throws(SQLiteError) -> Connection {
         let connection = try Connection(path: path)
-        PrivateFile.take(path)
+        PrivateFile.restrict(path)
         try connection.execute(
             """
             PRAGMA busy_timeout=500;

@@ -38,7 +38,7 @@ package actor SQLiteLogSink: LogSink {
     ) throws(LogError) {
         do throws(SQLiteError) {
             let connection = try Connection(path: path)
-            PrivateFile.take(path)
+            PrivateFile.restrict(path)
             try SQLiteLogSchema.prepare(connection)
             inventory = try SQLiteLogInventory(connection)
             tables = SQLiteLogTables(connection: connection)

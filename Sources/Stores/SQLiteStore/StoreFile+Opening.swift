@@ -18,7 +18,7 @@ extension StoreFile {
         guard settings.makesStore || FileStore.exists(path) else { throw noStore(at: path) }
         let connection = try connect(path, settings: settings)
         try checkKind(path, connection)
-        PrivateFile.take(path)
+        PrivateFile.restrict(path)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
         try file.prepare(settings)
         try file.exclusively { () throws(StoreError) in

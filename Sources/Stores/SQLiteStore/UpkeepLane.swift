@@ -45,7 +45,7 @@ actor UpkeepLane {
             throw .incompatible("\(target) is there already. Name a file that is not")
         }
         let file = try StoreFile.join(path: path, settings: settings)
-        PrivateFile.make(target)
+        PrivateFile.create(target)
         do throws(StoreError) {
             try file.run("VACUUM INTO ?", [.text(target)])
         } catch {

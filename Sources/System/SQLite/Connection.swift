@@ -23,7 +23,7 @@ package final class Connection {
     package init(path: String, isReadOnly: Bool = false) throws(SQLiteError) {
         _ = Self.keepsNoStatistics
         var opened: OpaquePointer?
-        if !isReadOnly, path != ":memory:" { PrivateFile.make(path) }
+        if !isReadOnly, path != ":memory:" { PrivateFile.create(path) }
         let mode = isReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
         let code = unsafe sqlite3_open_v2(path, &opened, mode | SQLITE_OPEN_NOMUTEX, nil)
         guard code == SQLITE_OK, let opened = unsafe opened else {

@@ -8,7 +8,7 @@ package enum PrivateFile {
     ///
     /// Otherwise SQLite would create the database and its companion files with the mode that the
     /// umask allows.
-    package static func make(_ path: String) {
+    package static func create(_ path: String) {
         // Never open an existing file: closing it would drop SQLite's locks on it.
         // <https://www.sqlite.org/howtocorrupt.html>, section 2.2
         let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -16,11 +16,11 @@ package enum PrivateFile {
     }
 
     /// Restricts the database at `path` and its `-wal` and `-shm` files to their owner.
-    package static func take(_ path: String) {
+    package static func restrict(_ path: String) {
         for name in [path, path + "-wal", path + "-shm"] {
-            var facts = stat()
-            guard unsafe stat(name, &facts) == 0, facts.st_mode & 0o077 != 0 else { continue }
-            unsafe chmod(name, facts.st_mode & 0o700)
+            var status = stat()
+            guard unsafe stat(name, &status) == 0, status.st_mode & 0o077 != 0 else { continue }
+            unsafe chmod(name, status.st_mode & 0o700)
         }
     }
 }
