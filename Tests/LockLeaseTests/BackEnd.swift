@@ -35,8 +35,8 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
             var settings = SQLiteStoreSettings()
             settings.clock = { clock.now }
             settings.bootID = "boot-1"
-            settings.requestMemory = requestMemory
-            settings.turnLimit = .deadline
+            settings.requestRetention = requestMemory
+            settings.lockTimeout = .deadline
             let path = folder.path + "/store.db"
             return StorePair(
                 store: try SQLiteLeaseStore(path: path, settings: settings),

@@ -13,7 +13,7 @@ import Vocabulary
         let clock = ManualClock(at: Bench.start)
         var settings = SQLiteStoreSettings()
         settings.clock = { clock.now }
-        settings.turnLimit = .seconds(60)
+        settings.lockTimeout = .seconds(60)
         let stores = try (0..<4).map { _ in try SQLiteLeaseStore(path: path, settings: settings) }
         let jobs = try await makeJobs(6, in: stores[0])
         clock.advance(by: .seconds(3_600))

@@ -62,7 +62,7 @@ import Vocabulary
         let clock = ManualClock(at: Bench.at(0))
         var settings = SQLiteStoreSettings()
         settings.clock = { clock.now }
-        settings.requestMemory = .seconds(160)
+        settings.requestRetention = .seconds(160)
         let store = try SQLiteLeaseStore(path: path, settings: settings)
         let connection = try Connection(path: path)
         let count = { try connection.query("SELECT count(*) FROM request") { $0.integer(0) } }
@@ -227,7 +227,7 @@ import Vocabulary
     @Test
     func `that somebody holds is unavailable for now, and says who`() async throws {
         var settings = SQLiteStoreSettings()
-        settings.turnLimit = .milliseconds(30)
+        settings.lockTimeout = .milliseconds(30)
         let store = try SQLiteLeaseStore(path: path, settings: settings)
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         let holder = try FileLock(path: path + ".wlock")
@@ -244,7 +244,7 @@ import Vocabulary
         #expect(try await store.sessions().map(\.beat) == [Beat(0)])
         holder.unlock()
         // The first turn after that may still be on its way through an abandoned wait.
-        settings.turnLimit = .seconds(30)
+        settings.lockTimeout = .seconds(30)
         let patient = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await patient.renew(session).beat == Beat(1))
         try await fill(patient, objects: 1)

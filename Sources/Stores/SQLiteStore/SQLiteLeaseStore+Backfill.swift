@@ -16,7 +16,7 @@ extension SQLiteLeaseStore {
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
             return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                if var kept = try file.remembered(id) {
+                if var kept = try file.recordedOutcome(id) {
                     guard let verdicts = kept.backfill(of: order) else {
                         throw .unavailable("request \(id) was used for something else before")
                     }

@@ -55,7 +55,7 @@ extension StoreFile {
     ) throws(StoreError) -> [ClaimOutcome]? {
         var runs: [RunID: RunRecord] = [:]
         for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
-        if var kept = try remembered(id) {
+        if var kept = try recordedOutcome(id) {
             guard let outcomes = kept.outcomes(of: items, runs: runs) else {
                 throw .unavailable("request \(id) was sent before with other items")
             }
@@ -87,18 +87,18 @@ extension StoreFile {
         for item in items {
             let isNew = model.jobs[item.job] == nil
             guard let job = try load(job: item.job, into: &model) else { continue }
-            for mark in item.calendars {
-                let key = ObjectKey(tenant: job.name.tenant, kind: .calendar, name: mark.name)
+            for calendar in item.calendars {
+                let key = ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name)
                 if model.objects[key] == nil { try load(object: key, into: &model) }
             }
             if case .trigger(let id, run: _) = item.subject, let waiting = try pending(id) {
                 model.add(waiting)
             }
-            if isNew { try loadWhatOverlaps(job, into: &model) }
+            if isNew { try loadOverlapState(job, into: &model) }
         }
     }
 
-    private func loadWhatOverlaps(
+    private func loadOverlapState(
         _ job: JobCursor,
         into model: inout StoreModel
     ) throws(StoreError) {

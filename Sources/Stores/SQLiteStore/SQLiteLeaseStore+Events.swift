@@ -51,14 +51,14 @@ extension StoreFile {
 
     /// Deletes the events before `oldest`, except the newest of them.
     func pruneEvents(before oldest: Instant) throws(StoreError) {
-        let young = try first(
+        let firstKept = try first(
             "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1",
             [.instant(oldest)]
         ) { $0.integer(0) }
-        guard let young else { return }
+        guard let firstKept else { return }
         try run(
             "DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<?)",
-            [.integer(young)]
+            [.integer(firstKept)]
         )
     }
 }

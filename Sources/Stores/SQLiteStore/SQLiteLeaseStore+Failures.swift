@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension SQLiteLeaseStore {
     /// The number of jobs to examine before yielding to other calls.
-    private static let jobsAtOnce: Int64 = 250
+    private static let jobBatchSize: Int64 = 250
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
         var found: [RunRecord] = []
@@ -15,12 +15,12 @@ extension SQLiteLeaseStore {
             let file = try file()
             let jobs = try file.rows(
                 Self.lastFailure,
-                [.text(last), .integer(Self.jobsAtOnce), .text(tenant)]
+                [.text(last), .integer(Self.jobBatchSize), .text(tenant)]
             ) { (uid: $0.text(0), failure: $0.optionalText(1)) }
             for id in jobs.compactMap(\.failure) {
                 if let run = try file.storedRun(RunID(id)) { found.append(run.record) }
             }
-            guard let next = jobs.last?.uid, jobs.count == Self.jobsAtOnce else { break }
+            guard let next = jobs.last?.uid, jobs.count == Self.jobBatchSize else { break }
             last = next
             await Task.yield()
         }
@@ -37,11 +37,11 @@ extension SQLiteLeaseStore {
             UNION ALL
             SELECT (
                 SELECT uid FROM run INDEXED BY run_job_trouble
-                WHERE \(StoreSchema.isTrouble) AND uid>job ORDER BY uid LIMIT 1), number + 1
+                WHERE \(StoreSchema.isFailure) AND uid>job ORDER BY uid LIMIT 1), number + 1
             FROM troubled WHERE job IS NOT NULL AND number<?2)
         SELECT job, (
             SELECT (
-                SELECT CASE WHEN \(StoreSchema.isTrouble) THEN id END FROM run
+                SELECT CASE WHEN \(StoreSchema.isFailure) THEN id END FROM run
                 WHERE uid=job AND state<>'open' ORDER BY id DESC LIMIT 1)
             FROM cursor WHERE uid=job AND tenant=?3 AND deleted_at IS NULL)
         FROM troubled WHERE number>0 AND job IS NOT NULL ORDER BY number

@@ -14,7 +14,7 @@ extension SQLiteLeaseStore {
         let now = settings.clock()
         try file.write { () throws(StoreError) in
             let epoch = try file.beginEpoch(beyond: past)
-            try file.raiseNumbers(to: StoreHistory.firstNumber(ofEpoch: epoch))
+            try file.raiseCounters(to: StoreHistory.firstNumber(ofEpoch: epoch))
             try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
             // This forces readers of the event feed to list the runs again.
             try file.run("DELETE FROM event")
@@ -30,7 +30,7 @@ extension SQLiteLeaseStore {
                 "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
                 [.text(HistoryAcceptance.key), .blob(HistoryAcceptance(ofEpoch: epoch, at: now).bytes)]
             )
-            try file.forgetTriggers(at: now)
+            try file.dropTriggers(at: now)
             try file.moveCursors(to: now)
             file.bumpTriggerPulse()
             file.bumpKillPulse()
@@ -75,7 +75,7 @@ extension StoreFile {
     }
 
     /// Raises the counters for fencing tokens, session ids and trigger ids to at least `number`.
-    fileprivate func raiseNumbers(to number: Int64) throws(StoreError) {
+    fileprivate func raiseCounters(to number: Int64) throws(StoreError) {
         try run("UPDATE cursor SET fence=max(fence, ?)", [.integer(number)])
         try run("UPDATE meta SET fence_floor=max(fence_floor, ?)", [.integer(number)])
         // Where AUTOINCREMENT keeps its count. <https://www.sqlite.org/autoinc.html>
@@ -88,7 +88,7 @@ extension StoreFile {
         }
     }
 
-    fileprivate func forgetTriggers(at now: Instant) throws(StoreError) {
+    fileprivate func dropTriggers(at now: Instant) throws(StoreError) {
         for waiting in try triggers(where: "1", []) where waiting.trigger.cause.isOfSchedule {
             let skip = SkipRange.single(waiting.trigger.key.instant, because: .history)
             try put(StoredSkip(range: skip, at: now), of: waiting.trigger.key.job)

@@ -16,7 +16,7 @@ extension SQLiteLeaseStore {
             let now = settings.clock()
             return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 try file.loadMeta(into: &model)
-                if var kept = try file.remembered(id), let sequence = kept.number() {
+                if var kept = try file.recordedOutcome(id), let sequence = kept.number() {
                     model.requests[id] = .commit(UInt64(clamping: sequence))
                     model.batches = try file.batches(where: "sequence=?", [.integer(sequence)])
                 } else {
@@ -39,9 +39,9 @@ extension SQLiteLeaseStore {
         let file = try file()
         return try file.read { () throws(StoreError) in
             let meta = try file.meta()
-            let isOfThisHistory = revision == .zero || revision.epoch == meta.epoch
-            guard isOfThisHistory, revision.sequence >= meta.floor.sequence else {
-                throw .compacted(oldest: meta.floor)
+            let isSameHistory = revision == .zero || revision.epoch == meta.epoch
+            guard isSameHistory, revision.sequence >= meta.prunedThrough.sequence else {
+                throw .compacted(oldest: meta.prunedThrough)
             }
             return try file.batches(
                 where: "sequence>? ORDER BY sequence LIMIT ?",

@@ -26,8 +26,8 @@ extension SQLiteLeaseStore {
         require("id>=?", filter.lowestID.map { .text($0) })
         require("id<?", filter.before.map { .text($0.text) })
         if !filter.states.isEmpty {
-            let marks = filter.states.map { _ in "?" }.joined(separator: ",")
-            conditions.append("state IN (\(marks))")
+            let placeholders = filter.states.map { _ in "?" }.joined(separator: ",")
+            conditions.append("state IN (\(placeholders))")
             values += filter.states.map { .text($0.rawValue) }
         }
         let (file, limit) = (try file(), bounded(filter.limit))
@@ -49,7 +49,7 @@ extension SQLiteLeaseStore {
         let open = (name: Optional("run_open"), condition: "state='open'")
         if filter.states == [.open] { return [open] }
         if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
-            return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isTrouble)]
+            return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isFailure)]
         }
         if filter.job == nil, filter.node != nil || filter.tenant != nil {
             return [open, (filter.node == nil ? "run_tenant" : "run_node", "state<>'open'")]
@@ -114,11 +114,11 @@ extension SQLiteLeaseStore {
         let now = settings.clock()
         var count = try await pruneRuns(at: now)
         let file = try file()
-        let forgotten = try file.forgettableSessions(at: now)
+        let prunable = try file.prunableSessions(at: now)
         count += try file.write { () throws(StoreError) in
-            try file.pruneList(retention, forgotten, at: now)
+            try file.pruneList(retention, prunable, at: now)
         }
-        for session in forgotten { locks.clear(session) }
+        for session in prunable { locks.clear(session) }
         return count
     }
 }
@@ -195,7 +195,7 @@ extension StoreFile {
     }
 
     /// The sessions that ended long ago and have no open runs, a state that cannot change.
-    fileprivate func forgettableSessions(at now: Instant) throws(StoreError) -> [SessionID] {
+    fileprivate func prunableSessions(at now: Instant) throws(StoreError) -> [SessionID] {
         try rows(
             """
             SELECT id FROM session WHERE live=0 AND ended_at<? AND NOT EXISTS(

@@ -15,7 +15,7 @@ extension SQLiteLeaseStore {
             return try file.write { () throws(StoreError) in
                 let now = settings.clock()
                 let id = try file.decide(at: now) { model throws(StoreError) in
-                    try loadNamesakes(of: node, from: file, into: &model)
+                    try loadSameNameSessions(of: node, from: file, into: &model)
                 } call: { model throws(StoreError) in
                     try model.openSession(node, term: term, at: now)
                 }
@@ -31,12 +31,12 @@ extension SQLiteLeaseStore {
         }
     }
 
-    private func loadNamesakes(
+    private func loadSameNameSessions(
         of node: NodeIdentity,
         from file: StoreFile,
         into model: inout StoreModel
     ) throws(StoreError) {
-        model.counters.sessions = try file.newestNumber(in: "session")
+        model.counters.sessions = try file.highestID(in: "session")
         for view in try views(in: file, where: "node=? AND live=1", [.text(node.name.text)]) {
             model.add(view)
             if view.isGone { model.gone.insert(view.id) }
@@ -48,12 +48,12 @@ extension SQLiteLeaseStore {
         of node: NodeName
     ) async throws(StoreError) {
         let file = try file()
-        let living = try views(
+        let live = try views(
             in: file,
             where: "id=? AND node=? AND live=1",
             [.integer(session.rawValue), .text(node.text)]
         )
-        guard let view = living.first else { throw .sessionLost }
+        guard let view = live.first else { throw .sessionLost }
         // If the lock cannot be taken, the process that holds it is still alive.
         guard locks.reacquire(session) else { throw .nodeNameInUse(view) }
         do throws(StoreError) {
@@ -86,7 +86,7 @@ extension SQLiteLeaseStore {
         return try file.rows(sql, values) { row in
             let view = SessionView(row: row)
             let bootID = view.node.bootID
-            let isOfOtherBoot =
+            let isFromOtherBoot =
                 !bootID.isEmpty && !settings.bootID.isEmpty && bootID != settings.bootID
             return SessionView(
                 id: view.id,
@@ -94,7 +94,7 @@ extension SQLiteLeaseStore {
                 beat: view.beat,
                 term: view.term,
                 isLive: view.isLive,
-                isGone: isOfOtherBoot || locks.isGone(view.id),
+                isGone: isFromOtherBoot || locks.isGone(view.id),
                 openRuns: Int(row.integer(8))
             )
         }

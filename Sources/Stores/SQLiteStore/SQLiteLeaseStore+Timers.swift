@@ -74,8 +74,8 @@ extension StoreFile {
 
     fileprivate func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
         switch query {
-        case .withHash(let mark):
-            try timers("WHERE mark=? ORDER BY job, key", [.integer(mark.rawValue)])
+        case .withHash(let hash):
+            try timers("WHERE mark=? ORDER BY job, key", [.integer(hash.rawValue)])
         case .all(let after, let limit):
             try timers(
                 "WHERE (mark, job, key)>(?, ?, ?) ORDER BY mark, job, key LIMIT ?",
@@ -120,21 +120,21 @@ extension StoreFile {
             SELECT at, mark FROM timer \(Self.inOrder) AND at>? AND at<=? AND \(Self.isInLanes)
             ORDER BY at, mark LIMIT 1
             """
-        var places: [TimerPlace] = []
+        var positions: [TimerPlace] = []
         for probe in claim.probes(at: now) {
             let values: [SQLValue] = [
                 .text(job.text), .integer(TimerState.waiting.code), .instant(probe.after),
                 .instant(now.advanced(by: TimerClaim.horizon)),
                 .integer(Int64(probe.lanes.rawValue)),
             ]
-            places += try rows(sql, values) {
+            positions += try rows(sql, values) {
                 TimerPlace(
                     at: Instant(unixMilliseconds: $0.integer(0)),
                     mark: TimerHash($0.integer(1))
                 )
             }
         }
-        return places
+        return positions
     }
 
     private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]

@@ -16,10 +16,10 @@ extension SQLiteLeaseStore {
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
             return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                if let kept = try file.rememberedTrigger(id, author: author) {
+                if let kept = try file.recordedTrigger(id, author: author) {
                     model.requests[id] = .trigger(kept)
                 } else if let job = try file.loadJob(named: job, into: &model) {
-                    try file.loadWhatIsInTheWay(of: job, at: now, into: &model)
+                    try file.loadConflicts(of: job, at: now, into: &model)
                 }
             } call: { model throws(StoreError) in
                 try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
@@ -123,11 +123,11 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func rememberedTrigger(
+    fileprivate func recordedTrigger(
         _ id: RequestID,
         author: String
     ) throws(StoreError) -> Trigger? {
-        guard var kept = try remembered(id) else { return nil }
+        guard var kept = try recordedOutcome(id) else { return nil }
         guard let trigger = kept.trigger(author: author) else {
             throw .unavailable("request \(id) was used for something else before")
         }
@@ -138,7 +138,7 @@ extension StoreFile {
     /// already taken.
     ///
     /// Past runs cannot collide with it.
-    fileprivate func loadWhatIsInTheWay(
+    fileprivate func loadConflicts(
         of job: JobCursor,
         at now: Instant,
         into model: inout StoreModel

@@ -14,9 +14,9 @@ package struct SQLiteStoreSettings: Sendable {
     ///
     /// It must be shorter than the time a node trusts its session (0.6 of the term), or a held lock
     /// would make nodes lose their sessions.
-    package var turnLimit = Duration.seconds(3)
+    package var lockTimeout = Duration.seconds(3)
     /// How long a request's outcome is kept in case the request is retried.
-    package var requestMemory = Duration.seconds(900)
+    package var requestRetention = Duration.seconds(900)
     /// Size of the write-ahead log, in bytes, beyond which it is copied into the file.
     package var checkpointBytes: Int64 = 16 << 20
     /// The largest file that is checked for corruption while opening; larger ones are checked
@@ -29,7 +29,7 @@ package struct SQLiteStoreSettings: Sendable {
     /// The current boot id; sessions from another boot are gone, unless either id is empty.
     package var bootID = BootIdentity.current
     /// Whether to create the store if it does not exist.
-    package var makesStore = true
+    package var createsStore = true
     /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
 

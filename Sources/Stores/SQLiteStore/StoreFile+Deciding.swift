@@ -25,33 +25,33 @@ extension StoreFile {
         var before = StoreModel(
             storeID: "",
             tolerance: settings.tolerance,
-            requestMemory: settings.requestMemory
+            requestMemory: settings.requestRetention
         )
         before.facts = SliceFacts()
         try load(&before)
         for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
-        var answer = try after.posting(writes, at: now, with: call)
-        while let lacking = after.facts?.missing, !lacking.isEmpty {
-            try self.load(lacking, into: &before)
+        var result = try after.posting(writes, at: now, with: call)
+        while let missing = after.facts?.missing, !missing.isEmpty {
+            try self.load(missing, into: &before)
             after = before
-            answer = try after.posting(writes, at: now, with: call)
+            result = try after.posting(writes, at: now, with: call)
         }
         if after.counters.triggers != before.counters.triggers {
             // Deciding again gives the same result, but with ids allocated by the store.
-            before.counters.triggers = try newestNumber(in: "pending")
+            before.counters.triggers = try highestID(in: "pending")
             after = before
-            answer = try after.posting(writes, at: now, with: call)
+            result = try after.posting(writes, at: now, with: call)
         }
         let delta = StoreDelta(from: before, to: after)
         if !delta.isEmpty { try put(delta, from: before, items: items, at: now) }
-        return answer
+        return result
     }
 
     /// The highest id that `table` has allocated.
     ///
     /// AUTOINCREMENT keeps its count in `sqlite_sequence`. <https://www.sqlite.org/autoinc.html>
-    func newestNumber(in table: String) throws(StoreError) -> Int64 {
+    func highestID(in table: String) throws(StoreError) -> Int64 {
         try first("SELECT seq FROM sqlite_sequence WHERE name=?", [.text(table)]) {
             $0.integer(0)
         } ?? 0
@@ -99,7 +99,7 @@ extension StoreFile {
         try putTimers(delta, from: before)
         try put(delta.events, at: now)
         for request in delta.requests where !request.outcome.isRecoverableFromRuns {
-            try remember(request.id, PackedBytes(request.outcome, of: items), at: now)
+            try recordOutcome(request.id, PackedBytes(request.outcome, of: items), at: now)
         }
         for entry in delta.sessions.put { try put(entry, before: before.sessions[entry.key]) }
         let (old, new) = (delta.counters.before, delta.counters.after)
@@ -159,13 +159,13 @@ extension StoreFile {
 
     /// Writes the job's cursor position, fencing token and number of open runs.
     private func move(_ job: JobCursor) throws(StoreError) {
-        try claiming { statements throws(SQLiteError) in try statements.move(job) }
-        noteChange()
+        try withClaimStatements { statements throws(SQLiteError) in try statements.move(job) }
+        recordChange()
     }
 
     private func open(_ run: StoredRun) throws(StoreError) {
-        try claiming { statements throws(SQLiteError) in try statements.open(run) }
-        noteChange()
+        try withClaimStatements { statements throws(SQLiteError) in try statements.open(run) }
+        recordChange()
     }
 
     /// Writes a run that has ended in another cluster.
@@ -251,7 +251,7 @@ extension StoreFile {
         }
         if view.beat != before.view.beat {
             try run("UPDATE session SET beat=? WHERE id=?", [.integer(view.beat.rawValue), id])
-            noteBeat()
+            recordBeat()
         }
     }
 }

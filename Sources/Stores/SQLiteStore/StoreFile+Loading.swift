@@ -81,7 +81,7 @@ extension StoreFile {
         let meta = try meta()
         model.epoch = meta.epoch
         model.head = meta.head
-        model.compactedThrough = meta.floor.sequence
+        model.compactedThrough = meta.prunedThrough.sequence
         model.counters.minimumFence = meta.fenceFloor
         model.counters.writes = meta.writes
     }

@@ -15,7 +15,7 @@ struct StoreMeta {
     var triggers: Int64
     var kills: Int64
     /// The newest batch that pruning removed.
-    var floor: Revision
+    var prunedThrough: Revision
     /// The highest fencing token of any job that pruning removed.
     var fenceFloor: Fence
 }
@@ -40,7 +40,7 @@ extension StoreFile {
                 writes: columns.integer(row),
                 triggers: columns.integer(row),
                 kills: columns.integer(row),
-                floor: Revision(epoch: epoch, sequence: UInt64(clamping: columns.integer(row))),
+                prunedThrough: Revision(epoch: epoch, sequence: UInt64(clamping: columns.integer(row))),
                 fenceFloor: Fence(columns.integer(row))
             )
         }
@@ -51,19 +51,19 @@ extension StoreFile {
     // MARK: Remembered requests
 
     /// The outcome of an earlier request of this id.
-    func remembered(_ id: RequestID) throws(StoreError) -> PackedReader? {
+    func recordedOutcome(_ id: RequestID) throws(StoreError) -> PackedReader? {
         try first("SELECT outcome FROM request WHERE id=?", [.text(id.text)]) {
             PackedReader($0.blob(0))
         }
     }
 
     /// Records a request's outcome, and occasionally deletes expired ones.
-    func remember(
+    func recordOutcome(
         _ id: RequestID,
         _ outcome: PackedBytes,
         at now: Instant
     ) throws(StoreError) {
-        try forgetRequests(at: now)
+        try pruneRequests(at: now)
         try run(
             "INSERT INTO request(id, at, outcome) VALUES(?, ?, ?)",
             [.text(id.text), .instant(now), .blob(outcome.bytes)]
@@ -72,9 +72,9 @@ extension StoreFile {
 
     /// Deletes expired requests in rare batches; one by one, each would cost a claim two synced
     /// pages.
-    private func forgetRequests(at now: Instant) throws(StoreError) {
-        let memory = settings.requestMemory
-        let due = now.advanced(by: .zero - memory - memory / 16)
+    private func pruneRequests(at now: Instant) throws(StoreError) {
+        let retention = settings.requestRetention
+        let due = now.advanced(by: .zero - retention - retention / 16)
         // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }
         oldestRequest = try first("SELECT at FROM request ORDER BY number LIMIT 1") {
@@ -87,21 +87,21 @@ extension StoreFile {
                 SELECT number FROM (SELECT number, at FROM request ORDER BY number LIMIT 1000)
                 WHERE at < ?)
             """,
-            [.instant(now.advanced(by: .zero - memory))]
+            [.instant(now.advanced(by: .zero - retention))]
         )
     }
 
     // MARK: Rows by key
 
     func cursor(of job: UID) throws(StoreError) -> JobCursor? {
-        let found = try claiming { statements throws(SQLiteError) in
+        let found = try withClaimStatements { statements throws(SQLiteError) in
             try statements.cursor(of: job)
         }
-        return try known(found, what: "job \(job)")
+        return try validated(found, what: "job \(job)")
     }
 
     func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
-        try known(
+        try validated(
             first(
                 """
                 SELECT \(StoreSchema.objectColumns) FROM object
@@ -115,7 +115,7 @@ extension StoreFile {
     }
 
     func storedRun(_ id: RunID) throws(StoreError) -> StoredRun? {
-        try known(
+        try validated(
             first(
                 "SELECT \(StoredRun.columns) FROM run WHERE id=?",
                 [.text(id.text)],
@@ -126,7 +126,7 @@ extension StoreFile {
     }
 
     func pending(_ id: TriggerID) throws(StoreError) -> PendingTrigger? {
-        try known(
+        try validated(
             first(
                 "SELECT \(PendingTrigger.columns) FROM pending WHERE id=?",
                 [.integer(id.rawValue)],
@@ -165,7 +165,7 @@ extension StoreFile {
     }
 
     /// Returns `nil` for a missing row (outer `nil`), and throws for an invalid one (inner `nil`).
-    private func known<Result>(
+    private func validated<Result>(
         _ result: Result??,
         what: @autoclosure () -> String
     ) throws(StoreError) -> Result? {
@@ -176,10 +176,10 @@ extension StoreFile {
 
     /// Unwraps `results`, and throws if any row was invalid.
     func all<Result>(_ results: [Result?], what: String) throws(StoreError) -> [Result] {
-        let sensible = results.compactMap { $0 }
-        guard sensible.count == results.count else {
+        let valid = results.compactMap { $0 }
+        guard valid.count == results.count else {
             throw .corrupt("\(path): the row of \(what) makes no sense")
         }
-        return sensible
+        return valid
     }
 }

@@ -10,7 +10,7 @@ extension SQLiteLeaseStore {
     /// - Throws: ``StoreError/incompatible(_:)`` while another process has it open.
     package static func moveSource(path: String) throws(StoreError) -> any MoveSource {
         var settings = SQLiteStoreSettings()
-        settings.makesStore = false
+        settings.createsStore = false
         let file = try StoreFile.open(path: path, settings: settings, isForMove: true)
         guard try file.excludeOthers() else {
             throw .incompatible(
@@ -28,7 +28,7 @@ extension SQLiteLeaseStore {
 extension StoreFile: MoveSource {
     /// The error message for a retired store; it is used as an SQL literal, so it must have no
     /// apostrophe.
-    static let retiredAdvice = """
+    static let retiredMessage = """
         the cluster has moved from this store to another. Put the new URL into store.url or \
         --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
         """
@@ -48,7 +48,7 @@ extension StoreFile: MoveSource {
         let triggers = ["UPDATE ON meta", "UPDATE ON session", "INSERT ON event"].enumerated().map {
             """
             CREATE TRIGGER IF NOT EXISTS retired_\($0.offset) BEFORE \($0.element)
-            BEGIN SELECT RAISE(ABORT, '\(Self.retiredAdvice)'); END;
+            BEGIN SELECT RAISE(ABORT, '\(Self.retiredMessage)'); END;
             """
         }
         try execute("BEGIN IMMEDIATE; DROP TABLE IF EXISTS retired")
@@ -60,8 +60,8 @@ extension StoreFile: MoveSource {
     func header() throws(StoreError) -> MoveHeader {
         var model = StoreModel(storeID: try meta().storeID, tolerance: .zero, requestMemory: .zero)
         try loadMeta(into: &model)
-        model.counters.sessions = try newestNumber(in: "session")
-        model.counters.triggers = try newestNumber(in: "pending")
+        model.counters.sessions = try highestID(in: "session")
+        model.counters.triggers = try highestID(in: "pending")
         let sessions = try rows("SELECT \(SessionView.columns), ended_at FROM session") { row in
             let view = SessionView(row: row)
             let end = Instant(unixMilliseconds: row.integer(8))

@@ -14,8 +14,8 @@ extension StoreFile {
         settings: SQLiteStoreSettings,
         isForMove: Bool = false
     ) throws(StoreError) -> StoreFile {
-        try checkPlace(path)
-        guard settings.makesStore || FileStore.exists(path) else { throw noStore(at: path) }
+        try checkLocation(path)
+        guard settings.createsStore || FileStore.exists(path) else { throw noStore(at: path) }
         let connection = try connect(path, settings: settings)
         try checkKind(path, connection)
         PrivateFile.restrict(path)
@@ -24,11 +24,11 @@ extension StoreFile {
         try file.exclusively { () throws(StoreError) in
             // Another process may have initialized the file while we waited for the lock.
             try checkKind(path, connection)
-            try file.makeIfNew(settings)
+            try file.createIfNew(settings)
             if try file.retirement() == nil {
                 try file.migrate()
             } else if !isForMove {
-                throw .incompatible("\(path): \(retiredAdvice)")
+                throw .incompatible("\(path): \(retiredMessage)")
             }
         }
         let size = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size"
@@ -49,7 +49,7 @@ extension StoreFile {
         return file
     }
 
-    private static func checkPlace(_ path: String) throws(StoreError) {
+    private static func checkLocation(_ path: String) throws(StoreError) {
         let folder = path.split(separator: "/").dropLast().joined(separator: "/")
         let shared: String?
         do throws(SystemError) {
@@ -75,7 +75,7 @@ extension StoreFile {
             try connection.execute("PRAGMA busy_timeout=\(busyMilliseconds)")
             return connection
         } catch {
-            throw opening(path, error)
+            throw openError(path, error)
         }
     }
 
@@ -84,30 +84,30 @@ extension StoreFile {
         _ path: String,
         _ connection: Connection
     ) throws(StoreError) {
-        let marks: [Int64]
+        let pragmas: [Int64]
         do throws(SQLiteError) {
             // Read in one transaction, since another process may be creating the store right now.
             try connection.execute("BEGIN")
             defer { bestEffort { try connection.execute("COMMIT") } }
-            marks = try ["schema_version", "application_id", "user_version"].map {
+            pragmas = try ["schema_version", "application_id", "user_version"].map {
                 (name) throws(SQLiteError) in
                 try connection.query("PRAGMA \(name)") { $0.integer(0) }.first ?? 0
             }
         } catch {
-            throw opening(path, error)
+            throw openError(path, error)
         }
-        guard marks[1] != StoreSchema.applicationID else {
-            guard marks[2] <= StoreSchema.version else {
+        guard pragmas[1] != StoreSchema.applicationID else {
+            guard pragmas[2] <= StoreSchema.version else {
                 throw .incompatible(
                     """
-                    the store \(path) has schema \(marks[2]); this release knows \
+                    the store \(path) has schema \(pragmas[2]); this release knows \
                     \(StoreSchema.version). Run the newer release
                     """
                 )
             }
             return
         }
-        guard marks[0] == 0, marks[1] == 0 else {
+        guard pragmas[0] == 0, pragmas[1] == 0 else {
             throw .incompatible(
                 "\(path) is a database, but not a store of Rota. Name another file"
             )
@@ -123,7 +123,7 @@ extension StoreFile {
         )
     }
 
-    private static func opening(_ path: String, _ error: SQLiteError) -> StoreError {
+    private static func openError(_ path: String, _ error: SQLiteError) -> StoreError {
         switch error.primaryCode {
         case SQLiteError.notADatabase:
             .incompatible("\(path) is not a store of Rota. Name another file")
@@ -142,13 +142,13 @@ extension StoreFile {
     }
 
     /// Creates the tables in an empty file; called with the write lock held.
-    private func makeIfNew(_ settings: SQLiteStoreSettings) throws(StoreError) {
+    private func createIfNew(_ settings: SQLiteStoreSettings) throws(StoreError) {
         let mode = try first("PRAGMA journal_mode=WAL") { $0.text(0) }
         guard mode == "wal" else {
             throw .unavailable("\(path) cannot keep a write-ahead log, only \(mode ?? "none")")
         }
         guard try first("PRAGMA schema_version", row: { $0.integer(0) }) == 0 else { return }
-        guard settings.makesStore else { throw Self.noStore(at: path) }
+        guard settings.createsStore else { throw Self.noStore(at: path) }
         var random = SystemRandomNumberGenerator()
         let id = RunID.make(at: settings.clock(), using: &random).text
         try execute(
@@ -169,8 +169,8 @@ extension StoreFile {
         }
         try execute(StoreSchema.additions)
         for (table, column) in StoreSchema.addedColumns {
-            let question = "SELECT 1 FROM pragma_table_info('\(table)') WHERE name='\(column)'"
-            guard try first(question, row: { $0.integer(0) }) == nil else { continue }
+            let query = "SELECT 1 FROM pragma_table_info('\(table)') WHERE name='\(column)'"
+            guard try first(query, row: { $0.integer(0) }) == nil else { continue }
             try execute("ALTER TABLE \(table) ADD COLUMN \(column) BLOB")
         }
     }

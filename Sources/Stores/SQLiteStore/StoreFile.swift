@@ -17,7 +17,7 @@ final class StoreFile {
     let path: String
     let settings: SQLiteStoreSettings
     private let connection: Connection
-    private let turn: FileLock
+    private let writeLock: FileLock
     private var claimStatements: ClaimStatements?
     private var checkpointAt: Int64
     private var changed = 0
@@ -34,7 +34,7 @@ final class StoreFile {
         self.connection = connection
         checkpointAt = settings.checkpointBytes
         do throws(SystemError) {
-            turn = try FileLock(path: path + ".wlock")
+            writeLock = try FileLock(path: path + ".wlock")
         } catch {
             throw .unavailable("\(error)")
         }
@@ -49,14 +49,14 @@ final class StoreFile {
     func write<Result>(
         _ work: () throws(StoreError) -> Result
     ) throws(StoreError) -> Result {
-        try takeTurn()
-        defer { turn.unlock() }
+        try acquireWriteLock()
+        defer { writeLock.unlock() }
         (changed, hasMovedTriggers, hasMovedKills, hasRaisedBeat) = (0, false, false, false)
         try run("BEGIN IMMEDIATE")
         let result: Result
         do throws(StoreError) {
             result = try work()
-            if changed > 0 { try count() }
+            if changed > 0 { try countWrite() }
         } catch {
             rollBack()
             throw error
@@ -75,8 +75,8 @@ final class StoreFile {
 
     /// Holds the write lock during `work`, outside any transaction.
     func exclusively(_ work: () throws(StoreError) -> Void) throws(StoreError) {
-        try takeTurn()
-        defer { turn.unlock() }
+        try acquireWriteLock()
+        defer { writeLock.unlock() }
         try work()
     }
 
@@ -98,15 +98,15 @@ final class StoreFile {
     /// Makes the current transaction increment ``StorePulse/kills``.
     func bumpKillPulse() { hasMovedKills = true }
     /// Records that a session's beat counts the current transaction; at most one beat may do so.
-    func noteBeat() { hasRaisedBeat = true }
+    func recordBeat() { hasRaisedBeat = true }
 
-    private func takeTurn() throws(StoreError) {
+    private func acquireWriteLock() throws(StoreError) {
         do throws(SystemError) {
-            if try turn.lock(within: settings.turnLimit) { return }
+            if try writeLock.lock(within: settings.lockTimeout) { return }
         } catch {
             throw .unavailable("\(error)")
         }
-        guard let holder = turn.holder() else {
+        guard let holder = writeLock.holder() else {
             throw .unavailable("\(path) is held by another process for too long")
         }
         let state = holder.state == "T" ? "T, stopped" : holder.state
@@ -116,7 +116,7 @@ final class StoreFile {
     }
 
     /// Counts the current transaction unless a beat does, which saves most claims one synced page.
-    private func count() throws(StoreError) {
+    private func countWrite() throws(StoreError) {
         let steps = [!hasRaisedBeat, hasMovedTriggers, hasMovedKills]
         guard steps.contains(true) else { return }
         try run(
@@ -218,7 +218,7 @@ final class StoreFile {
     }
 
     /// Runs `work` with the claim statements, preparing them on first use.
-    func claiming<Result>(
+    func withClaimStatements<Result>(
         _ work: (ClaimStatements) throws(SQLiteError) -> Result
     ) throws(StoreError) -> Result {
         do throws(SQLiteError) {
@@ -232,7 +232,7 @@ final class StoreFile {
     }
 
     /// Records that the current transaction has changed something.
-    func noteChange() { changed += 1 }
+    func recordChange() { changed += 1 }
 
     /// Runs a script of several statements.
     func execute(_ script: String) throws(StoreError) {

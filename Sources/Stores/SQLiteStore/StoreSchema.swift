@@ -31,8 +31,8 @@ enum StoreSchema {
             WHERE state<>'open';
         CREATE INDEX IF NOT EXISTS run_tenant ON run(tenant, id) WHERE state<>'open';
         CREATE INDEX IF NOT EXISTS run_node ON run(node, id) WHERE state<>'open';
-        CREATE INDEX IF NOT EXISTS run_trouble ON run(id) WHERE \(isTrouble);
-        CREATE INDEX IF NOT EXISTS run_job_trouble ON run(uid, id) WHERE \(isTrouble);
+        CREATE INDEX IF NOT EXISTS run_trouble ON run(id) WHERE \(isFailure);
+        CREATE INDEX IF NOT EXISTS run_job_trouble ON run(uid, id) WHERE \(isFailure);
         CREATE INDEX IF NOT EXISTS cursor_deleted ON cursor(deleted_at)
             WHERE deleted_at IS NOT NULL;
         CREATE INDEX IF NOT EXISTS object_deleted ON object(updated_at) WHERE deleted=1;
@@ -64,7 +64,7 @@ enum StoreSchema {
     /// indexes.
     ///
     /// It avoids `IN`, for which SQLite would build a table at every write of a run.
-    static let isTrouble = "(state='failed' OR state='lost' OR state='timed-out')"
+    static let isFailure = "(state='failed' OR state='lost' OR state='timed-out')"
 
     /// The table of run events, one row per commit.
     ///

@@ -25,7 +25,7 @@ package func openStore(
     monitor: ActivityMonitor? = nil
 ) throws(StoreError) -> any LeaseStore {
     var settings = SQLiteStoreSettings()
-    settings.makesStore = !isThere
+    settings.createsStore = !isThere
     var postgres = PostgresStoreSettings()
     postgres.createsStore = witness.view.seen == nil
     let store: any LeaseStore =
@@ -45,7 +45,7 @@ package func backUpStore(_ url: String, to target: String) async throws(StoreErr
     switch try StoreURL(url) {
     case .sqlite(let path):
         var settings = SQLiteStoreSettings()
-        settings.makesStore = false
+        settings.createsStore = false
         try await SQLiteLeaseStore(path: path, settings: settings).backUp(to: target)
     case .postgres:
         throw .incompatible("a PostgreSQL store is backed up with pg_dump, or as its server is")
