@@ -180,7 +180,7 @@ import Vocabulary
         let zones = ZoneCatalog(load: { _ in nil })
         let schedule = try Schedule(parsing: "*/7 * * * *", in: zones)
         let minutely = Timeline(
-            stretches: [.init(schedule: schedule, isPaused: false, through: .endOfTime)],
+            periods: [.init(schedule: schedule, isPaused: false, through: .endOfTime)],
             lastEraEnd: nil
         )
         let hour = Instant(unixSeconds: 1_000_080_000 / 3_600 * 3_600)

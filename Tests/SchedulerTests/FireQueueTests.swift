@@ -35,7 +35,7 @@ import Vocabulary
             model[slot] = nil
         }
 
-        mutating func file(_ slot: JobSlot, in spot: inout FireQueue.Spot) {
+        mutating func file(_ slot: JobSlot, in spot: inout FireQueue.BucketRef) {
             var record = jobs[record: slot]
             queue.file(slot, &record, in: &spot, &jobs)
             jobs[record: slot] = record
@@ -47,7 +47,7 @@ import Vocabulary
                 if case .slot(let slot, let at) = first { return (slot, at) }
                 guard let list = queue.takeList(&jobs) else { return nil }
                 let start = Instant(unixSeconds: list.second)
-                queue.takeBack(
+                queue.requeue(
                     list.slots.map { ($0, list.isWhole ? start : model[$0]?.at ?? start) },
                     &jobs
                 )
@@ -98,7 +98,7 @@ import Vocabulary
 
     @Test func `files where a list was that has become another's`() {
         var pair = Pair()
-        var spot = pair.queue.spot(at: Instant(unixMilliseconds: 5_250))
+        var spot = pair.queue.bucketRef(at: Instant(unixMilliseconds: 5_250))
         for slot in [3, 7] { pair.file(slot, in: &spot) }
         for slot in [3, 7] { pair.queue.remove(slot, &pair.jobs) }
         pair.set(4, at: Instant(unixSeconds: 9), isFiled: true)
@@ -114,7 +114,7 @@ import Vocabulary
     func `files anew where a list was that is there no more`(milliseconds: Int64) {
         var pair = Pair()
         let instant = Instant(unixMilliseconds: milliseconds)
-        var spot = pair.queue.spot(at: instant)
+        var spot = pair.queue.bucketRef(at: instant)
         pair.file(3, in: &spot)
         pair.queue.remove(3, &pair.jobs)
         for slot in [7, 4] { pair.file(slot, in: &spot) }

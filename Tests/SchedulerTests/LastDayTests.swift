@@ -9,11 +9,11 @@ import Vocabulary
         bounds.last = .init("1970-01-02")
         let daily = try Schedule(parsing: "@daily", in: ZoneCatalog { _ in nil }).within(bounds)
         let timeline = Timeline(
-            stretches: [.init(schedule: daily, isPaused: false, through: .endOfTime)],
+            periods: [.init(schedule: daily, isPaused: false, through: .endOfTime)],
             lastEraEnd: nil
         )
         let later = Instant(unixSeconds: 9 * 86_400)
         #expect(timeline.next(after: Instant(unixSeconds: 86_400)) == nil)
-        #expect(timeline.newest(dueBeforeJitterBy: later, bornAt: nil) == later)
+        #expect(timeline.newest(dueBeforeJitterBy: later, createdAt: nil) == later)
     }
 }

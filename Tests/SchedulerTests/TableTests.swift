@@ -41,7 +41,7 @@ import Vocabulary
         #expect(hours() == [11, 11])
         isNew.withLock { $0 = true }
         zones.reset(to: "b")
-        library.renew()
+        library.recompileAll()
         #expect(zones.release == "b" && hours() == [17, 17])
     }
 
@@ -119,13 +119,13 @@ import Vocabulary
     }
 
     @Test func `settings report all their faults at once`() {
-        #expect(SchedulerSettings().faults().isEmpty)
+        #expect(SchedulerSettings().errors().isEmpty)
         var settings = SchedulerSettings()
         settings.stagger = .zero
         settings.firstBatch = 0
         settings.backoffLimit = .milliseconds(1)
         #expect(
-            settings.faults() == [
+            settings.errors() == [
                 "stagger 0.0 seconds is outside 10 ms to 10 s",
                 "backoffLimit 0.001 seconds is less than backoff 0.05 seconds",
                 "firstBatch 0 is under 1",
@@ -140,7 +140,7 @@ import Vocabulary
         #expect(absences.all(at: seconds(3)).count == 2)
         absences.end(.untrusted, at: seconds(4))
         absences.end(.refused, at: seconds(6))
-        #expect(absences.all(at: seconds(9)) == [Absence(from: seconds(0), through: seconds(6))])
+        #expect(absences.all(at: seconds(9)) == [OutagePeriod(from: seconds(0), through: seconds(6))])
         for start in stride(from: Int64(10), to: 200, by: 10) {
             absences.begin(.refused, at: seconds(start))
             absences.end(.refused, at: seconds(start + 1))

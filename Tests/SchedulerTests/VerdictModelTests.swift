@@ -13,7 +13,7 @@ private struct VerdictCase {
     var job: Job
     let cursor: Instant
     let now: Instant
-    let absences: [Absence]
+    let absences: [OutagePeriod]
     /// For each era and for the present: period, whether paused, and up to when.
     private var eras: [(period: Int64?, isPaused: Bool, through: Int64)] = []
 
@@ -34,10 +34,10 @@ private struct VerdictCase {
         let start = draw(0...50)
         cursor = seconds(start)
         now = seconds(start + draw(0...200))
-        var absences: [Absence] = []
+        var absences: [OutagePeriod] = []
         for _ in 0..<draw(0...2) {
             let from = start + draw(-10...150)
-            absences.append(Absence(from: seconds(from), through: seconds(from + draw(1...60))))
+            absences.append(OutagePeriod(from: seconds(from), through: seconds(from + draw(1...60))))
         }
         self.absences = absences
         var edge = start - draw(0...20)
@@ -113,7 +113,7 @@ private struct VerdictCase {
         var found: [Int64: Verdict] = [:]
         for plan in plans {
             for run in plan.runs {
-                guard found.updateValue(.run(run.cause), forKey: second(run.instant)) == nil else {
+                guard found.updateValue(.run(run.cause), forKey: second(run.scheduledTime)) == nil else {
                     return nil
                 }
             }
@@ -161,7 +161,7 @@ private struct VerdictCase {
             var random = SeededGenerator(seed: seed)
             let sample = VerdictCase(&random)
             var limits = PlanLimits(
-                instants: .random(in: 1...20, using: &random),
+                scheduledTimes: .random(in: 1...20, using: &random),
                 runs: .random(in: 1...4, using: &random)
             )
             var plans: [VerdictPlan] = []
@@ -175,7 +175,7 @@ private struct VerdictCase {
                     limits: limits
                 )
                 #expect(next.to > cursor || next.end == .complete, "seed \(seed): no progress")
-                #expect(next.runs.count <= limits.runs && next.examined <= limits.instants + 1)
+                #expect(next.runs.count <= limits.runs && next.examined <= limits.scheduledTimes + 1)
                 cursor = next.to
                 limits.runsBefore = next.catchUpRuns
                 plans.append(next)

@@ -17,8 +17,8 @@ func job(every period: Int, _ change: (inout Job) -> Void = { _ in }) -> Job {
 
 func timeline(of job: Job) throws -> Timeline {
     Timeline(
-        stretches: try job.stretches.map { stretch in
-            Timeline.Stretch(
+        periods: try job.stretches.map { stretch in
+            Timeline.Period(
                 schedule: try stretch.schedule.map { try Schedule(parsing: $0, in: zones) },
                 isPaused: stretch.isPaused,
                 through: stretch.through
@@ -32,14 +32,14 @@ func plan(
     _ job: Job,
     from cursor: Instant,
     at now: Instant,
-    absences: [Absence] = [],
-    limits: PlanLimits = PlanLimits(instants: 100_000, runs: 1_000)
+    absences: [OutagePeriod] = [],
+    limits: PlanLimits = PlanLimits(scheduledTimes: 100_000, runs: 1_000)
 ) throws -> VerdictPlan {
     VerdictPlan(
         from: cursor,
         at: now,
         along: try timeline(of: job),
-        under: VerdictRules(job.spec, lateAfter: .seconds(5), absences: absences),
+        under: VerdictRules(job.spec, lateAfter: .seconds(5), outages: absences),
         within: limits
     )
 }
@@ -87,10 +87,10 @@ func skip(
         throws
     {
         let job = job(every: 86_400) { $0.spec.misfire = .skip }
-        let due = try #require(try timeline(of: job).next(after: seconds(0))?.instant)
+        let due = try #require(try timeline(of: job).next(after: seconds(0))?.time)
         let before = due.advanced(by: .seconds(-1))
         let onTime = try plan(job, from: before, at: due.advanced(by: .seconds(60)))
-        #expect(onTime.runs.map(\.instant) == [due])
+        #expect(onTime.runs.map(\.scheduledTime) == [due])
         let late = try plan(job, from: before, at: due.advanced(by: .milliseconds(60_001)))
         #expect(late.runs.isEmpty)
         #expect(late.skips.map(\.reason) == [.misfire])
@@ -194,7 +194,7 @@ func skip(
     @Test func `what was due while the store was away is skipped under store_loss skip alone`()
         throws
     {
-        let away = [Absence(from: seconds(5), through: seconds(30))]
+        let away = [OutagePeriod(from: seconds(5), through: seconds(30))]
         let skipping = job(every: 10) { $0.spec.storeLoss = .skip }
         let plan1 = try plan(skipping, from: seconds(0), at: seconds(38), absences: away)
         #expect(plan1.skips == [skip(0, 30, 3, .store)])
@@ -210,7 +210,7 @@ func skip(
             job,
             from: seconds(-40),
             at: seconds(330),
-            limits: PlanLimits(instants: 100, runs: 0)
+            limits: PlanLimits(scheduledTimes: 100, runs: 0)
         )
         #expect(plan.end == .noSlot)
         #expect(plan.to == seconds(260))
@@ -227,7 +227,7 @@ func skip(
                 job(every: 60),
                 from: cursor,
                 at: seconds(21),
-                limits: PlanLimits(instants: 10_000, runs: 10)
+                limits: PlanLimits(scheduledTimes: 10_000, runs: 10)
             )
             #expect(plan.examined <= 10_000)
             counted += plan.skips.reduce(0) { $0 + $1.count }

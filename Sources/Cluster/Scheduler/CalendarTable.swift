@@ -55,7 +55,7 @@ struct CalendarTable: Sendable {
     }
 
     /// The calendar versions on which a claim under `use` depends; missing calendars are omitted.
-    func marks(of use: CalendarUse?, in tenant: String) -> [CalendarVersion] {
+    func versions(of use: CalendarUse?, in tenant: String) -> [CalendarVersion] {
         (use?.names ?? []).compactMap { name in
             self[name, in: tenant].map { CalendarVersion(name: name, digest: $0.digest) }
         }
@@ -72,7 +72,7 @@ struct SpanCompiler {
     let calendars: CalendarTable
     private(set) var spans: [JobPlan.Span] = []
     /// Why the job cannot be scheduled: an invalid schedule or a missing calendar.
-    private(set) var fault: String?
+    private(set) var compileError: String?
     /// The end of the latest period that an edit of the job or of its calendars has closed.
     private(set) var lastEraEnd: Instant?
 
@@ -85,22 +85,22 @@ struct SpanCompiler {
     /// Acquires a shared schedule for every period; the spans' owner must release them.
     mutating func compile(with library: inout ScheduleLibrary) {
         var start = Instant.startOfTime
-        for stretch in outline.job.stretches {
-            if let text = stretch.schedule, let use = stretch.rules.calendar {
-                compile(text, stretch, use, after: start, with: &library)
+        for period in outline.job.stretches {
+            if let text = period.schedule, let use = period.rules.calendar {
+                compile(text, period, use, after: start, with: &library)
             } else {
-                let schedule = stretch.schedule.flatMap {
-                    acquireSchedule($0, stretch, nil, &library)
+                let schedule = period.schedule.flatMap {
+                    acquireSchedule($0, period, nil, &library)
                 }
-                append(schedule, stretch, through: stretch.through)
+                append(schedule, period, through: period.through)
             }
-            start = stretch.through
+            start = period.through
         }
     }
 
     private mutating func compile(
         _ text: String,
-        _ stretch: JobStretch,
+        _ period: JobStretch,
         _ use: CalendarUse,
         after start: Instant,
         with library: inout ScheduleLibrary
@@ -109,63 +109,63 @@ struct SpanCompiler {
         let missing = use.names.filter { calendars[$0, in: tenant] == nil }
         guard missing.isEmpty else {
             // A past period's calendars may have been deleted, but the current ones must exist.
-            if !stretch.isPast {
-                fault = fault ?? "there is no calendar \(missing.joined(separator: ", "))"
+            if !period.isPast {
+                compileError = compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
             }
-            return append(nil, stretch, through: stretch.through)
+            return append(nil, period, through: period.through)
         }
         let named = use.names.compactMap { calendars[$0, in: tenant] }
         let pieces = use.spans(
             after: start,
-            through: stretch.through,
+            through: period.through,
             of: named.map(\.calendar)
         )
         for piece in pieces {
             var schedule: ScheduleLibrary.Index?
-            if let places = piece.versions {
-                let states = zip(named, places).map {
-                    ScheduleLibrary.RuleKey.State(digest: $0.digest, place: $1)
+            if let indexes = piece.versions {
+                let states = zip(named, indexes).map {
+                    ScheduleLibrary.RuleKey.State(digest: $0.digest, position: $1)
                 }
                 let key = ScheduleLibrary.RuleKey(
                     states: states,
                     hasOnly: use.only != nil,
                     shift: use.shift
                 )
-                let rule = { use.rule(zip(named, places).map { $0.calendar[$1] }) }
-                schedule = acquireSchedule(text, stretch, (key, rule), &library)
+                let rule = { use.rule(zip(named, indexes).map { $0.calendar[$1] }) }
+                schedule = acquireSchedule(text, period, (key, rule), &library)
             }
-            append(schedule, stretch, through: piece.through)
+            append(schedule, period, through: piece.through)
         }
         if let cut = pieces.dropLast().last?.through { lastEraEnd = max(lastEraEnd ?? cut, cut) }
     }
 
     private mutating func acquireSchedule(
         _ text: String,
-        _ stretch: JobStretch,
+        _ period: JobStretch,
         _ calendar: (key: ScheduleLibrary.RuleKey, rule: () -> CalendarRule)?,
         _ library: inout ScheduleLibrary
     ) -> ScheduleLibrary.Index? {
         do throws(ScheduleError) {
             return try library.acquire(
                 text,
-                zone: stretch.timeZone,
-                rules: stretch.rules,
+                zone: period.timeZone,
+                rules: period.rules,
                 jitterChanges: outline.job.jitterChanges,
                 calendar: calendar
             )
         } catch {
-            fault = fault ?? error.description
+            compileError = compileError ?? error.description
             return nil
         }
     }
 
     private mutating func append(
         _ schedule: ScheduleLibrary.Index?,
-        _ stretch: JobStretch,
+        _ period: JobStretch,
         through: Instant
     ) {
         spans.append(
-            JobPlan.Span(schedule: schedule, isPaused: stretch.isPaused, through: through)
+            JobPlan.Span(schedule: schedule, isPaused: period.isPaused, through: through)
         )
     }
 }

@@ -29,11 +29,11 @@ struct CatchUpBudget: Sendable {
     }
 
     /// The batch size in which permits are released, so that runs are claimed together.
-    var handful: Int { max(1, rate / 4) }
+    var batchSize: Int { max(1, rate / 4) }
 
     /// When the next batch of permits is available, counted from the last refill.
-    var nextHandful: MonotonicInstant? {
-        let missing = max(0, Double(handful) - permits)
+    var nextBatchAt: MonotonicInstant? {
+        let missing = max(0, Double(batchSize) - permits)
         let wait = Duration.milliseconds(Int64((missing / Double(rate) * 1_000).rounded(.up)) + 1)
         return countedAt?.advanced(by: wait)
     }

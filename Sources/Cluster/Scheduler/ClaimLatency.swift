@@ -6,7 +6,7 @@ internal import Vocabulary
 struct ClaimLatency: Sendable {
     private static let limit = 200
     /// The fewest samples from which a 99th percentile is computed.
-    private static let least = 20
+    private static let minSamples = 20
 
     private var times: [Duration] = []
     private var next = 0
@@ -24,7 +24,7 @@ struct ClaimLatency: Sendable {
     ///
     /// - Complexity: O(n log n), where n is at most 200.
     var p99: Duration? {
-        guard times.count >= Self.least else { return nil }
+        guard times.count >= Self.minSamples else { return nil }
         let rank = (times.count * 99 + 99) / 100
         return times.sorted()[min(rank, times.count) - 1]
     }

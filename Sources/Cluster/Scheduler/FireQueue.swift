@@ -22,9 +22,9 @@ struct FireQueue: Sendable {
     /// All slots of one second.
     private struct Bucket: Sendable {
         var second: Int64
-        var head = FireQueue.nobody
+        var head = FireQueue.noSlot
         /// The smallest millisecond offset filed; a lower bound, since that job may have left.
-        var least: UInt16 = 999
+        var minOffset: UInt16 = 999
         /// Whether every slot was filed at the whole second.
         var isWhole = true
     }
@@ -40,13 +40,13 @@ struct FireQueue: Sendable {
 
     /// The second that marks a vacant bucket; no scheduled time falls in it.
     private static let never = Int64.min / 1_000
-    fileprivate static let nobody = UInt32.max >> 1
+    fileprivate static let noSlot = UInt32.max >> 1
     /// Set in the link that leads back from a list's first slot to its bucket.
     private static let toBucket: UInt32 = 1 << 31
 
     private var buckets: [Bucket] = []
     private var vacant: [UInt32] = []
-    private var places: [Int64: UInt32] = [:]
+    private var bucketBySecond: [Int64: UInt32] = [:]
     private var seconds = BinaryHeap<Second>()
     private var alarms = BinaryHeap<Fire>()
     private var alarmCount = 0
@@ -59,22 +59,22 @@ struct FireQueue: Sendable {
     // MARK: Putting in and taking out
 
     /// Files `slot`, which must not be queued, at a scheduled time of its plan.
-    mutating func file(_ slot: JobSlot, at instant: Instant, _ jobs: inout JobTable) {
-        var spot = spot(at: instant)
+    mutating func file(_ slot: JobSlot, at time: Instant, _ jobs: inout JobTable) {
+        var bucketRef = bucketRef(at: time)
         var record = jobs[record: slot]
-        file(slot, &record, in: &spot, &jobs)
+        file(slot, &record, in: &bucketRef, &jobs)
         jobs[record: slot] = record
     }
 
     /// A time with a cached reference to its bucket, which may be stale.
-    struct Spot: Sendable {
-        let instant: Instant
+    struct BucketRef: Sendable {
+        let time: Instant
         fileprivate var bucket: UInt32
     }
 
-    /// Finds or creates the bucket for slots that are due at `instant`.
-    mutating func spot(at instant: Instant) -> Spot {
-        Spot(instant: instant, bucket: bucket(of: instant.unixSeconds))
+    /// Finds or creates the bucket for slots that are due at `time`.
+    mutating func bucketRef(at time: Instant) -> BucketRef {
+        BucketRef(time: time, bucket: bucket(of: time.unixSeconds))
     }
 
     /// Like ``file(_:at:_:)``, for filing many slots at the same time.
@@ -83,25 +83,25 @@ struct FireQueue: Sendable {
     mutating func file(
         _ slot: JobSlot,
         _ record: inout JobRecord,
-        in spot: inout Spot,
+        in bucketRef: inout BucketRef,
         _ jobs: inout JobTable
     ) {
-        var bucket = buckets[Int(spot.bucket)]
-        var rest = spot.instant.unixMilliseconds &- bucket.second &* 1_000
+        var bucket = buckets[Int(bucketRef.bucket)]
+        var rest = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
         if !(0..<1_000).contains(rest) {
-            spot = self.spot(at: spot.instant)
-            bucket = buckets[Int(spot.bucket)]
-            rest = spot.instant.unixMilliseconds &- bucket.second &* 1_000
+            bucketRef = self.bucketRef(at: bucketRef.time)
+            bucket = buckets[Int(bucketRef.bucket)]
+            rest = bucketRef.time.unixMilliseconds &- bucket.second &* 1_000
         }
-        record.links = Self.links(next: bucket.head, previous: spot.bucket | Self.toBucket)
-        record.place = .bucket
-        if bucket.head != Self.nobody {
+        record.links = Self.links(next: bucket.head, previous: bucketRef.bucket | Self.toBucket)
+        record.location = .bucket
+        if bucket.head != Self.noSlot {
             jobs[record: JobSlot(bucket.head)].setPrevious(UInt32(slot))
         }
         bucket.head = UInt32(slot)
-        bucket.least = min(bucket.least, UInt16(truncatingIfNeeded: rest))
+        bucket.minOffset = min(bucket.minOffset, UInt16(truncatingIfNeeded: rest))
         bucket.isWhole = bucket.isWhole && rest == 0
-        buckets[Int(spot.bucket)] = bucket
+        buckets[Int(bucketRef.bucket)] = bucket
         count += 1
     }
 
@@ -109,7 +109,7 @@ struct FireQueue: Sendable {
     mutating func alarm(_ slot: JobSlot, at instant: Instant, _ jobs: inout JobTable) {
         let time = instant.unixMilliseconds
         jobs[record: slot].links = UInt64(bitPattern: time)
-        jobs[record: slot].place = .alarm
+        jobs[record: slot].location = .alarm
         if alarms.count > 64, alarms.count > 4 * alarmCount { forgetStale(jobs) }
         alarms.insert(Fire(at: time, slot: UInt32(slot)))
         alarmCount += 1
@@ -118,25 +118,25 @@ struct FireQueue: Sendable {
 
     mutating func remove(_ slot: JobSlot, _ jobs: inout JobTable) {
         let record = jobs[record: slot]
-        switch record.place {
+        switch record.location {
         case .unfiled: return
         case .bucket: unlink(record, &jobs)
         case .alarm: alarmCount -= 1
         case .run: break
         }
-        jobs[record: slot].place = .unfiled
+        jobs[record: slot].location = .unfiled
         count -= 1
     }
 
     private mutating func unlink(_ record: JobRecord, _ jobs: inout JobTable) {
         let (next, previous) = (record.next, record.previous)
-        if next != Self.nobody { jobs[record: JobSlot(next)].setPrevious(previous) }
+        if next != Self.noSlot { jobs[record: JobSlot(next)].setPrevious(previous) }
         guard previous & Self.toBucket != 0 else {
             return jobs[record: JobSlot(previous)].setNext(next)
         }
         let bucket = previous & ~Self.toBucket
         buckets[Int(bucket)].head = next
-        if next == Self.nobody { vacate(bucket) }
+        if next == Self.noSlot { vacate(bucket) }
     }
 
     // MARK: Asking
@@ -158,13 +158,13 @@ struct FireQueue: Sendable {
     mutating func first(_ jobs: JobTable) -> First? {
         while let fire = run.last, !isCurrent(fire, .run, jobs) { run.removeLast() }
         while let fire = alarms.first, !isCurrent(fire, .alarm, jobs) { _ = alarms.popFirst() }
-        while let entry = seconds.first, places[entry.second] != entry.bucket {
+        while let entry = seconds.first, bucketBySecond[entry.second] != entry.bucket {
             _ = seconds.popFirst()
         }
         var fire = run.last
         if let alarm = alarms.first, fire.map({ alarm < $0 }) ?? true { fire = alarm }
         if let entry = seconds.first {
-            let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].least)
+            let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].minOffset)
             // On a tie the list goes first, since it may contain lower slots.
             if fire.map({ time <= $0.at }) ?? true {
                 return .list(at: Instant(unixMilliseconds: time))
@@ -176,7 +176,7 @@ struct FireQueue: Sendable {
     /// The time of the alarm for `slot`; `nil` if it has none.
     func alarm(of slot: JobSlot, _ jobs: JobTable) -> Instant? {
         let record = jobs[record: slot]
-        guard record.place == .alarm else { return nil }
+        guard record.location == .alarm else { return nil }
         return Instant(unixMilliseconds: Int64(bitPattern: record.links))
     }
 
@@ -185,9 +185,9 @@ struct FireQueue: Sendable {
         Set(alarms.all.filter { isCurrent($0, .alarm, jobs) }.map { JobSlot($0.slot) }).sorted()
     }
 
-    private func isCurrent(_ fire: Fire, _ place: JobRecord.Place, _ jobs: JobTable) -> Bool {
+    private func isCurrent(_ fire: Fire, _ location: JobRecord.Place, _ jobs: JobTable) -> Bool {
         let record = jobs[record: JobSlot(fire.slot)]
-        return record.place == place && record.links == UInt64(bitPattern: fire.at)
+        return record.location == location && record.links == UInt64(bitPattern: fire.at)
     }
 
     // MARK: Opening a list
@@ -203,15 +203,15 @@ struct FireQueue: Sendable {
     /// Removes and returns the earliest list.
     mutating func takeList(_ jobs: inout JobTable) -> List? {
         while let entry = seconds.popFirst() {
-            guard places[entry.second] == entry.bucket else { continue }
+            guard bucketBySecond[entry.second] == entry.bucket else { continue }
             let bucket = buckets[Int(entry.bucket)]
             vacate(entry.bucket)
             var list = List(second: bucket.second, isWhole: bucket.isWhole)
             var next = bucket.head
-            while next != Self.nobody {
+            while next != Self.noSlot {
                 list.slots.append(JobSlot(next))
                 let record = jobs[record: JobSlot(next)]
-                jobs[record: JobSlot(next)].place = .unfiled
+                jobs[record: JobSlot(next)].location = .unfiled
                 next = record.next
             }
             count -= list.slots.count
@@ -221,7 +221,7 @@ struct FireQueue: Sendable {
     }
 
     /// Requeues the slots of an opened list, each at its exact time.
-    mutating func takeBack(_ list: [(slot: JobSlot, at: Instant)], _ jobs: inout JobTable) {
+    mutating func requeue(_ list: [(slot: JobSlot, at: Instant)], _ jobs: inout JobTable) {
         // For a few slots, heap inserts are cheaper than sorting a long `run` again.
         guard run.count < 8 * list.count else {
             for (slot, at) in list { alarm(slot, at: at, &jobs) }
@@ -230,7 +230,7 @@ struct FireQueue: Sendable {
         run.reserveCapacity(run.count + list.count)
         for (slot, at) in list {
             jobs[record: slot].links = UInt64(bitPattern: at.unixMilliseconds)
-            jobs[record: slot].place = .run
+            jobs[record: slot].location = .run
             run.append(Fire(at: at.unixMilliseconds, slot: UInt32(slot)))
         }
         run.sort(by: >)
@@ -240,7 +240,7 @@ struct FireQueue: Sendable {
     // MARK: Buckets
 
     private mutating func bucket(of second: Int64) -> UInt32 {
-        if let known = places[second] { return known }
+        if let known = bucketBySecond[second] { return known }
         let bucket: UInt32
         if let last = vacant.popLast() {
             bucket = last
@@ -249,16 +249,16 @@ struct FireQueue: Sendable {
             bucket = UInt32(buckets.count)
             buckets.append(Bucket(second: second))
         }
-        places[second] = bucket
-        if seconds.count > 64, seconds.count > 4 * places.count {
-            seconds = BinaryHeap(seconds.all.filter { places[$0.second] == $0.bucket })
+        bucketBySecond[second] = bucket
+        if seconds.count > 64, seconds.count > 4 * bucketBySecond.count {
+            seconds = BinaryHeap(seconds.all.filter { bucketBySecond[$0.second] == $0.bucket })
         }
         seconds.insert(Second(second: second, bucket: bucket))
         return bucket
     }
 
     private mutating func vacate(_ bucket: UInt32) {
-        places[buckets[Int(bucket)].second] = nil
+        bucketBySecond[buckets[Int(bucket)].second] = nil
         buckets[Int(bucket)].second = Self.never
         vacant.append(bucket)
     }
@@ -280,7 +280,7 @@ struct FireQueue: Sendable {
     /// The queue's memory use in bytes, including reserved capacity.
     var footprint: Int {
         buckets.capacity * MemoryLayout<Bucket>.stride + vacant.capacity * 4
-            + places.capacity * 16 + seconds.footprint + alarms.footprint
+            + bucketBySecond.capacity * 16 + seconds.footprint + alarms.footprint
             + run.capacity * MemoryLayout<Fire>.stride
     }
 }

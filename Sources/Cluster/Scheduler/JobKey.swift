@@ -8,7 +8,7 @@ struct JobKey: Hashable, Comparable, Sendable {
     let low: UInt64
 
     /// The value of `high` that is reserved for irregular uids.
-    fileprivate static let odd = UInt64.max
+    fileprivate static let irregular = UInt64.max
 
     init(high: UInt64, low: UInt64) {
         self.high = high
@@ -17,11 +17,11 @@ struct JobKey: Hashable, Comparable, Sendable {
 
     /// Returns `nil` if `bits` is in the range reserved for irregular uids.
     init?(_ bits: UIDBits) {
-        guard bits.high != Self.odd else { return nil }
+        guard bits.high != Self.irregular else { return nil }
         self.init(high: bits.high, low: bits.low)
     }
 
-    var isOdd: Bool { high == Self.odd }
+    var isIrregular: Bool { high == Self.irregular }
 
     /// The hash for table lookups, which does not rely on uids being random.
     var hash: UInt64 { SeededGenerator.mixed(high ^ SeededGenerator.mixed(low)) }
@@ -65,7 +65,7 @@ struct IrregularUIDs: Sendable {
     /// The key of `uid`; `nil` for an irregular uid that was not interned.
     func key(of uid: UID) -> JobKey? {
         if let key = Self.key(of: uid) { return key }
-        return numbers[uid.text].map { JobKey(high: JobKey.odd, low: $0) }
+        return numbers[uid.text].map { JobKey(high: JobKey.irregular, low: $0) }
     }
 
     /// Returns the key of `uid`, assigning one if the uid is irregular and new.
@@ -74,21 +74,21 @@ struct IrregularUIDs: Sendable {
         last += 1
         texts[last] = uid.text
         numbers[uid.text] = last
-        return JobKey(high: JobKey.odd, low: last)
+        return JobKey(high: JobKey.irregular, low: last)
     }
 
     mutating func release(_ key: JobKey) {
-        guard key.isOdd, let text = texts.removeValue(forKey: key.low) else { return }
+        guard key.isIrregular, let text = texts.removeValue(forKey: key.low) else { return }
         numbers[text] = nil
     }
 
     func seed(of key: JobKey) -> JobSeed {
-        guard key.isOdd else { return .bits(UIDBits(high: key.high, low: key.low)) }
+        guard key.isIrregular else { return .bits(UIDBits(high: key.high, low: key.low)) }
         return .text(texts[key.low] ?? "")
     }
 
     func uid(of key: JobKey) -> UID {
-        guard key.isOdd else { return UIDBits(high: key.high, low: key.low).uid }
+        guard key.isIrregular else { return UIDBits(high: key.high, low: key.low).uid }
         return UID(texts[key.low] ?? "")
     }
 

@@ -29,7 +29,7 @@ struct JobPlan: Sendable {
     }
 
     /// An outline on the heap with its hash cached, kept only if it will be needed again.
-    final class Kept: Hashable, Sendable {
+    final class HashedOutline: Hashable, Sendable {
         let outline: JobOutline
         private let hash: Int
 
@@ -40,7 +40,7 @@ struct JobPlan: Sendable {
 
         func hash(into hasher: inout Hasher) { hasher.combine(hash) }
 
-        static func == (lhs: Kept, rhs: Kept) -> Bool {
+        static func == (lhs: HashedOutline, rhs: HashedOutline) -> Bool {
             lhs === rhs || lhs.hash == rhs.hash && lhs.outline == rhs.outline
         }
     }
@@ -54,10 +54,10 @@ struct JobPlan: Sendable {
     let plannedPauses: [Pause]
     let hasTimers: Bool
     /// The outline, if the plan is shared or must be recompiled when calendars change.
-    var kept: Kept?
+    var kept: HashedOutline?
     var spans: [Span]
     /// The error that keeps the plan's jobs from being scheduled.
-    var fault: String?
+    var compileError: String?
     /// Whether all schedules could be parsed and the job can ever be due.
     var hasTimes: Bool
     var lastEraEnd: Instant?
@@ -78,7 +78,7 @@ struct JobPlan: Sendable {
 struct PlanLibrary: Sendable {
     /// A plan without users is vacant.
     private var plans: [JobPlan] = []
-    private var shared: [JobPlan.Kept: JobPlan.Index] = [:]
+    private var shared: [JobPlan.HashedOutline: JobPlan.Index] = [:]
     private var vacant: [JobPlan.Index] = []
 
     /// The number of plans that have timers.
@@ -95,7 +95,7 @@ struct PlanLibrary: Sendable {
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
     func tenant(of index: JobPlan.Index) -> String { plans[index].tenant }
 
-    func fault(of index: JobPlan.Index) -> String? { plans[index].fault }
+    func compileError(of index: JobPlan.Index) -> String? { plans[index].compileError }
 
     /// Whether nothing may be claimed under the plan at `now`.
     func isPaused(_ index: JobPlan.Index, at now: Instant) -> Bool {
@@ -123,7 +123,7 @@ struct PlanLibrary: Sendable {
     ) -> JobPlan.Index? {
         let isShared = outline.job.eras.isEmpty && outline.job.pause == nil
         let names = outline.calendarNames
-        let kept = isShared || !names.isEmpty ? JobPlan.Kept(outline) : nil
+        let kept = isShared || !names.isEmpty ? JobPlan.HashedOutline(outline) : nil
         if isShared, let kept, let index = shared[kept] {
             plans[index].users += 1
             return index
@@ -146,7 +146,7 @@ struct PlanLibrary: Sendable {
         )
         Self.compile(outline, into: &plan, &library, calendars)
         // Keep the outline, to compile a faulty plan again when the time zones change.
-        if plan.fault != nil { plan.kept = kept ?? JobPlan.Kept(outline) }
+        if plan.compileError != nil { plan.kept = kept ?? JobPlan.HashedOutline(outline) }
         if plan.hasTimers { timerCount += 1 }
         let index = vacant.popLast() ?? plans.count
         if index == plans.count { plans.append(plan) } else { plans[index] = plan }
@@ -156,7 +156,7 @@ struct PlanLibrary: Sendable {
     }
 
     /// Adds `count` references to the plan.
-    mutating func share(_ index: JobPlan.Index, by count: Int = 1) {
+    mutating func retain(_ index: JobPlan.Index, by count: Int = 1) {
         plans[index].users += count
     }
 
@@ -181,12 +181,12 @@ struct PlanLibrary: Sendable {
             calendars.record(index, uses: nil, in: "")
         }
         ranking.release(plan.audience)
-        Self.giveBack(plan.spans, &library)
+        Self.releaseSchedules(plan.spans, &library)
     }
 
     /// The plans that cannot be scheduled because they failed to compile.
-    var faulty: [JobPlan.Index] {
-        plans.indices.filter { plans[$0].users > 0 && plans[$0].fault != nil }
+    var invalid: [JobPlan.Index] {
+        plans.indices.filter { plans[$0].users > 0 && plans[$0].compileError != nil }
     }
 
     /// Reads the schedules anew, because a calendar or a time zone has changed.
@@ -200,7 +200,7 @@ struct PlanLibrary: Sendable {
         var plan = old
         Self.compile(outline, into: &plan, &library, calendars)
         plans[index] = plan
-        Self.giveBack(old.spans, &library)
+        Self.releaseSchedules(old.spans, &library)
     }
 
     private static func compile(
@@ -214,17 +214,17 @@ struct PlanLibrary: Sendable {
         let isScheduled =
             compiler.lastEraEnd != nil || compiler.spans.contains { $0.schedule != nil }
         plan.spans = compiler.spans
-        plan.fault = compiler.fault
-        plan.hasTimes = compiler.fault == nil && isScheduled
+        plan.compileError = compiler.compileError
+        plan.hasTimes = compiler.compileError == nil && isScheduled
         plan.lastEraEnd = compiler.lastEraEnd
         plan.uncertainThrough = outline.job.uncertainThrough
-        plan.calendars = calendars.marks(
+        plan.calendars = calendars.versions(
             of: outline.job.spec.rules.calendar,
             in: outline.tenant
         )
     }
 
-    private static func giveBack(_ spans: [JobPlan.Span], _ library: inout ScheduleLibrary) {
+    private static func releaseSchedules(_ spans: [JobPlan.Span], _ library: inout ScheduleLibrary) {
         for span in spans {
             if let schedule = span.schedule { library.release(schedule) }
         }
@@ -249,30 +249,30 @@ extension JobOutline {
 // MARK: When
 
 extension PlanLibrary {
-    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
-    func attention(
+    /// The next time a cursor at `time` must decide: a scheduled time or the last era's end.
+    func nextDecisionTime(
         of index: JobPlan.Index,
         for seed: JobSeed,
-        after instant: Instant,
+        after time: Instant,
         _ library: inout ScheduleLibrary
     ) -> Instant? {
-        let due = next(of: index, for: seed, after: instant, &library)
-        guard let lastEraEnd = plans[index].lastEraEnd, lastEraEnd > instant else { return due }
+        let due = next(of: index, for: seed, after: time, &library)
+        guard let lastEraEnd = plans[index].lastEraEnd, lastEraEnd > time else { return due }
         return min(due ?? lastEraEnd, lastEraEnd)
     }
 
-    /// The first scheduled time after `instant`, whether paused or not.
+    /// The first scheduled time after `time`, whether paused or not.
     func next(
         of index: JobPlan.Index,
         for seed: JobSeed,
-        after instant: Instant,
+        after time: Instant,
         _ library: inout ScheduleLibrary
     ) -> Instant? {
-        var start = instant
-        for place in plans[index].spans.indices {
-            let through = plans[index].spans[place].through
+        var start = time
+        for spanIndex in plans[index].spans.indices {
+            let through = plans[index].spans[spanIndex].through
             guard through > start else { continue }
-            if let schedule = plans[index].spans[place].schedule,
+            if let schedule = plans[index].spans[spanIndex].schedule,
                 let fire = library.next(schedule, for: seed, after: start), fire <= through
             {
                 return fire
@@ -289,8 +289,8 @@ extension PlanLibrary {
     ) -> Timeline {
         let plan = plans[index]
         return Timeline(
-            stretches: plan.spans.map { span in
-                Timeline.Stretch(
+            periods: plan.spans.map { span in
+                Timeline.Period(
                     schedule: span.schedule.flatMap { library.schedule($0, for: seed) },
                     isPaused: span.isPaused,
                     through: span.through

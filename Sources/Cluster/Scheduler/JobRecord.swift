@@ -50,17 +50,17 @@ struct JobState: Equatable, Sendable {
     /// Whether this node's turn has come for what is due.
     var hasTurn = false
 
-    /// Records that both the cursor and the position are at `instant`.
-    mutating func stand(at instant: Instant) {
-        position = instant
+    /// Records that both the cursor and the position are at `time`.
+    mutating func setCursor(at time: Instant) {
+        position = time
         isAhead = false
         knowsCursor = true
     }
 
-    /// Leaves the scheduled times up to `instant` to other nodes.
-    mutating func pass(through instant: Instant) {
-        guard instant > position else { return }
-        position = instant
+    /// Leaves the scheduled times up to `time` to other nodes.
+    mutating func pass(through time: Instant) {
+        guard time > position else { return }
+        position = time
         isAhead = true
     }
 }
@@ -93,8 +93,8 @@ struct JobRecord: Sendable {
     private static let cursorFlag: UInt64 = 1 << 58
     private static let aheadFlag: UInt64 = 1 << 59
     private static let turnFlag: UInt64 = 1 << 60
-    private static let markFlag: UInt64 = 1 << 61
-    private static let placeShift: UInt64 = 62
+    private static let loadMarkerFlag: UInt64 = 1 << 61
+    private static let locationShift: UInt64 = 62
 
     init(key: JobKey, shard: VirtualShard) {
         self.key = key
@@ -127,25 +127,25 @@ struct JobRecord: Sendable {
         set { state = newValue ? state | Self.turnFlag : state & ~Self.turnFlag }
     }
 
-    var place: Place {
-        get { Place(rawValue: state >> Self.placeShift) ?? .unfiled }
-        set { state = state & (1 << Self.placeShift - 1) | newValue.rawValue << Self.placeShift }
+    var location: Place {
+        get { Place(rawValue: state >> Self.locationShift) ?? .unfiled }
+        set { state = state & (1 << Self.locationShift - 1) | newValue.rawValue << Self.locationShift }
     }
 
     /// A flag whose value, true or false, marks the last load of the job list that had this job.
-    var mark: Bool {
-        get { state & Self.markFlag != 0 }
-        set { state = newValue ? state | Self.markFlag : state & ~Self.markFlag }
+    var loadMarker: Bool {
+        get { state & Self.loadMarkerFlag != 0 }
+        set { state = newValue ? state | Self.loadMarkerFlag : state & ~Self.loadMarkerFlag }
     }
 
-    /// Decodes the job's state, calling `odd` for a position stored outside the record.
-    func unpacked(odd: () -> Int64?) -> JobState {
+    /// Decodes the job's state, calling `overflow` for a position stored outside the record.
+    func unpacked(overflow: () -> Int64?) -> JobState {
         var job = JobState()
         let code = state & Self.positionMask
         job.position =
             switch code {
             case Self.beginning: .startOfTime
-            case Self.elsewhere: odd().map { Instant(unixMilliseconds: $0) } ?? .startOfTime
+            case Self.elsewhere: overflow().map { Instant(unixMilliseconds: $0) } ?? .startOfTime
             case _: Instant(unixMilliseconds: Int64(code) - Self.bias)
             }
         job.phase = phase
@@ -158,17 +158,17 @@ struct JobRecord: Sendable {
     /// Encodes `job`, and returns its position if that does not fit into the record.
     mutating func pack(_ job: JobState) -> Int64? {
         let time = job.position.unixMilliseconds
-        var (code, odd): (UInt64, Int64?) = (Self.beginning, nil)
+        var (code, overflow): (UInt64, Int64?) = (Self.beginning, nil)
         if time > 1 - Self.bias, time < Self.bias {
             code = UInt64(time + Self.bias)
         } else if job.position != .startOfTime {
-            (code, odd) = (Self.elsewhere, time)
+            (code, overflow) = (Self.elsewhere, time)
         }
-        let kept: UInt64 = 0x3FF << Self.shardShift | Self.markFlag | 3 << Self.placeShift
+        let kept: UInt64 = 0x3FF << Self.shardShift | Self.loadMarkerFlag | 3 << Self.locationShift
         state =
             state & kept | code | UInt64(job.phase.rawValue) << Self.phaseShift
             | (job.knowsCursor ? Self.cursorFlag : 0) | (job.isAhead ? Self.aheadFlag : 0)
             | (job.hasTurn ? Self.turnFlag : 0)
-        return odd
+        return overflow
     }
 }

@@ -8,23 +8,23 @@ internal import Vocabulary
 /// Records are stored in pages, so that growing the table copies nothing.
 struct JobTable: Sendable {
     /// The values that do not fit into a job's record.
-    private struct Odd {
+    private struct Overflow {
         var position: Int64?
         var revision: Revision?
     }
 
     static let pageBits = 10
     static let pageSize = 1 << pageBits
-    private static let nobody = UInt32.max
+    private static let noSlot = UInt32.max
 
     private var pages: [[JobRecord]] = []
     private var table = UIDTable()
     private(set) var uids = IrregularUIDs()
-    private var odd: [JobSlot: Odd] = [:]
+    private var overflow: [JobSlot: Overflow] = [:]
     /// The base revisions; a record stores the index of a base and an offset from it.
     private var revisionBases: [Revision] = []
     /// The head of the list of free slots, which is chained through the records' `links`.
-    private var vacant = nobody
+    private var vacant = noSlot
     /// One more than the highest slot ever used.
     private(set) var end = 0
     private(set) var count = 0
@@ -41,17 +41,17 @@ struct JobTable: Sendable {
     }
 
     subscript(slot: JobSlot) -> JobState {
-        get { self[record: slot].unpacked { odd[slot]?.position } }
+        get { self[record: slot].unpacked { overflow[slot]?.position } }
         set {
             let position = self[record: slot].pack(newValue)
-            if position != nil || !odd.isEmpty { keep(slot) { $0.position = position } }
+            if position != nil || !overflow.isEmpty { updateOverflow(slot) { $0.position = position } }
         }
     }
 
-    private mutating func keep(_ slot: JobSlot, _ change: (inout Odd) -> Void) {
-        var kept = odd[slot] ?? Odd()
+    private mutating func updateOverflow(_ slot: JobSlot, _ change: (inout Overflow) -> Void) {
+        var kept = overflow[slot] ?? Overflow()
         change(&kept)
-        odd[slot] = kept.position == nil && kept.revision == nil ? nil : kept
+        overflow[slot] = kept.position == nil && kept.revision == nil ? nil : kept
     }
 
     // MARK: Finding
@@ -66,15 +66,15 @@ struct JobTable: Sendable {
     }
 
     /// Looks for a job whose key has that hash.
-    func find(_ key: JobKey, _ hash: UInt64) -> UIDTable.Found {
+    func find(_ key: JobKey, _ hash: UInt64) -> UIDTable.LookupResult {
         table.find(hash) { self[record: $0].key == key }
     }
 
-    /// Begins a search early; see ``UIDTable/touchPart(_:)``.
-    func touchPart(_ hash: UInt64) -> UInt32 { table.touchPart(hash) }
+    /// Begins a search early; see ``UIDTable/prefetchSegment(_:)``.
+    func touchPart(_ hash: UInt64) -> UInt32 { table.prefetchSegment(hash) }
 
-    /// Begins a search early; see ``UIDTable/touch(_:)``.
-    func touch(_ hash: UInt64) -> UInt32 { table.touch(hash) }
+    /// Begins a search early; see ``UIDTable/prefetch(_:)``.
+    func touch(_ hash: UInt64) -> UInt32 { table.prefetch(hash) }
 
     func uid(of slot: JobSlot) -> UID { uids.uid(of: self[record: slot].key) }
     func seed(of slot: JobSlot) -> JobSeed { uids.seed(of: self[record: slot].key) }
@@ -133,7 +133,7 @@ struct JobTable: Sendable {
     }
 
     private mutating func takeSlot() -> JobSlot? {
-        if vacant != Self.nobody {
+        if vacant != Self.noSlot {
             let slot = JobSlot(vacant)
             vacant = UInt32(truncatingIfNeeded: self[record: slot].links)
             return slot
@@ -151,7 +151,7 @@ struct JobTable: Sendable {
     mutating func remove(_ slot: JobSlot) {
         let key = self[record: slot].key
         if !unreadable.isEmpty { unreadable[uid(of: slot)] = nil }
-        if !odd.isEmpty { odd[slot] = nil }
+        if !overflow.isEmpty { overflow[slot] = nil }
         table.remove(slot, key.hash) { [pages] in Self.hash(of: $0, in: pages) }
         uids.release(key)
         var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
@@ -198,7 +198,7 @@ struct JobTable: Sendable {
     func revision(of slot: JobSlot) -> Revision {
         let origin = self[record: slot].origin
         let base = origin >> Self.baseShift & 0xF
-        guard base != Self.noBase else { return odd[slot]?.revision ?? .zero }
+        guard base != Self.noBase else { return overflow[slot]?.revision ?? .zero }
         let start = revisionBases[Int(base)]
         return Revision(
             epoch: start.epoch,
@@ -221,7 +221,7 @@ struct JobTable: Sendable {
         self[record: slot].origin =
             self[record: slot].origin & Self.planMask | number << Self.baseShift
             | offset << Self.offsetShift
-        if base == nil || !odd.isEmpty { keep(slot) { $0.revision = base == nil ? revision : nil } }
+        if base == nil || !overflow.isEmpty { updateOverflow(slot) { $0.revision = base == nil ? revision : nil } }
     }
 
     // MARK: Size
@@ -231,6 +231,6 @@ struct JobTable: Sendable {
         let page = Self.pageSize * MemoryLayout<JobRecord>.stride + 32
         let texts = unreadable.count * 128 + uids.count * 128
         return pages.count * page + pages.capacity * 8 + table.footprint
-            + odd.capacity * (MemoryLayout<Odd>.stride + 8) + texts
+            + overflow.capacity * (MemoryLayout<Overflow>.stride + 8) + texts
     }
 }

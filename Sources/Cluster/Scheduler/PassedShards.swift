@@ -15,10 +15,10 @@ struct PassedShards: Sendable {
     private var passedShards: [VirtualShard: [Pass]] = [:]
     private var ours: [VirtualShard: Instant] = [:]
     /// The time up to which this node has already announced a pass, for each shard.
-    private var told: [VirtualShard: Instant] = [:]
+    private var announced: [VirtualShard: Instant] = [:]
 
     /// Records the passes announced by `node`, capping their times at `limit`.
-    mutating func hear(_ notes: [SettledNote], by node: NodeName, upTo limit: Instant) {
+    mutating func record(_ notes: [SettledNote], by node: NodeName, upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
             var known = passedShards[note.shard] ?? []
@@ -32,28 +32,28 @@ struct PassedShards: Sendable {
         }
     }
 
-    /// The nodes that have passed on the runs due at `instant` in `shard`.
-    func passing(_ shard: VirtualShard, at instant: Instant) -> [NodeName] {
+    /// The nodes that have passed on the runs due at `time` in `shard`.
+    func passing(_ shard: VirtualShard, at time: Instant) -> [NodeName] {
         guard !passedShards.isEmpty, let known = passedShards[shard] else { return [] }
-        return known.filter { $0.through >= instant }.map(\.node)
+        return known.filter { $0.through >= time }.map(\.node)
     }
 
     mutating func pass(_ shard: VirtualShard, through: Instant) {
         ours[shard] = max(ours[shard] ?? through, through)
     }
 
-    /// Whether this node has announced that it passes on the runs due at `instant`.
-    func hasPassed(_ shard: VirtualShard, at instant: Instant) -> Bool {
-        (told[shard] ?? .startOfTime) >= instant
+    /// Whether this node has announced that it passes on the runs due at `time`.
+    func hasPassed(_ shard: VirtualShard, at time: Instant) -> Bool {
+        (announced[shard] ?? .startOfTime) >= time
     }
 
     /// Returns this node's unannounced passes in shard order, and marks them as announced.
-    mutating func takeNews() -> [SettledNote] {
+    mutating func takeUnannounced() -> [SettledNote] {
         guard !ours.isEmpty else { return [] }
-        let news = ours.filter { $0.value > told[$0.key] ?? .startOfTime }
+        let unannounced = ours.filter { $0.value > announced[$0.key] ?? .startOfTime }
         ours = [:]
-        for (shard, through) in news { told[shard] = through }
-        return news.sorted { $0.key < $1.key }
+        for (shard, through) in unannounced { announced[shard] = through }
+        return unannounced.sorted { $0.key < $1.key }
             .map { SettledNote(shard: $0.key, through: $0.value) }
     }
 }

@@ -57,7 +57,7 @@ struct ClaimRequest: Sendable {
     /// The tenant in whose lane the shell sends the request, so that it blocks no other claim.
     var lane: String?
 
-    var isSetAside: Bool { lane != nil }
+    var isInLane: Bool { lane != nil }
 }
 
 /// The claims under way.
@@ -74,7 +74,7 @@ struct PendingClaims: Sendable {
     var available: Int { free - requests.reduce(0) { $0 + $1.runs } }
 
     /// The number of requests that count against ``SchedulerSettings/requestLimit``.
-    var count: Int { requests.count { !$0.isSetAside } }
+    var count: Int { requests.count { !$0.isInLane } }
 
     func reserved(byLaneOf tenant: String) -> Int {
         requests.reduce(0) { $0 + ($1.lane == tenant ? $1.runs : 0) }
@@ -132,7 +132,7 @@ struct PendingClaims: Sendable {
     /// Moves the items of `jobs` from a request to the end of `target`, which is made if need be.
     ///
     /// - Returns: Whether there was anything to move.
-    mutating func setAside(
+    mutating func moveToLane(
         _ jobs: Set<UID>,
         of tenant: String,
         from id: RequestID,
@@ -141,20 +141,20 @@ struct PendingClaims: Sendable {
     ) -> Bool {
         guard let sentAt = requests.first(where: { $0.id == id })?.sentAt else { return false }
         let moved = withdraw(jobs, from: id)
-        var aside =
+        var laneRequest =
             finish(target)
             ?? ClaimRequest(id: target, items: [], subjects: [], runs: 0, sentAt: sentAt)
-        aside.lane = tenant
+        laneRequest.lane = tenant
         let source = requests.firstIndex { $0.id == id }
         for (subject, item) in moved {
-            aside.items.append(item)
-            aside.subjects.append(subject)
-            aside.runs += item.runCount
+            laneRequest.items.append(item)
+            laneRequest.subjects.append(subject)
+            laneRequest.runs += item.runCount
             guard let worker = workers[item.job] else { continue }
-            aside.workers[worker, default: 0] += item.runCount
+            laneRequest.workers[worker, default: 0] += item.runCount
             if let source { requests[source].workers[worker]? -= item.runCount }
         }
-        if !aside.items.isEmpty { send(aside) }
+        if !laneRequest.items.isEmpty { send(laneRequest) }
         return !moved.isEmpty
     }
 

@@ -20,20 +20,20 @@ struct PlanClock: Equatable, Sendable {
     /// How long a reading of the store's clock is used.
     ///
     /// After that, this node's clock may have been corrected, and the two clocks may have drifted.
-    private static let memory = Duration.seconds(10)
+    private static let readingLifetime = Duration.seconds(10)
     /// The longest time a node needs to measure its clock's offset from the other nodes.
-    private static let comparison = Duration.seconds(3)
+    private static let offsetMeasuringTime = Duration.seconds(3)
 
     private var reading: Reading?
 
     /// Records the store's time from a response that has just arrived.
-    mutating func storeIs(at clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.memory))
+    mutating func recordStoreTime(at clock: Instant, _ now: MonotonicInstant) {
+        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.readingLifetime))
     }
 
     /// Records that this node's clock jumped forward from `clock`.
-    mutating func wasSet(from clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.comparison))
+    mutating func recordJump(from clock: Instant, _ now: MonotonicInstant) {
+        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.offsetMeasuringTime))
     }
 
     /// The time to plan by, which is never later than this node's clock.

@@ -15,7 +15,7 @@ struct QuotaWaits: Sendable {
         var items = BinaryHeap<ReadyItem>()
     }
 
-    private static let handful = 32
+    private static let batchSize = 32
     private static let shortestPause = Duration.milliseconds(20)
     private static let longestPause = Duration.seconds(1)
 
@@ -38,7 +38,7 @@ struct QuotaWaits: Sendable {
     }
 
     /// Updates the backoff of `tenant` from the outcomes of its items in one claim.
-    mutating func learn(_ outcomes: [ClaimOutcome], of tenant: String, at now: Moment) {
+    mutating func updateBackoff(_ outcomes: [ClaimOutcome], of tenant: String, at now: Moment) {
         guard outcomes.contains(.overQuota) else {
             lanes[tenant]?.pause = Self.shortestPause
             lanes[tenant]?.retryAt = now.monotonic
@@ -60,7 +60,7 @@ struct QuotaWaits: Sendable {
         var released: [ReadyItem] = []
         for tenant in lanes.compactMap({ $1.retryAt <= now ? $0 : nil }).sorted() {
             let before = released.count
-            while released.count < before + Self.handful, let item = lanes[tenant]?.items.popFirst()
+            while released.count < before + Self.batchSize, let item = lanes[tenant]?.items.popFirst()
             {
                 if isWanted(item) { released.append(item) }
             }

@@ -14,18 +14,18 @@ struct Ranking: Sendable {
 
     private struct Cache: Sendable {
         let key: Key
-        var users: Int
+        var referenceCount: Int
         /// The eligible nodes as of `membership`; empty before first use or if this node is not
         /// one.
         var eligible: [Candidate] = []
         var ranks: [Int16] = []
         var membership = 0
         /// Whether the eligible nodes are the same as for a job that any node may run.
-        var isForAll = false
+        var usesDefaultOrder = false
     }
 
     private static let unknown: Int16 = -1
-    private static let outside: Int16 = -2
+    private static let ineligible: Int16 = -2
     /// The audience of jobs that any node may run, in the plain order.
     static let everybody: Audience = 0
 
@@ -41,18 +41,18 @@ struct Ranking: Sendable {
         self.me = me
         let key = Key(terms: .anybody, route: .spread)
         indexes = [key: Self.everybody]
-        caches = [Cache(key: key, users: 1)]
+        caches = [Cache(key: key, referenceCount: 1)]
     }
 
     /// Replaces the members, and returns whether anything other than loads and clocks changed.
     mutating func update(_ members: [Candidate]) -> Bool {
         let sorted = members.sorted { $0.name < $1.name }
         guard sorted != candidates else { return false }
-        let isOther = sorted.map(\.withoutLoad) != candidates.map(\.withoutLoad)
-        let isBusier = sorted.map(\.loadInEighths) != candidates.map(\.loadInEighths)
+        let hasChanged = sorted.map(\.withoutLoad) != candidates.map(\.withoutLoad)
+        let hasLoadChanged = sorted.map(\.loadInEighths) != candidates.map(\.loadInEighths)
         candidates = sorted
-        if isOther || isBusier { dropRanks(all: isOther) }
-        return isOther
+        if hasChanged || hasLoadChanged { dropRanks(all: hasChanged) }
+        return hasChanged
     }
 
     /// Invalidates all cached ranks, or only those of the route that depends on load.
@@ -82,10 +82,10 @@ struct Ranking: Sendable {
     mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
         let key = Key(terms: Eligibility.Terms(of: spec, in: tenant), route: spec.route)
         if let index = indexes[key] {
-            caches[index]?.users += 1
+            caches[index]?.referenceCount += 1
             return index
         }
-        let cache = Cache(key: key, users: 1)
+        let cache = Cache(key: key, referenceCount: 1)
         let index = vacant.popLast() ?? caches.count
         if index == caches.count { caches.append(cache) } else { caches[index] = cache }
         indexes[key] = index
@@ -94,9 +94,9 @@ struct Ranking: Sendable {
 
     mutating func release(_ audience: Audience) {
         guard var cache = caches[audience] else { return }
-        cache.users -= 1
-        caches[audience] = cache.users > 0 ? cache : nil
-        if cache.users == 0 {
+        cache.referenceCount -= 1
+        caches[audience] = cache.referenceCount > 0 ? cache : nil
+        if cache.referenceCount == 0 {
             indexes[cache.key] = nil
             vacant.append(audience)
         }
@@ -113,26 +113,26 @@ struct Ranking: Sendable {
     mutating func rank(
         _ audience: Audience,
         _ shard: VirtualShard,
-        _ question: RouteContext
+        _ context: RouteContext
     ) -> Int? {
-        freshen(audience)
+        refreshIfStale(audience)
         guard caches[audience]?.ranks.isEmpty == false else { return nil }
-        if case .sticky = question.route, let last = question.last {
-            return last == me ? 0 : order(audience, shard, question).firstIndex(of: me)
+        if case .sticky = context.route, let last = context.last {
+            return last == me ? 0 : order(audience, shard, context).firstIndex(of: me)
         }
-        var rank = caches[audience]?.ranks[shard.number] ?? Self.outside
+        var rank = caches[audience]?.ranks[shard.number] ?? Self.ineligible
         if rank == Self.unknown {
             // The round-robin rotation is applied afterwards.
-            let plain = RouteContext(route: question.route)
+            let plain = RouteContext(route: context.route)
             rank =
                 order(audience, shard, plain).firstIndex(of: me).map { Int16(clamping: $0) }
-                ?? Self.outside
+                ?? Self.ineligible
             caches[audience]?.ranks[shard.number] = rank
         }
-        guard rank != Self.outside else { return nil }
-        guard case .roundRobin = question.route else { return Int(rank) }
+        guard rank != Self.ineligible else { return nil }
+        guard case .roundRobin = context.route else { return Int(rank) }
         let count = Int64(caches[audience]?.eligible.count ?? 1)
-        return Int(((Int64(rank) - question.ordinal) % count + count) % count)
+        return Int(((Int64(rank) - context.ordinal) % count + count) % count)
     }
 
     /// The eligible nodes in rank order; empty if this node is not eligible.
@@ -141,10 +141,10 @@ struct Ranking: Sendable {
     mutating func order(
         _ audience: Audience,
         _ shard: VirtualShard,
-        _ question: RouteContext
+        _ context: RouteContext
     ) -> [NodeName] {
-        freshen(audience)
-        return shard.ranked(caches[audience]?.eligible ?? [], under: question)
+        refreshIfStale(audience)
+        return shard.ranked(caches[audience]?.eligible ?? [], under: context)
     }
 
     /// The nodes that the audience's jobs select, by name, whether or not this node is eligible.
@@ -154,18 +154,18 @@ struct Ranking: Sendable {
 
     /// The number of eligible nodes; 0 if this node is not eligible.
     mutating func count(_ audience: Audience) -> Int {
-        freshen(audience)
+        refreshIfStale(audience)
         return caches[audience]?.eligible.count ?? 0
     }
 
     /// Whether these jobs have the default nodes and order, so that shard notes apply to them.
-    mutating func isForAll(_ audience: Audience) -> Bool {
+    mutating func usesDefaultOrder(_ audience: Audience) -> Bool {
         guard audience != Self.everybody else { return true }
-        freshen(audience)
-        return caches[audience]?.isForAll == true
+        refreshIfStale(audience)
+        return caches[audience]?.usesDefaultOrder == true
     }
 
-    private mutating func freshen(_ audience: Audience) {
+    private mutating func refreshIfStale(_ audience: Audience) {
         guard var cache = caches[audience], cache.membership != membership else { return }
         refresh(&cache)
         caches[audience] = cache
@@ -174,14 +174,14 @@ struct Ranking: Sendable {
     private func refresh(_ cache: inout Cache) {
         cache.membership = membership
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
-        cache.isForAll = false
+        cache.usesDefaultOrder = false
         if cache.key.route == .spread, cache.key.terms.isWithoutSelector, let all = caches[0] {
             let plain = Eligibility(of: all.key.terms, among: candidates).eligible
-            cache.isForAll = cache.eligible.map(\.name) == plain.map(\.name)
+            cache.usesDefaultOrder = cache.eligible.map(\.name) == plain.map(\.name)
         }
-        let isIn = cache.eligible.contains { $0.name == me }
-        cache.ranks = isIn ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
-        if !isIn { cache.eligible = [] }
+        let isEligible = cache.eligible.contains { $0.name == me }
+        cache.ranks = isEligible ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
+        if !isEligible { cache.eligible = [] }
     }
 }
 

@@ -45,25 +45,25 @@ struct ScheduleLibrary: Sendable {
         let key: Key
         let rule: CalendarRule?
         /// The `H` fields that vary by job; `nil` if all jobs share one compiled schedule.
-        let dials: HashTerms?
+        let hashFields: HashTerms?
         /// The index in `compiled` for each combination of `H` values, or -1.
         ///
         /// Empty if there are too many combinations to cache.
-        var places: [Int32] = []
+        var positions: [Int32] = []
         var compiled: [Compiled] = []
-        var users = 1
+        var referenceCount = 1
 
         /// The index of a job's schedule in `compiled`; `nil` if it is not cached.
-        func place(for seed: JobSeed) -> Int? {
-            guard let dials else { return 0 }
-            guard !places.isEmpty else { return nil }
-            let place = places[Int(dials.variant(after: seed.hash))]
-            return place < 0 ? nil : Int(place)
+        func position(for seed: JobSeed) -> Int? {
+            guard let hashFields else { return 0 }
+            guard !positions.isEmpty else { return nil }
+            let position = positions[Int(hashFields.variant(after: seed.hash))]
+            return position < 0 ? nil : Int(position)
         }
 
-        mutating func keep(_ schedule: Schedule, for seed: JobSeed) -> Int? {
-            guard let dials, !places.isEmpty else { return nil }
-            places[Int(dials.variant(after: seed.hash))] = Int32(compiled.count)
+        mutating func store(_ schedule: Schedule, for seed: JobSeed) -> Int? {
+            guard let hashFields, !positions.isEmpty else { return nil }
+            positions[Int(hashFields.variant(after: seed.hash))] = Int32(compiled.count)
             compiled.append(Compiled(schedule))
             return compiled.count - 1
         }
@@ -73,7 +73,7 @@ struct ScheduleLibrary: Sendable {
     struct RuleKey: Hashable {
         struct State: Hashable {
             let digest: Digest
-            let place: Int
+            let position: Int
         }
 
         let states: [State]
@@ -84,17 +84,17 @@ struct ScheduleLibrary: Sendable {
     private struct RuleCache {
         let rule: CalendarRule
         /// The number of schedules that use the rule.
-        var users: Int
+        var referenceCount: Int
     }
 
     /// Expressions with more combinations of `H` values than this are compiled at every lookup.
-    private static let settingLimit: UInt64 = 16_384
+    private static let variantLimit: UInt64 = 16_384
 
     let zones: ZoneCatalog
     private var indexes: [Key: Index] = [:]
     private var caches: [Cache?] = []
     /// Calendar rules, shared between schedules because they are large and few.
-    private var ruleShelves: [RuleKey: RuleCache] = [:]
+    private var ruleCaches: [RuleKey: RuleCache] = [:]
     private var vacant: [Index] = []
 
     init(zones: ZoneCatalog) {
@@ -102,13 +102,13 @@ struct ScheduleLibrary: Sendable {
     }
 
     /// Recompiles all schedules with the current time zones, keeping those that no longer compile.
-    mutating func renew() {
+    mutating func recompileAll() {
         for index in caches.indices {
             guard var cache = caches[index],
                 let schedule = ifValid({ try compile(cache.key, cache.rule, seed: "") })
             else { continue }
-            cache.places = Array(repeating: -1, count: cache.places.count)
-            cache.compiled = cache.dials == nil ? [Compiled(schedule)] : []
+            cache.positions = Array(repeating: -1, count: cache.positions.count)
+            cache.compiled = cache.hashFields == nil ? [Compiled(schedule)] : []
             caches[index] = cache
         }
     }
@@ -119,7 +119,7 @@ struct ScheduleLibrary: Sendable {
     }
 
     /// The number of cached calendar rules.
-    var ruleCount: Int { ruleShelves.count }
+    var ruleCount: Int { ruleCaches.count }
 
     /// Retains a schedule, compiling it on first use.
     ///
@@ -141,20 +141,20 @@ struct ScheduleLibrary: Sendable {
             calendar: calendar?.key
         )
         if let index = indexes[key] {
-            caches[index]?.users += 1
+            caches[index]?.referenceCount += 1
             return index
         }
-        let rule = calendar.map { ruleShelves[$0.key]?.rule ?? $0.rule() }
+        let rule = calendar.map { ruleCaches[$0.key]?.rule ?? $0.rule() }
         // Whether a schedule parses does not depend on the seed.
         let schedule = try compile(key, rule, seed: "")
-        var cache = Cache(key: key, rule: rule, dials: try HashTerms(of: text))
-        if let count = cache.dials?.count, count <= Self.settingLimit {
-            cache.places = Array(repeating: -1, count: Int(count))
-        } else if cache.dials == nil {
+        var cache = Cache(key: key, rule: rule, hashFields: try HashTerms(of: text))
+        if let count = cache.hashFields?.count, count <= Self.variantLimit {
+            cache.positions = Array(repeating: -1, count: Int(count))
+        } else if cache.hashFields == nil {
             cache.compiled = [Compiled(schedule)]
         }
         if let use = key.calendar, let rule {
-            ruleShelves[use, default: RuleCache(rule: rule, users: 0)].users += 1
+            ruleCaches[use, default: RuleCache(rule: rule, referenceCount: 0)].referenceCount += 1
         }
         let index = vacant.popLast() ?? caches.count
         if index == caches.count { caches.append(cache) } else { caches[index] = cache }
@@ -178,8 +178,8 @@ struct ScheduleLibrary: Sendable {
     }
 
     mutating func release(_ index: Index) {
-        caches[index]?.users -= 1
-        guard let cache = caches[index], cache.users <= 0 else { return }
+        caches[index]?.referenceCount -= 1
+        guard let cache = caches[index], cache.referenceCount <= 0 else { return }
         caches[index] = nil
         indexes[cache.key] = nil
         vacant.append(index)
@@ -187,9 +187,9 @@ struct ScheduleLibrary: Sendable {
     }
 
     private mutating func releaseRule(_ key: RuleKey) {
-        guard var cache = ruleShelves[key] else { return }
-        cache.users -= 1
-        ruleShelves[key] = cache.users > 0 ? cache : nil
+        guard var cache = ruleCaches[key] else { return }
+        cache.referenceCount -= 1
+        ruleCaches[key] = cache.referenceCount > 0 ? cache : nil
     }
 
     // MARK: Asking
@@ -198,7 +198,7 @@ struct ScheduleLibrary: Sendable {
     func schedule(_ index: Index, for seed: JobSeed) -> Schedule? {
         guard let cache = caches[index] else { return nil }
         let schedule =
-            cache.place(for: seed).map { cache.compiled[$0].schedule }
+            cache.position(for: seed).map { cache.compiled[$0].schedule }
             ?? ifValid { try compile(cache.key, cache.rule, seed: seed.text) }
         guard cache.key.hasJitter else { return schedule }
         return schedule?.delayed(upTo: cache.key.jitter, seed: seed.text)
@@ -215,11 +215,11 @@ struct ScheduleLibrary: Sendable {
         after instant: Instant
     ) -> Instant? {
         if caches[index]?.key.hasJitter == false {
-            if caches[index]?.dials == nil {
+            if caches[index]?.hashFields == nil {
                 return caches[index]?.compiled[0].next(after: instant)
             }
-            if let place = place(index, for: seed) {
-                return caches[index]?.compiled[place].next(after: instant)
+            if let position = position(index, for: seed) {
+                return caches[index]?.compiled[position].next(after: instant)
             }
             return schedule(index, for: seed)?.next(after: instant)
         }
@@ -233,25 +233,25 @@ struct ScheduleLibrary: Sendable {
 
     func spreading(of index: Index) -> Spreading {
         guard let cache = caches[index], !cache.key.hasJitter else { return .other }
-        if cache.dials == nil { return .none }
-        return cache.places.isEmpty ? .other : .hash
+        if cache.hashFields == nil { return .none }
+        return cache.positions.isEmpty ? .other : .hash
     }
 
-    /// Maps a seed's `hash` to a number below ``settings(of:)``, for ``Spreading/hash``.
+    /// Maps a seed's `hash` to a number below ``variantCount(of:)``, for ``Spreading/hash``.
     ///
     /// Jobs with the same number are always due at the same time.
-    func setting(_ index: Index, for hash: StableHash) -> Int {
-        caches[index]?.dials.map { Int($0.variant(after: hash)) } ?? 0
+    func variant(_ index: Index, for hash: StableHash) -> Int {
+        caches[index]?.hashFields.map { Int($0.variant(after: hash)) } ?? 0
     }
 
-    func settings(of index: Index) -> Int { caches[index]?.places.count ?? 0 }
+    func variantCount(of index: Index) -> Int { caches[index]?.positions.count ?? 0 }
 
     /// The cache index of a job's schedule, compiled if necessary; `nil` if it is not cacheable.
-    private mutating func place(_ index: Index, for seed: JobSeed) -> Int? {
-        if let place = caches[index]?.place(for: seed) { return place }
-        guard let cache = caches[index], !cache.places.isEmpty,
+    private mutating func position(_ index: Index, for seed: JobSeed) -> Int? {
+        if let position = caches[index]?.position(for: seed) { return position }
+        guard let cache = caches[index], !cache.positions.isEmpty,
             let schedule = ifValid({ try compile(cache.key, cache.rule, seed: seed.text) })
         else { return nil }
-        return caches[index]?.keep(schedule, for: seed)
+        return caches[index]?.store(schedule, for: seed)
     }
 }

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 extension SchedulerMachine {
     /// How often a start that waits for a pause checks whether the pause was ended early.
-    private static let pauseLook = Duration.seconds(2)
+    private static let pauseCheckInterval = Duration.seconds(2)
 
     // MARK: Making claims
 
@@ -20,22 +20,22 @@ extension SchedulerMachine {
         guard pendingClaims.count < settings.requestLimit, !ready.isEmpty else {
             return []
         }
-        var batch = ClaimBatch(room: max(0, pendingClaims.available), sentAt: now)
+        var batch = ClaimBatch(capacity: max(0, pendingClaims.available), sentAt: now)
         let limit = pendingClaims.isInBurst ? settings.batchLimit : settings.firstBatch
-        while batch.items.count < limit, batch.examined < settings.instantsPerCall,
+        while batch.items.count < limit, batch.examined < settings.timesPerCall,
             let item = ready.popFirst()
         {
             if quotaWaits.hold(item) { continue }
             let isForLane = isForLane(item)
-            let room = batch.room
-            if isForLane, room > 0,
-                laneRoom(of: item.tenant, free: room, planned: batch.laneRuns[item.tenant] ?? 0)
+            let capacity = batch.capacity
+            if isForLane, capacity > 0,
+                laneCapacity(of: item.tenant, free: capacity, planned: batch.laneRuns[item.tenant] ?? 0)
                     <= 0
             {
                 lanes.hold(item)
                 continue
             }
-            defer { if isForLane { batch.laneRuns[item.tenant, default: 0] += room - batch.room } }
+            defer { if isForLane { batch.laneRuns[item.tenant, default: 0] += capacity - batch.capacity } }
             switch item.subject {
             case .job(let slot, let key):
                 guard jobs.holds(slot, key, in: .ready) else { continue }
@@ -46,7 +46,7 @@ extension SchedulerMachine {
         }
         pendingClaims.isInBurst = !ready.isEmpty
         guard !batch.items.isEmpty else { return [] }
-        let id = RequestID(Self.name(using: &random))
+        let id = RequestID(Self.randomID(using: &random))
         pendingClaims.send(batch.request(named: id))
         return [.claim(id, batch.items)]
     }
@@ -58,8 +58,8 @@ extension SchedulerMachine {
         at now: Moment
     ) {
         guard let index = jobs.plan(of: slot), !plans.isPaused(index, at: now.wall),
-            rank(slot, due: item.instant) != nil
-        else { return rest(slot, at: now) }
+            rank(slot, due: item.scheduledTime) != nil
+        else { return waitUntilDue(slot, at: now) }
         let shared = plans[index]
         // The cursor of a ready job has just been read or moved.
         let cursor = jobs[slot].position
@@ -67,19 +67,19 @@ extension SchedulerMachine {
         var rules = VerdictRules(
             shared.misfires,
             lateAfter: settings.lateAfter,
-            absences: absences.all(at: now.wall)
+            outages: outages.all(at: now.wall)
         )
         rules.overQuotaSince = quotaWaits.since(item.tenant)
-        let room = room(in: batch, for: shared.worker)
+        let capacity = capacity(in: batch, for: shared.worker)
         let plan = VerdictPlan(
             from: cursor,
             at: clock,
             along: plans.timeline(of: index, for: jobs.seed(of: slot), library),
             under: rules,
             within: PlanLimits(
-                instants: settings.instantsPerItem,
+                scheduledTimes: settings.timesPerItem,
                 // An item is admitted whole, so one with more runs than the quota never would be.
-                runs: rules.overQuotaSince == nil ? room : min(1, room),
+                runs: rules.overQuotaSince == nil ? capacity : min(1, capacity),
                 catchUps: budget.available(at: now.monotonic),
                 runsBefore: catchUps[slot].flatMap { $0.cursor == cursor ? $0.runs : nil } ?? 0
             )
@@ -88,9 +88,9 @@ extension SchedulerMachine {
         guard plan.to > cursor else {
             switch plan.end {
             case .noSlot:
-                starve(item, slot, shared.audience, for: batch.room > 0 ? shared.worker : nil)
+                waitForSlot(item, slot, shared.audience, for: batch.capacity > 0 ? shared.worker : nil)
             case .paced: paced.insert(item)
-            case .complete, .moreInstants: waitOn(slot, by: clock, at: now)
+            case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
             return
         }
@@ -107,7 +107,7 @@ extension SchedulerMachine {
     ) {
         let cursor = jobs[slot].position
         budget.spend(plan.runs.count { $0.cause == .catchUp })
-        let runs = plan.runs.map { name($0, at: now) }
+        let runs = plan.runs.map { plannedRun($0, at: now) }
         enter(slot, .claiming)
         var claim = ClaimItem(
             job: jobs.uid(of: slot),
@@ -135,9 +135,9 @@ extension SchedulerMachine {
         )
     }
 
-    private mutating func name(_ run: VerdictPlan.Run, at now: Moment) -> PlannedRun {
+    private mutating func plannedRun(_ run: VerdictPlan.Run, at now: Moment) -> PlannedRun {
         PlannedRun(
-            scheduledTime: run.instant,
+            scheduledTime: run.scheduledTime,
             run: RunID.make(at: now.wall, using: &random),
             cause: run.cause
         )
@@ -148,22 +148,22 @@ extension SchedulerMachine {
     }
 
     /// How many more runs `batch` may have of a job that needs `worker`.
-    private func room(in batch: ClaimBatch, for worker: WorkerNeed?) -> Int {
-        guard let worker else { return batch.room }
+    private func capacity(in batch: ClaimBatch, for worker: WorkerNeed?) -> Int {
+        guard let worker else { return batch.capacity }
         let reserved = pendingClaims.workers.merging(batch.workers, uniquingKeysWith: +)
-        return min(batch.room, workerWaits.room(for: worker, besides: reserved))
+        return min(batch.capacity, workerWaits.capacity(for: worker, besides: reserved))
     }
 
     /// Makes a job wait for its next run, even one that only this node's clock shows as due.
-    private mutating func waitOn(_ slot: JobSlot, by clock: Instant, at now: Moment) {
-        guard clock < now.wall, let due = attention(slot, after: jobs[slot].position),
+    private mutating func waitForNextRun(_ slot: JobSlot, by clock: Instant, at now: Moment) {
+        guard clock < now.wall, let due = nextDueTime(slot, after: jobs[slot].position),
             clock < due, due <= now.wall
-        else { return rest(slot, at: now) }
+        else { return waitUntilDue(slot, at: now) }
         hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
     }
 
     /// Queues `item` until a slot is free, and passes its shard to the next nodes in the ranking.
-    private mutating func starve(
+    private mutating func waitForSlot(
         _ item: ReadyItem,
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
@@ -171,7 +171,7 @@ extension SchedulerMachine {
     ) {
         if let worker { workerWaits.hold(item, for: worker) } else { starved.insert(item) }
         if ranking.count(audience) > 1 {
-            passedShards.pass(jobs[record: slot].shard, through: item.instant)
+            passedShards.pass(jobs[record: slot].shard, through: item.scheduledTime)
         }
     }
 
@@ -196,15 +196,15 @@ extension SchedulerMachine {
         if let end = endOfPause(holding: entry.trigger, at: now.wall) {
             let next = min(
                 end.advanced(by: .milliseconds(1)),
-                now.wall.advanced(by: Self.pauseLook)
+                now.wall.advanced(by: Self.pauseCheckInterval)
             )
             return triggers.wait(id, .waiting, until: next)
         }
-        guard batch.room > 0 else { return starved.insert(item) }
+        guard batch.capacity > 0 else { return starved.insert(item) }
         var worker = worker(of: slot)
         // Another node's shard is claimed only to abandon it, so it needs no worker.
         if case .part(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
-        if let worker, room(in: batch, for: worker) == 0 {
+        if let worker, capacity(in: batch, for: worker) == 0 {
             return workerWaits.hold(item, for: worker)
         }
         triggers.enter(id, .claiming)
@@ -221,26 +221,26 @@ extension SchedulerMachine {
     }
 
     /// Retries the items that waited for a slot, once slots are free.
-    mutating func feedStarved(at now: Moment) {
+    mutating func retryStarved(at now: Moment) {
         guard !starved.isEmpty, ready.isEmpty else { return }
-        var room = pendingClaims.available
+        var capacity = pendingClaims.available
         var planned: [String: Int] = [:]
-        while room > 0, let item = starved.popFirst() {
+        while capacity > 0, let item = starved.popFirst() {
             if isForLane(item) {
                 // Otherwise the slot would stay empty while later items keep waiting.
-                guard laneRoom(of: item.tenant, free: room, planned: planned[item.tenant] ?? 0) > 0
+                guard laneCapacity(of: item.tenant, free: capacity, planned: planned[item.tenant] ?? 0) > 0
                 else {
                     lanes.hold(item)
                     continue
                 }
                 planned[item.tenant, default: 0] += 1
             }
-            room -= 1
+            capacity -= 1
             retry(item, at: now)
         }
     }
 
-    mutating func feedWorkers(at now: Moment) {
+    mutating func retryWorkerWaits(at now: Moment) {
         guard !workerWaits.isEmpty, ready.isEmpty else { return }
         // A waiting item may have been edited or claimed since, which frees its slot for the next.
         while ready.isEmpty, pendingReads.isEmpty,
@@ -255,22 +255,22 @@ extension SchedulerMachine {
         case .trigger(let id): if triggers.entries[id] != nil { ready.insert(item) }
         case .job(let slot, let key):
             guard jobs.holds(slot, key, in: .ready) else { return }
-            let isPassed = passedShards.hasPassed(jobs[record: slot].shard, at: item.instant)
-            goOn(slot, as: item, orLook: isPassed, at: now)
+            let isPassed = passedShards.hasPassed(jobs[record: slot].shard, at: item.scheduledTime)
+            resume(slot, as: item, rereading: isPassed, at: now)
         }
     }
 
     /// Makes up for missed runs as far as the budget goes.
-    mutating func feedPaced(at now: Moment) {
+    mutating func retryPaced(at now: Moment) {
         guard !paced.isEmpty, ready.isEmpty else { return }
         let permits = budget.available(at: now.monotonic)
-        guard permits >= budget.handful else { return }
+        guard permits >= budget.batchSize else { return }
         for _ in 0..<permits {
             guard let item = paced.popFirst() else { return }
             guard case .job(let slot, let key) = item.subject,
                 jobs.holds(slot, key, in: .ready)
             else { continue }
-            goOn(slot, as: item, orLook: false, at: now)
+            resume(slot, as: item, rereading: false, at: now)
         }
     }
 
@@ -286,7 +286,7 @@ extension SchedulerMachine {
         for item in released { ready.insert(item) }
     }
 
-    private mutating func learnQuotas(
+    private mutating func updateQuotaWaits(
         from outcomes: [ClaimOutcome],
         of items: [ClaimItem],
         at now: Moment
@@ -299,67 +299,67 @@ extension SchedulerMachine {
             }
             byTenant[plans.tenant(of: plan), default: []].append(outcome)
         }
-        for (tenant, outcomes) in byTenant { quotaWaits.learn(outcomes, of: tenant, at: now) }
+        for (tenant, outcomes) in byTenant { quotaWaits.updateBackoff(outcomes, of: tenant, at: now) }
     }
 
     /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.
-    private mutating func goOn(
+    private mutating func resume(
         _ slot: JobSlot,
         as item: ReadyItem,
-        orLook mustLook: Bool,
+        rereading mustReread: Bool,
         at now: Moment
     ) {
         let audience = jobs.plan(of: slot).map { plans.audience(of: $0) }
         let others = audience.map { ranking.count($0) } ?? 0
-        let isOld = item.instant.duration(to: now.wall) > stagger(for: slot)
-        if others > 1, mustLook || isOld { doubt(slot) } else { ready.insert(item) }
+        let isOld = item.scheduledTime.duration(to: now.wall) > stagger(for: slot)
+        if others > 1, mustReread || isOld { rereadAndClaim(slot) } else { ready.insert(item) }
     }
 
-    static func name(using random: inout SeededGenerator) -> String {
+    static func randomID(using random: inout SeededGenerator) -> String {
         Digest(high: random.next(), low: random.next()).description
     }
 
     // MARK: Trust
 
-    mutating func trust(until: MonotonicInstant?, at now: Moment) {
+    mutating func setTrusted(until: MonotonicInstant?, at now: Moment) {
         let wasTrusted = pendingClaims.isTrusted(at: now.monotonic)
         pendingClaims.trustedUntil = until
         guard let until else {
-            absences.begin(.untrusted, at: now.wall)
+            outages.begin(.untrusted, at: now.wall)
             // The next session sends its own requests; the cursors will show how these ended.
-            for request in pendingClaims.dropAll() { giveUp(request, at: now) }
+            for request in pendingClaims.dropAll() { abandon(request, at: now) }
             return
         }
         guard until > now.monotonic else { return }
-        absences.end(.untrusted, at: now.wall)
+        outages.end(.untrusted, at: now.wall)
         guard !wasTrusted else { return }
         let waiting = starved.removeAll() + paced.removeAll() + lanes.removeAllWaiting()
         for item in ready.removeAll() + waiting {
             switch item.subject {
             case .trigger: ready.insert(item)
             case .job(let slot, let key):
-                if jobs.holds(slot, key, in: .ready) { doubt(slot) }
+                if jobs.holds(slot, key, in: .ready) { rereadAndClaim(slot) }
             }
         }
     }
 
     // MARK: Outcomes
 
-    mutating func conclude(
+    mutating func applyOutcomes(
         _ id: RequestID,
         _ outcomes: [ClaimOutcome],
         at now: Moment
     ) -> [SchedulerAction] {
         guard let request = pendingClaims.finish(id) else { return [] }
         pendingClaims.backoff.succeed()
-        if request.isSetAside { lanes.backoff.succeed() }
+        if request.isInLane { lanes.backoff.succeed() }
         if !request.mayHaveCommitted {
             let time = request.sentAt.monotonic.duration(to: now.monotonic)
-            if request.isSetAside { lanes.latency.add(time) } else { latency.add(time) }
+            if request.isInLane { lanes.latency.add(time) } else { latency.add(time) }
             measureStagger()
         }
-        absences.end(.refused, at: now.wall)
-        learnQuotas(from: outcomes, of: request.items, at: now)
+        outages.end(.refused, at: now.wall)
+        updateQuotaWaits(from: outcomes, of: request.items, at: now)
         var actions: [SchedulerAction] = []
         for (index, subject) in request.subjects.enumerated() {
             let outcome = index < outcomes.count ? outcomes[index] : nil
@@ -371,29 +371,29 @@ extension SchedulerMachine {
                     workerWaits.count(won: grants.count, of: worker)
                 }
                 for grant in grants {
-                    noteStart(grant)
+                    recordStart(grant)
                     actions.append(.start(grant))
                 }
             }
             switch subject {
-            case .trigger(let id): conclude(id, outcome, of: request.items[index], at: now)
+            case .trigger(let id): applyOutcome(id, outcome, of: request.items[index], at: now)
             case .job(let slot, let key, let to, let catchUpRuns):
                 guard jobs.holds(slot, key, in: .claiming) else { continue }
                 catchUps[slot] = nil
                 // The job may have been moved to a lane only for this claim.
                 if request.items[index].catchUp != nil { lanes.jobs.remove(slot) }
                 guard let outcome else {
-                    doubt(slot)
+                    rereadAndClaim(slot)
                     continue
                 }
                 if case .won = outcome { catchUps[slot] = catchUpRuns.map { (to, $0) } }
-                conclude(slot, outcome, to: to, of: request.items[index], at: now)
+                applyOutcome(slot, outcome, to: to, of: request.items[index], at: now)
             }
         }
         return actions
     }
 
-    private mutating func conclude(
+    private mutating func applyOutcome(
         _ slot: JobSlot,
         _ outcome: ClaimOutcome,
         to: Instant,
@@ -402,36 +402,36 @@ extension SchedulerMachine {
     ) {
         switch outcome {
         case .won:
-            move(slot, to: to)
+            moveCursor(slot, to: to)
             proceed(slot, at: now)
         case .overQuota: proceed(slot, at: now)
         case .taken(let cursor):
-            move(slot, to: cursor)
-            rest(slot, at: now)
+            moveCursor(slot, to: cursor)
+            waitUntilDue(slot, at: now)
         case .stale, .disabled, .gone:
             // The job was edited while the claim was in flight, so retry with the new version.
             let calendars = jobs.plan(of: slot).map { plans[$0].calendars }
             guard jobs.revision(of: slot) == item.revision, calendars == item.calendars else {
                 jobs[slot].knowsCursor = false
-                return rest(slot, at: now)
+                return waitUntilDue(slot, at: now)
             }
             if case .disabled = outcome {
                 return hold(slot, as: .aside, for: settings.holdBack, at: now)
             }
-            refreshing.append(item.job)
+            jobsToRefresh.append(item.job)
             if case .gone = outcome {
                 return hold(slot, as: .aside, for: settings.holdBack, at: now)
             }
             hold(slot, as: .held, for: settings.holdBack, at: now)
         case .early(let clock):
-            planClock.storeIs(at: clock, now.monotonic)
+            planClock.recordStoreTime(at: clock, now.monotonic)
             // By the store's clock, the first run may be due even though the last is not.
-            let due = attention(slot, after: jobs[slot].position) ?? to
+            let due = nextDueTime(slot, after: jobs[slot].position) ?? to
             hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
         }
     }
 
-    private mutating func conclude(
+    private mutating func applyOutcome(
         _ id: TriggerID,
         _ outcome: ClaimOutcome?,
         of item: ClaimItem,
@@ -443,14 +443,14 @@ extension SchedulerMachine {
             // The trigger is claimed, or waits for capacity or for its job to be resumed. The store
             // reports when that changes, whereas polling would never end.
             let retry = now.wall.advanced(by: stagger * 4)
-            return triggers.conclude(id, retryAt: retry)
+            return triggers.finishClaim(id, retryAt: retry)
         case .overQuota:
             if let entry = triggers.entries[id] { makeReady(entry.trigger) }
             return
         case nil:
             rest = stagger * 4
         case .stale, .gone:
-            refreshing.append(item.job)
+            jobsToRefresh.append(item.job)
             rest = settings.holdBack
         case .early(let clock):
             let time = triggers.entries[id]?.trigger.notBefore ?? clock
@@ -460,9 +460,9 @@ extension SchedulerMachine {
     }
 
     /// Records that the store has decided every scheduled time up to `cursor`.
-    private mutating func move(_ slot: JobSlot, to cursor: Instant) {
-        jobs[slot].stand(at: cursor)
-        settledShards.decide(jobs[record: slot].shard, through: cursor)
+    private mutating func moveCursor(_ slot: JobSlot, to cursor: Instant) {
+        jobs[slot].setCursor(at: cursor)
+        settledShards.recordDecision(jobs[record: slot].shard, through: cursor)
     }
 
     /// How long until the store's clock has passed `time`, within sensible bounds.
@@ -472,16 +472,16 @@ extension SchedulerMachine {
 
     // MARK: Failures
 
-    mutating func refused(_ id: RequestID, at now: Moment) {
+    mutating func handleRefusal(_ id: RequestID, at now: Moment) {
         // Only this attempt was refused. If an earlier one committed, we must start its runs.
-        guard !pendingClaims.mayHaveCommitted(id) else { return unknown(id, at: now) }
+        guard !pendingClaims.mayHaveCommitted(id) else { return handleUnknownOutcome(id, at: now) }
         guard let request = pendingClaims.finish(id) else { return }
         // Runs that were on time when the claim was sent count as due during the store outage.
         let since = request.sentAt.wall.advanced(by: .zero - settings.lateAfter)
-        absences.begin(.refused, at: since)
-        guard !request.isSetAside else { return holdBack(request, at: now) }
+        outages.begin(.refused, at: since)
+        guard !request.isInLane else { return holdBack(request, at: now) }
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
-        giveUp(request, at: now)
+        abandon(request, at: now)
     }
 
     /// Backs off the items of a claim from a tenant's lane, without delaying other claims.
@@ -500,7 +500,7 @@ extension SchedulerMachine {
         }
     }
 
-    mutating func unknown(_ id: RequestID, at now: Moment) {
+    mutating func handleUnknownOutcome(_ id: RequestID, at now: Moment) {
         guard pendingClaims.markUnknown(id) else { return }
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
     }
@@ -508,18 +508,18 @@ extension SchedulerMachine {
     /// Removes the jobs that the shell cannot read from a request, and retries each later.
     mutating func withdraw(_ uids: [UID], from id: RequestID, at now: Moment) {
         for (subject, item) in pendingClaims.withdraw(Set(uids), from: id) {
-            refreshing.append(item.job)
+            jobsToRefresh.append(item.job)
             hold(subject, for: settings.holdBack, at: now)
         }
     }
 
     /// Abandons a request, so that its jobs and triggers are evaluated again.
-    private mutating func giveUp(_ request: ClaimRequest, at now: Moment) {
+    private mutating func abandon(_ request: ClaimRequest, at now: Moment) {
         for subject in request.subjects {
             switch subject {
             case .trigger(let id): triggers.wait(id, .waiting, until: now.wall)
             case .job(let slot, let key, _, _):
-                if jobs.holds(slot, key, in: .claiming) { doubt(slot) }
+                if jobs.holds(slot, key, in: .claiming) { rereadAndClaim(slot) }
             }
         }
     }
@@ -528,7 +528,7 @@ extension SchedulerMachine {
 /// A claim request that is being built.
 private struct ClaimBatch {
     /// How many more runs may be planned.
-    private(set) var room: Int
+    private(set) var capacity: Int
     let sentAt: Moment
     /// The number of scheduled times examined so far.
     var examined = 0
@@ -539,8 +539,8 @@ private struct ClaimBatch {
     private var runs = 0
     private(set) var workers: [WorkerNeed: Int] = [:]
 
-    init(room: Int, sentAt: Moment) {
-        self.room = room
+    init(capacity: Int, sentAt: Moment) {
+        self.capacity = capacity
         self.sentAt = sentAt
     }
 
@@ -553,7 +553,7 @@ private struct ClaimBatch {
         if let worker { workers[worker, default: 0] += runs }
         items.append(item)
         subjects.append(subject)
-        room -= runs
+        capacity -= runs
         self.runs += runs
     }
 

@@ -15,8 +15,8 @@ struct ReadyItem: Comparable, Sendable {
         private let text: String
 
         init(_ key: JobKey, in uids: IrregularUIDs) {
-            self.key = key.isOdd ? JobKey(high: .max, low: 0) : key
-            text = key.isOdd ? uids.uid(of: key).text : ""
+            self.key = key.isIrregular ? JobKey(high: .max, low: 0) : key
+            text = key.isIrregular ? uids.uid(of: key).text : ""
         }
 
         /// Creates the key for a uid that need not be in any table.
@@ -36,7 +36,7 @@ struct ReadyItem: Comparable, Sendable {
     /// Whether the item has waited for its tenant's quota and should be tried now.
     var isReleased = false
     let tenant: String
-    let instant: Instant
+    let scheduledTime: Instant
     /// This node's rank for the item, so that busy nodes claim their own items first and don't
     /// clash.
     var rank = 0
@@ -45,8 +45,8 @@ struct ReadyItem: Comparable, Sendable {
 
     static func < (lhs: Self, rhs: Self) -> Bool {
         guard lhs.isLate == rhs.isLate else { return rhs.isLate }
-        return (lhs.instant, lhs.rank, lhs.job, lhs.order) < (
-            rhs.instant, rhs.rank, rhs.job, rhs.order
+        return (lhs.scheduledTime, lhs.rank, lhs.job, lhs.order) < (
+            rhs.scheduledTime, rhs.rank, rhs.job, rhs.order
         )
     }
 
@@ -63,24 +63,24 @@ extension SchedulerMachine {
     // MARK: The clock
 
     /// Detects the first call, an expired session, and a jump of the wall clock.
-    mutating func begin(at now: Moment) {
+    mutating func checkClocks(at now: Moment) {
         if startedAt == nil {
             startedAt = now.wall
-            absences.begin(.untrusted, at: now.wall)
+            outages.begin(.untrusted, at: now.wall)
         }
         if let trusted = pendingClaims.trustedUntil, trusted <= now.monotonic {
             let since = trusted.duration(to: now.monotonic)
-            absences.begin(.untrusted, at: now.wall.advanced(by: .zero - since))
+            outages.begin(.untrusted, at: now.wall.advanced(by: .zero - since))
         }
         if let last = lastMoment {
             let elapsed = last.monotonic.duration(to: now.monotonic)
             let expected = last.wall.advanced(by: elapsed)
             if now.wall.advanced(by: .seconds(1)) < expected {
-                recallWaiting(at: now)
+                shortenDelays(at: now)
                 (auditSlot, auditAt) = (0, now.monotonic)
             }
             if now.wall > expected.advanced(by: .seconds(1)) {
-                planClock.wasSet(from: expected, now.monotonic)
+                planClock.recordJump(from: expected, now.monotonic)
             }
         }
         lastMoment = now
@@ -90,7 +90,7 @@ extension SchedulerMachine {
     ///
     /// Scheduled times that are in the future again simply wait, and the cursor keeps the others
     /// from repeating. The audit finds those that were left to other nodes before the jump.
-    private mutating func recallWaiting(at now: Moment) {
+    private mutating func shortenDelays(at now: Moment) {
         let latest = now.wall.advanced(by: settings.holdBack)
         for slot in fires.alarmed(jobs) {
             switch jobs[record: slot].phase {
@@ -102,7 +102,7 @@ extension SchedulerMachine {
                 break
             }
         }
-        triggers.recall(at: now.wall)
+        triggers.makeAllDue(at: now.wall)
     }
 
     // MARK: Due
@@ -112,27 +112,27 @@ extension SchedulerMachine {
         var count = 0
         while let first = fires.first(jobs), first.at <= now.wall, count < settings.jobsPerCall {
             guard case .slot(let slot, let due) = first else {
-                openList()
+                expandNextList()
                 continue
             }
             count += 1
             fires.remove(slot, &jobs)
             switch jobs[record: slot].phase {
-            case .resting, .unread: consider(slot, due: due, at: now)
+            case .resting, .unread: handleDue(slot, due: due, at: now)
             case .turn: takeTurn(slot, at: now)
             case .reading: readTimedOut(slot)
             case .held, .aside:
                 jobs[slot].knowsCursor = false
-                rest(slot, at: now)
-            case .dormant: rest(slot, at: now)
+                waitUntilDue(slot, at: now)
+            case .dormant: waitUntilDue(slot, at: now)
             case .wantsRead, .ready, .claiming: break
             }
         }
-        while let entry = triggers.popDue(at: now.wall) { consider(entry, at: now) }
+        while let entry = triggers.popDue(at: now.wall) { handleDue(entry, at: now) }
     }
 
     /// Expands the queue's next list into slots that can be taken one by one.
-    private mutating func openList() {
+    private mutating func expandNextList() {
         guard let list = fires.takeList(&jobs) else { return }
         let start = Instant(unixSeconds: list.second)
         let end = start.advanced(by: .milliseconds(999))
@@ -140,31 +140,31 @@ extension SchedulerMachine {
         fires.reserveCapacity(list.slots.count)
         for slot in list.slots {
             var at = start
-            if !list.isWhole, let due = attention(slot, after: jobs[slot].position) {
+            if !list.isWhole, let due = nextDueTime(slot, after: jobs[slot].position) {
                 // Clamp to the list's second, so that no job is lost or delayed further.
                 at = min(max(due, start), end)
             }
             fires.append((slot, at))
         }
-        self.fires.takeBack(fires, &jobs)
+        self.fires.requeue(fires, &jobs)
     }
 
     /// Handles a due job: claims it if this node ranks first, passes if ineligible, or else waits.
-    private mutating func consider(_ slot: JobSlot, due: Instant, at now: Moment) {
+    private mutating func handleDue(_ slot: JobSlot, due: Instant, at now: Moment) {
         guard let rank = rank(slot, due: due) else {
             return pass(slot, through: now.wall, at: now)
         }
         let settled = settledThrough(slot)
-        let left = rank - passed(slot, due: due, before: rank)
+        let left = rank - passedNodeCount(slot, due: due, before: rank)
         guard left == 0 else {
             if settled >= due { return pass(slot, through: settled, at: now) }
             enter(slot, .turn)
             turns.append(PendingRead(slot: slot, key: jobs[record: slot].key))
-            let isPatient = isOwedAll(slot, due: due, at: now)
+            let waitsLonger = mustCatchUpAll(slot, due: due, at: now)
             fires.alarm(
                 slot,
-                at: isPatient
-                    ? now.wall.advanced(by: settings.catchUpPatience)
+                at: waitsLonger
+                    ? now.wall.advanced(by: settings.catchUpTimeout)
                     : turn(of: slot, due: due, rank: left, at: now),
                 &jobs
             )
@@ -181,8 +181,8 @@ extension SchedulerMachine {
     }
 
     private mutating func takeTurn(_ slot: JobSlot, at now: Moment) {
-        guard let due = attention(slot, after: jobs[slot].position), due <= now.wall else {
-            return rest(slot, at: now)
+        guard let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall else {
+            return waitUntilDue(slot, at: now)
         }
         guard rank(slot, due: due) != nil else {
             return pass(slot, through: now.wall, at: now)
@@ -196,7 +196,7 @@ extension SchedulerMachine {
     /// Whether the job must catch up on all missed runs, which only one node should count.
     ///
     /// False for routes other than `spread`, where nodes may disagree on that node and all wait.
-    private func isOwedAll(_ slot: JobSlot, due: Instant, at now: Moment) -> Bool {
+    private func mustCatchUpAll(_ slot: JobSlot, due: Instant, at now: Moment) -> Bool {
         guard due.duration(to: now.wall) > settings.lateAfter,
             let plan = jobs.plan(of: slot),
             ranking.route(of: plans.audience(of: plan)) == .spread
@@ -215,40 +215,40 @@ extension SchedulerMachine {
     }
 
     /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
-    mutating func recallPatient(at now: Moment) {
+    mutating func reviewLongWaits(at now: Moment) {
         for pending in turns where jobs.holds(pending.slot, pending.key, in: .turn) {
             let soon = now.wall.advanced(by: stagger * 5)
             guard let time = fires.alarm(of: pending.slot, jobs), soon < time else { continue }
-            rest(pending.slot, at: now)
+            waitUntilDue(pending.slot, at: now)
         }
     }
 
     // MARK: Passing
 
     /// The number of nodes ahead of this node's `rank` that have passed on the run at `due`.
-    private mutating func passed(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
+    private mutating func passedNodeCount(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
         let passing = passedShards.passing(jobs[record: slot].shard, at: due)
         guard rank > 0, !passing.isEmpty, let plan = jobs.plan(of: slot) else { return 0 }
         let audience = plans.audience(of: plan)
         let order = ranking.order(
             audience,
             jobs[record: slot].shard,
-            question(slot, audience, due: due)
+            routeContext(slot, audience, due: due)
         )
         return order.prefix(rank).filter { passing.contains($0) }.count
     }
 
     /// Records that `node` has no free slot, and moves this node's turns forward accordingly.
-    mutating func hear(_ notes: [SettledNote], by node: NodeName, at now: Moment) {
-        passedShards.hear(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
+    mutating func recordPasses(_ notes: [SettledNote], by node: NodeName, at now: Moment) {
+        passedShards.record(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
         let shards = Set(notes.map(\.shard))
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
         for pending in turns where shards.contains(jobs[record: pending.slot].shard) {
             let slot = pending.slot
-            guard let due = attention(slot, after: jobs[slot].position), due <= now.wall,
+            guard let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall,
                 let rank = rank(slot, due: due)
             else { continue }
-            let count = passed(slot, due: due, before: rank)
+            let count = passedNodeCount(slot, due: due, before: rank)
             guard count > 0 else { continue }
             if count < rank {
                 let turn = turn(of: slot, due: due, rank: rank - count, at: now)
@@ -264,18 +264,18 @@ extension SchedulerMachine {
     }
 
     /// Removes stale entries from `turns` once they outnumber the live ones.
-    mutating func tidyTurns() {
+    mutating func pruneTurns() {
         guard turns.count > 2 * turnCount + 64 else { return }
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
     }
 
-    /// Leaves what is due up to `instant` to others.
-    private mutating func pass(_ slot: JobSlot, through instant: Instant, at now: Moment) {
-        jobs[slot].pass(through: instant)
+    /// Leaves what is due up to `scheduledTime` to others.
+    private mutating func pass(_ slot: JobSlot, through scheduledTime: Instant, at now: Moment) {
+        jobs[slot].pass(through: scheduledTime)
         if jobs[record: slot].phase == .unread {
-            awaitReading(slot, at: now)
+            awaitCursorRead(slot, at: now)
         } else {
-            rest(slot, at: now)
+            waitUntilDue(slot, at: now)
         }
     }
 
@@ -303,12 +303,12 @@ extension SchedulerMachine {
 
     // MARK: Triggers
 
-    private mutating func consider(_ entry: TriggerTable.Entry, at now: Moment) {
+    private mutating func handleDue(_ entry: TriggerTable.Entry, at now: Moment) {
         let id = entry.trigger.id
         if case .part(let owner?) = entry.trigger.cause,
             let slot = jobs.slot(of: entry.trigger.key.job), let plan = jobs.plan(of: slot)
         {
-            return consider(entry, of: owner, plan, at: now)
+            return handleDue(entry, of: owner, plan, at: now)
         }
         guard let slot = jobs.slot(of: entry.trigger.key.job),
             let rank = rank(slot, trigger: entry.trigger)
@@ -329,7 +329,7 @@ extension SchedulerMachine {
         ready.insert(
             ReadyItem(
                 tenant: trigger.name.tenant,
-                instant: trigger.notBefore,
+                scheduledTime: trigger.notBefore,
                 rank: rank ?? 0,
                 job: ReadyItem.Order(trigger.key.job),
                 subject: .trigger(trigger.id)
@@ -340,7 +340,7 @@ extension SchedulerMachine {
     // MARK: Notes and wake-ups
 
     /// Announces the settled shards in which this node ranks first.
-    mutating func notes(at now: Moment) -> [SchedulerAction] {
+    mutating func settleActions(at now: Moment) -> [SchedulerAction] {
         // A due job that has not been examined yet is not settled.
         if let first = fires.first(jobs), first.at <= now.wall { return [] }
         let notes = settledShards.takeSettled()
@@ -351,9 +351,9 @@ extension SchedulerMachine {
     }
 
     /// Announces the shards that this node has no slot for, and the jobs that it has started.
-    mutating func news() -> [SchedulerAction] {
+    mutating func announcements() -> [SchedulerAction] {
         var actions: [SchedulerAction] = []
-        let passed = passedShards.takeNews()
+        let passed = passedShards.takeUnannounced()
         if !passed.isEmpty { actions.append(.pass(passed)) }
         if !newLastNodes.isEmpty { actions.append(.ran(newLastNodes)) }
         newLastNodes = []
@@ -368,7 +368,7 @@ extension SchedulerMachine {
             wakes.append(now.wall.advanced(by: rest))
         }
         if let retry = quotaWaits.nextRetry { add(retry) }
-        if !paced.isEmpty, ready.isEmpty, let next = budget.nextHandful { add(next) }
+        if !paced.isEmpty, ready.isEmpty, let next = budget.nextBatchAt { add(next) }
         if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
             || !pendingReads.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
         {

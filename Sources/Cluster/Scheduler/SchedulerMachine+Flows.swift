@@ -7,12 +7,12 @@ package import Vocabulary
 extension SchedulerMachine {
     /// Builds the context to send to the store with the claim of `item`.
     ///
-    /// `births` has the creation times of the first jobs in `links`.
-    package mutating func snapshot(
+    /// `creationTimes` has the creation times of the first jobs in `links`.
+    package mutating func claimContext(
         for item: ClaimItem,
         _ spec: JobSpec,
         _ links: JobLinks,
-        births: [UID: Instant] = [:]
+        creationTimes: [UID: Instant] = [:]
     ) -> ClaimContext {
         var snapshot = ClaimContext()
         snapshot.needsInputs =
@@ -23,29 +23,29 @@ extension SchedulerMachine {
         {
             snapshot.nodes = ranking.selected(for: plans.audience(of: plan))
         }
-        let instants =
+        let scheduledTimes =
             switch item.subject {
             case .scheduledTimes(_, _, let runs, _): runs.map(\.scheduledTime)
             case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.instant] } ?? []
             }
         let own =
-            spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : stretches(of: item.job)
+            spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : periods(of: item.job)
         snapshot.parameters = spec.flow.parameters
-        for instant in instants where !own.isEmpty {
-            let delay = own.first { instant <= $0.through }?.schedule?.delay(at: instant) ?? .zero
-            let number = own.last?.schedule?.alternative(naming: instant)
-            snapshot.scheduled[instant] = number.flatMap {
+        for time in scheduledTimes where !own.isEmpty {
+            let delay = own.first { time <= $0.through }?.schedule?.delay(at: time) ?? .zero
+            let number = own.last?.schedule?.alternative(naming: time)
+            snapshot.scheduled[time] = number.flatMap {
                 spec.flow.scheduleParameters.dropFirst($0).first
             }
-            if delay > .zero { snapshot.jitter[instant] = delay }
+            if delay > .zero { snapshot.jitter[time] = delay }
         }
         for first in Set(links.firsts.values) {
-            let timeline = Timeline(stretches: stretches(of: first), lastEraEnd: nil)
-            for instant in instants {
-                let due = instant.advanced(by: .zero - (snapshot.jitter[instant] ?? .zero))
-                snapshot.lastDue[instant, default: [:]][first] = timeline.newest(
+            let timeline = Timeline(periods: periods(of: first), lastEraEnd: nil)
+            for time in scheduledTimes {
+                let due = time.advanced(by: .zero - (snapshot.jitter[time] ?? .zero))
+                snapshot.lastDue[time, default: [:]][first] = timeline.newest(
                     dueBeforeJitterBy: due,
-                    bornAt: births[first]
+                    createdAt: creationTimes[first]
                 )
             }
         }
@@ -56,33 +56,33 @@ extension SchedulerMachine {
     ///
     /// A follower has the time of its chain's first job, and its zone too unless it has its own.
     package func localTime(of grant: Grant, _ spec: JobSpec) -> LocalTime? {
-        var instant = grant.key.instant
+        var time = grant.key.instant
         let first = spec.isFollower ? grant.firstJob : nil
-        let schedule = stretches(of: first ?? grant.key.job).first { instant <= $0.through }?
+        let schedule = periods(of: first ?? grant.key.job).first { time <= $0.through }?
             .schedule
         // A manual start is not at a scheduled time, so it has no jitter to remove.
-        if grant.cause.timer == nil, let delay = schedule?.delay(at: instant), delay > .zero,
-            schedule?.next(after: instant.advanced(by: .milliseconds(-1))) == instant
+        if grant.cause.timer == nil, let delay = schedule?.delay(at: time), delay > .zero,
+            schedule?.next(after: time.advanced(by: .milliseconds(-1))) == time
         {
-            instant = instant.advanced(by: .zero - delay)
+            time = time.advanced(by: .zero - delay)
         }
         let hasOwnZone = spec.isFollower && spec.timeZone != "UTC"
         let firstPlan = first.flatMap { jobs.slot(of: $0) }.flatMap { jobs.plan(of: $0) }
         let inherited = schedule?.zoneName ?? firstPlan.map { plans[$0].timeZone }
         let zone = hasOwnZone ? spec.timeZone : inherited ?? spec.timeZone
-        return library.zones.offset(at: instant, in: zone).map {
-            LocalTime(instant, offsetSeconds: $0, zone: zone)
+        return library.zones.offset(at: time, in: zone).map {
+            LocalTime(time, offsetSeconds: $0, zone: zone)
         }
     }
 
-    private func stretches(of job: UID) -> [Timeline.Stretch] {
+    private func periods(of job: UID) -> [Timeline.Period] {
         guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot) else { return [] }
-        return plans.timeline(of: plan, for: jobs.seed(of: slot), library).stretches
+        return plans.timeline(of: plan, for: jobs.seed(of: slot), library).periods
     }
 
     /// Claims this node's shard of a broadcast at once, and another's only after its start
     /// deadline.
-    mutating func consider(
+    mutating func handleDue(
         _ entry: TriggerTable.Entry,
         of owner: NodeName,
         _ plan: JobPlan.Index,

@@ -23,7 +23,7 @@ extension SchedulerMachine {
         at now: Instant
     ) -> Instant? {
         guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot),
-            plans.fault(of: plan) == nil
+            plans.compileError(of: plan) == nil
         else { return nil }
         let next = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
         return max(next ?? .endOfTime, plans.pause(of: plan, at: now)?.end ?? .epoch)

@@ -9,23 +9,23 @@ extension SchedulerMachine {
     mutating func put(_ entry: JobEntry, at now: Moment) {
         let outline = JobOutline(of: entry.job, in: entry.name.tenant)
         if let slot = jobs.slot(of: entry.uid) {
-            jobs[record: slot].mark = loading.mark
+            jobs[record: slot].loadMarker = loading.generation
             guard entry.revision > jobs.revision(of: slot) else { return }
             guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
                 remove(slot)
-                return refuse(entry.uid)
+                return markIndexFull(entry.uid)
             }
             lanes.jobs.remove(slot)
             return redefine(slot, plan, entry.revision, at: now)
         }
         guard let plan = plans.acquire(outline, &library, &ranking, &calendars),
             let slot = jobs.insert(entry.uid)
-        else { return refuse(entry.uid) }
-        begin(slot, plan, entry.revision, createdAt: entry.createdAt, at: now)
+        else { return markIndexFull(entry.uid) }
+        startScheduling(slot, plan, entry.revision, createdAt: entry.createdAt, at: now)
     }
 
     /// Starts scheduling a new job, for which `plan` has already been retained.
-    mutating func begin(
+    mutating func startScheduling(
         _ slot: JobSlot,
         _ plan: JobPlan.Index,
         _ revision: Revision,
@@ -34,19 +34,19 @@ extension SchedulerMachine {
     ) {
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
-        jobs[record: slot].mark = loading.mark
-        noteFault(of: slot)
+        jobs[record: slot].loadMarker = loading.generation
+        recordScheduleError(of: slot)
         // A job that was just created has no claims yet, so its cursor is known.
         if let startedAt, createdAt > startedAt {
-            jobs[slot].stand(at: createdAt)
-            rest(slot, at: now)
+            jobs[slot].setCursor(at: createdAt)
+            waitUntilDue(slot, at: now)
         } else {
-            awaitReading(slot, at: now)
+            awaitCursorRead(slot, at: now)
         }
     }
 
     /// Marks a job as unschedulable because the index is full, so that the limit is reported.
-    mutating func refuse(_ uid: UID) {
+    mutating func markIndexFull(_ uid: UID) {
         jobs.unreadable[uid] = "this node's index is full at \(jobs.count) jobs"
     }
 
@@ -61,14 +61,14 @@ extension SchedulerMachine {
         jobs.setPlan(of: slot, to: plan)
         jobs.setRevision(of: slot, to: revision)
         if let old { plans.release(old, &library, &ranking, &calendars) }
-        noteFault(of: slot)
-        redefined(slot, at: now)
+        recordScheduleError(of: slot)
+        reschedule(slot, at: now)
     }
 
-    private mutating func noteFault(of slot: JobSlot) {
-        let fault = jobs.plan(of: slot).flatMap { plans.fault(of: $0) }
-        if fault != nil || !jobs.unreadable.isEmpty {
-            jobs.unreadable[jobs.uid(of: slot)] = fault
+    private mutating func recordScheduleError(of slot: JobSlot) {
+        let planError = jobs.plan(of: slot).flatMap { plans.compileError(of: $0) }
+        if planError != nil || !jobs.unreadable.isEmpty {
+            jobs.unreadable[jobs.uid(of: slot)] = planError
         }
     }
 
@@ -113,8 +113,8 @@ extension SchedulerMachine {
         let changed = Set(changed)
         for slot in 0..<jobs.end {
             guard let plan = jobs.plan(of: slot), changed.contains(plan) else { continue }
-            noteFault(of: slot)
-            redefined(slot, at: now)
+            recordScheduleError(of: slot)
+            reschedule(slot, at: now)
         }
     }
 
@@ -122,24 +122,24 @@ extension SchedulerMachine {
     ///
     /// - Complexity: O(jobs), a few times a year.
     mutating func renewZones(at now: Moment) {
-        library.renew()
-        for plan in plans.faulty { plans.recompile(plan, &library, calendars) }
+        library.recompileAll()
+        for plan in plans.invalid { plans.recompile(plan, &library, calendars) }
         for slot in 0..<jobs.end where jobs.plan(of: slot) != nil {
-            noteFault(of: slot)
-            redefined(slot, at: now)
+            recordScheduleError(of: slot)
+            reschedule(slot, at: now)
         }
     }
 
-    private mutating func redefined(_ slot: JobSlot, at now: Moment) {
+    private mutating func reschedule(_ slot: JobSlot, at now: Moment) {
         switch jobs[record: slot].phase {
         case .resting, .dormant, .turn:
-            rest(slot, at: now)
+            waitUntilDue(slot, at: now)
         case .unread:
-            awaitReading(slot, at: now)
+            awaitCursorRead(slot, at: now)
         case .held, .aside:
             // Other nodes may have moved the cursor while the job was held back.
             jobs[slot].knowsCursor = false
-            rest(slot, at: now)
+            waitUntilDue(slot, at: now)
         case .wantsRead, .reading, .ready, .claiming:
             // The new definition takes effect when the response arrives or the claim is made.
             break
@@ -147,10 +147,10 @@ extension SchedulerMachine {
     }
 
     mutating func update(_ members: [Candidate], at now: Moment) {
-        let isOther = ranking.update(members)
+        let hasChanged = ranking.update(members)
         measureStagger()
-        guard isOther else { return }
-        recallPatient(at: now)
+        guard hasChanged else { return }
+        reviewLongWaits(at: now)
         auditSlot = 0
         auditAt = now.monotonic.advanced(by: stagger * 4)
     }
@@ -169,27 +169,27 @@ extension SchedulerMachine {
     }
 
     /// Makes a job wait for the next scheduled time after its position, whether past or future.
-    mutating func rest(_ slot: JobSlot, at now: Moment) {
+    mutating func waitUntilDue(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
-        guard jobs[slot].knowsCursor, !isBeyond(slot, at: now) else { return requestRead(slot) }
+        guard jobs[slot].knowsCursor, !isPassedIntoFuture(slot, at: now) else { return requestRead(slot) }
         enter(slot, .resting)
-        fileNext(slot)
+        enqueueNext(slot)
     }
 
     /// Whether the job was left to other nodes up to a time that is still in the future.
     ///
     /// This node's clock was ahead then, and the other nodes may be gone when a run is due.
-    func isBeyond(_ slot: JobSlot, at now: Moment) -> Bool {
+    func isPassedIntoFuture(_ slot: JobSlot, at now: Moment) -> Bool {
         let job = jobs[slot]
         return job.isAhead && job.position > now.wall.advanced(by: settings.noteLead)
     }
 
     /// Queues a job that predates this process for a cursor read, in slot order or once it is due.
-    mutating func awaitReading(_ slot: JobSlot, at now: Moment) {
+    mutating func awaitCursorRead(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
         jobs[slot].position = now.wall
         enter(slot, .unread)
-        fileNext(slot)
+        enqueueNext(slot)
         unreadSlot = min(unreadSlot ?? slot, slot)
     }
 
@@ -212,17 +212,17 @@ extension SchedulerMachine {
         return true
     }
 
-    private mutating func fileNext(_ slot: JobSlot) {
-        guard let due = attention(slot, after: jobs[slot].position) else { return }
+    private mutating func enqueueNext(_ slot: JobSlot) {
+        guard let due = nextDueTime(slot, after: jobs[slot].position) else { return }
         fires.file(slot, at: due, &jobs)
     }
 
     /// Continues after this node's turn: makes the job ready if still due, and otherwise waits.
     mutating func proceed(_ slot: JobSlot, at now: Moment) {
         guard let plan = jobs.plan(of: slot), !plans.isPaused(plan, at: now.wall),
-            let due = attention(slot, after: jobs[slot].position), due <= now.wall,
+            let due = nextDueTime(slot, after: jobs[slot].position), due <= now.wall,
             rank(slot, due: due) != nil
-        else { return rest(slot, at: now) }
+        else { return waitUntilDue(slot, at: now) }
         makeReady(slot, due: due, at: now)
     }
 
@@ -245,7 +245,7 @@ extension SchedulerMachine {
             ReadyItem(
                 isLate: due.duration(to: now.wall) > settings.lateAfter,
                 tenant: jobs.plan(of: slot).map { plans.tenant(of: $0) } ?? "",
-                instant: due,
+                scheduledTime: due,
                 rank: rank,
                 job: ReadyItem.Order(key, in: jobs.uids),
                 subject: .job(slot, key)
@@ -255,9 +255,9 @@ extension SchedulerMachine {
 
     // MARK: Questions
 
-    mutating func attention(_ slot: JobSlot, after instant: Instant) -> Instant? {
+    mutating func nextDueTime(_ slot: JobSlot, after instant: Instant) -> Instant? {
         guard let plan = jobs.plan(of: slot) else { return nil }
-        return plans.attention(
+        return plans.nextDecisionTime(
             of: plan,
             for: jobs.seed(of: slot),
             after: instant,
@@ -273,17 +273,17 @@ extension SchedulerMachine {
     /// This node's rank for the run at `due`; `nil` if it is not eligible.
     mutating func rank(_ slot: JobSlot, due: Instant) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
-        return rank(slot, audience, question(slot, audience, due: due))
+        return rank(slot, audience, routeContext(slot, audience, due: due))
     }
 
     /// This node's rank for a trigger of the job.
     mutating func rank(_ slot: JobSlot, trigger: Trigger) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
-        var question = RouteContext(route: ranking.route(of: audience))
-        question.last = lastNodes[slot]?.node
-        question.ordinal = trigger.id.rawValue
-        let rank = rank(slot, audience, question)
-        guard trigger.cause.isPart, question.route != .roundRobin else { return rank }
+        var context = RouteContext(route: ranking.route(of: audience))
+        context.last = lastNodes[slot]?.node
+        context.ordinal = trigger.id.rawValue
+        let rank = rank(slot, audience, context)
+        guard trigger.cause.isPart, context.route != .roundRobin else { return rank }
         // Spread the shards of one scheduled time over the nodes.
         return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(audience)) }
     }
@@ -291,29 +291,29 @@ extension SchedulerMachine {
     private mutating func rank(
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
-        _ question: RouteContext
+        _ context: RouteContext
     ) -> Int? {
-        let rank = ranking.rank(audience, jobs[record: slot].shard, question)
+        let rank = ranking.rank(audience, jobs[record: slot].shard, context)
         // Other nodes may know where the job last ran, so let them go first.
-        guard question.route == .sticky, question.last == nil, ranking.count(audience) > 1 else {
+        guard context.route == .sticky, context.last == nil, ranking.count(audience) > 1 else {
             return rank
         }
         return rank.map { $0 + 1 }
     }
 
     /// The inputs that determine the order of the nodes for the job's run at `due`.
-    func question(
+    func routeContext(
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
         due: Instant
     ) -> RouteContext {
-        var question = RouteContext(route: ranking.route(of: audience))
-        switch question.route {
+        var context = RouteContext(route: ranking.route(of: audience))
+        switch context.route {
         case .spread, .leastLoaded, .node: break
-        case .sticky: question.last = lastNodes[slot]?.node
-        case .roundRobin: question.ordinal = ordinal(slot, of: due)
+        case .sticky: context.last = lastNodes[slot]?.node
+        case .roundRobin: context.ordinal = ordinal(slot, of: due)
         }
-        return question
+        return context
     }
 
     private func ordinal(_ slot: JobSlot, of due: Instant) -> Int64 {
@@ -323,7 +323,7 @@ extension SchedulerMachine {
 
     // MARK: Where jobs ran
 
-    mutating func place(_ lastNode: LastNode) {
+    mutating func recordLastNode(_ lastNode: LastNode) {
         guard let slot = jobs.slot(of: lastNode.job),
             let audience = audience(of: slot),
             ranking.route(of: audience) == .sticky
@@ -333,9 +333,9 @@ extension SchedulerMachine {
     }
 
     /// Records that this node starts a job with a sticky route, and queues the announcement.
-    mutating func noteStart(_ grant: Grant) {
+    mutating func recordStart(_ grant: Grant) {
         let lastNode = LastNode(job: grant.key.job, node: ranking.me, fence: grant.fence)
-        place(lastNode)
+        recordLastNode(lastNode)
         if jobs.slot(of: lastNode.job).flatMap({ lastNodes[$0] }) == lastNode {
             newLastNodes.append(lastNode)
         }
@@ -350,9 +350,9 @@ extension SchedulerMachine {
 
     /// The time up to which notes have settled the job; they cover only jobs that any node may run.
     mutating func settledThrough(_ slot: JobSlot) -> Instant {
-        guard let audience = audience(of: slot), ranking.isForAll(audience) else {
+        guard let audience = audience(of: slot), ranking.usesDefaultOrder(audience) else {
             return .startOfTime
         }
-        return settledShards.heard(of: jobs[record: slot].shard)
+        return settledShards.reported(of: jobs[record: slot].shard)
     }
 }

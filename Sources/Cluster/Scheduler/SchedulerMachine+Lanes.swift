@@ -34,20 +34,20 @@ extension SchedulerMachine {
     /// unsent lane claim. The shell reports the new claim's outcome like any other.
     ///
     /// - Returns: The claim that now has the items; `nil` if `id` has none of them.
-    package mutating func setAside(
+    package mutating func moveToLane(
         _ uids: Set<UID>,
         of tenant: String,
         from id: RequestID,
         joining other: RequestID?
     ) -> RequestID? {
-        let target = other ?? RequestID(Self.name(using: &random))
+        let target = other ?? RequestID(Self.randomID(using: &random))
         var workers: [UID: WorkerNeed] = [:]
         for uid in uids {
             guard let slot = jobs.slot(of: uid) else { continue }
             workers[uid] = worker(of: slot)
             lanes.jobs.insert(slot)
         }
-        let hasMoved = pendingClaims.setAside(
+        let hasMoved = pendingClaims.moveToLane(
             uids,
             of: tenant,
             from: id,
@@ -72,20 +72,20 @@ extension SchedulerMachine {
     /// How many more slots a tenant's lane may reserve, while leaving as many free as it holds.
     ///
     /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
-    func laneRoom(of tenant: String, free: Int, planned: Int = 0) -> Int {
+    func laneCapacity(of tenant: String, free: Int, planned: Int = 0) -> Int {
         (free - pendingClaims.reserved(byLaneOf: tenant) - planned + 1) / 2
     }
 
     /// Retries the items that waited for their lane, as far as the lane has room.
-    mutating func feedLanes(at now: Moment) {
+    mutating func retryLaneWaits(at now: Moment) {
         guard !lanes.waiting.isEmpty else { return }
         for tenant in lanes.waiting.keys.sorted() {
-            var room = laneRoom(of: tenant, free: pendingClaims.available)
-            while room > 0, let item = lanes.waiting[tenant]?.popFirst() {
+            var capacity = laneCapacity(of: tenant, free: pendingClaims.available)
+            while capacity > 0, let item = lanes.waiting[tenant]?.popFirst() {
                 // An item that another node has claimed meanwhile uses no room.
                 let before = ready.count + pendingReads.count
                 retry(item, at: now)
-                room -= ready.count + pendingReads.count - before
+                capacity -= ready.count + pendingReads.count - before
             }
             if lanes.waiting[tenant]?.isEmpty == true { lanes.waiting[tenant] = nil }
         }

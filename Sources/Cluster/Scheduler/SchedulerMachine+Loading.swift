@@ -5,11 +5,11 @@ internal import Vocabulary
 /// The state of a full load of the job list.
 struct Loading: Sendable {
     /// When a plan's jobs are first due after now.
-    enum First: Sendable {
+    enum FirstDue: Sendable {
         /// Nothing is ever due.
         case never
         /// All jobs are due at the same time, and go to this spot in the queue.
-        case at(FireQueue.Spot)
+        case at(FireQueue.BucketRef)
         /// The time depends only on the job's hash; the value is an index into `spreads`.
         case spread(UInt32)
         /// The time must be computed for each job, or has not been computed yet.
@@ -21,15 +21,15 @@ struct Loading: Sendable {
     /// The facts about a plan that loading a row needs, cached to avoid reading the plan.
     struct Entry: Sendable {
         let plan: UInt32
-        /// How many of the plan's ``shares`` have been assigned to jobs.
+        /// How many of the plan's ``reservedReferences`` have been assigned to jobs.
         var used: UInt32 = 0
-        var first = First.other
+        var first = FirstDue.other
     }
 
     /// The first due time for each combination of `H` values of one schedule.
     struct Spread: Sendable {
         let schedule: ScheduleLibrary.Index
-        var firsts: [First]
+        var firsts: [FirstDue]
     }
 
     /// The key and hashes that are precomputed from a row's uid.
@@ -40,12 +40,12 @@ struct Loading: Sendable {
     }
 
     /// The number of references taken on each plan up front, which exceeds the job limit.
-    static let shares = UIDTable.limit + 1
+    static let reservedReferences = UIDTable.limit + 1
 
     /// The mark carried by the records of jobs in the current or most recent load.
-    var mark = false
+    var generation = false
     /// Whether the last page is still missing; stays `true` if reading the job list failed midway.
-    var isUnderWay = false
+    var isInProgress = false
     /// The retained plan of each outline so far; `nil` if it could not be acquired.
     var entries: [Entry?] = []
     var spreads: [Spread] = []
@@ -53,7 +53,7 @@ struct Loading: Sendable {
     /// When the latest page arrived; the cached first fires were computed then or earlier.
     var since = Instant.startOfTime
     /// A meaningless sum that keeps the compiler from removing the prefetching reads.
-    var touched: UInt32 = 0
+    var prefetchSum: UInt32 = 0
 }
 
 extension SchedulerMachine {
@@ -66,104 +66,104 @@ extension SchedulerMachine {
         if page.isFirst { beginLoading(of: page.total) }
         for outline in page.outlines {
             let plan = plans.acquire(outline, &library, &ranking, &calendars)
-            if let plan { plans.share(plan, by: Loading.shares - 1) }
+            if let plan { plans.retain(plan, by: Loading.reservedReferences - 1) }
             loading.entries.append(plan.map { Loading.Entry(plan: UInt32($0)) })
         }
-        if now.wall < loading.since { forgetFirsts() }
+        if now.wall < loading.since { clearFirstDueCache() }
         loading.since = now.wall
         load(page.rows, at: now)
         for entry in page.others { load(entry, at: now) }
         guard page.isLast else { return }
         for slot in 0..<jobs.end
-        where jobs.plan(of: slot) != nil && jobs[record: slot].mark != loading.mark {
+        where jobs.plan(of: slot) != nil && jobs[record: slot].loadMarker != loading.generation {
             remove(slot)
         }
         finishLoading()
     }
 
     private mutating func beginLoading(of total: Int) {
-        let hasBrokenOff = loading.isUnderWay
+        let wasInterrupted = loading.isInProgress
         finishLoading()
-        loading.mark.toggle()
-        loading.isUnderWay = true
+        loading.generation.toggle()
+        loading.isInProgress = true
         jobs.reserve(max(0, total - jobs.count))
-        guard hasBrokenOff else { return }
+        guard wasInterrupted else { return }
         // Some records have the mark of the interrupted load. The rest have that of the load before
         // it, which is the mark now being reused.
         for slot in 0..<jobs.end where jobs.plan(of: slot) != nil {
-            jobs[record: slot].mark = !loading.mark
+            jobs[record: slot].loadMarker = !loading.generation
         }
     }
 
     // MARK: First fires
 
-    /// When a row's job is first due; never returns ``Loading/First/spread(_:)``.
+    /// When a row's job is first due; never returns ``Loading/FirstDue/spread(_:)``.
     ///
     /// A time cached for an earlier page stays valid until it has passed.
-    private mutating func first(
+    private mutating func firstDue(
         of row: JobPage.Row,
         _ entry: Loading.Entry,
         _ seed: StableHash,
         at now: Moment
-    ) -> Loading.First {
+    ) -> Loading.FirstDue {
         var first = entry.first
-        if isOver(first, at: now) {
-            first = findFirst(of: JobPlan.Index(entry.plan), at: now)
+        if isOutdated(first, at: now) {
+            first = computeFirstDue(of: JobPlan.Index(entry.plan), at: now)
             loading.entries[row.outline]?.first = first
         }
         guard case .spread(let number) = first else { return first }
         let spread = Int(number)
         let schedule = loading.spreads[spread].schedule
-        let setting = library.setting(schedule, for: seed)
-        first = loading.spreads[spread].firsts[setting]
-        if isOver(first, at: now) {
-            first = findFirst(of: schedule, for: .bits(row.uid), at: now)
-            loading.spreads[spread].firsts[setting] = first
+        let variant = library.variant(schedule, for: seed)
+        first = loading.spreads[spread].firsts[variant]
+        if isOutdated(first, at: now) {
+            first = computeFirstDue(of: schedule, for: .bits(row.uid), at: now)
+            loading.spreads[spread].firsts[variant] = first
         }
         return first
     }
 
-    private func isOver(_ first: Loading.First, at now: Moment) -> Bool {
+    private func isOutdated(_ first: Loading.FirstDue, at now: Moment) -> Bool {
         switch first {
         case .never, .spread: false
-        case .at(let spot): spot.instant <= now.wall
+        case .at(let spot): spot.time <= now.wall
         case .other: true
         }
     }
 
-    private mutating func findFirst(of plan: JobPlan.Index, at now: Moment) -> Loading.First {
-        guard plans.fault(of: plan) == nil, let schedule = plans.onlySchedule(of: plan) else {
+    private mutating func computeFirstDue(of plan: JobPlan.Index, at now: Moment) -> Loading.FirstDue {
+        guard plans.compileError(of: plan) == nil, let schedule = plans.onlySchedule(of: plan) else {
             return .other
         }
         switch library.spreading(of: schedule) {
         // The result does not depend on the seed.
-        case .none: return findFirst(of: schedule, for: .text(""), at: now)
+        case .none: return computeFirstDue(of: schedule, for: .text(""), at: now)
         case .hash: return .spread(spread(of: schedule))
         case .other: return .other
         }
     }
 
-    private mutating func findFirst(
+    private mutating func computeFirstDue(
         of schedule: ScheduleLibrary.Index,
         for seed: JobSeed,
         at now: Moment
-    ) -> Loading.First {
+    ) -> Loading.FirstDue {
         guard let due = library.next(schedule, for: seed, after: now.wall) else { return .never }
-        return .at(fires.spot(at: due))
+        return .at(fires.bucketRef(at: due))
     }
 
     private mutating func spread(of schedule: ScheduleLibrary.Index) -> UInt32 {
         if let known = loading.spreadNumbers[schedule] { return known }
         let number = UInt32(loading.spreads.count)
-        let firsts = Array(repeating: Loading.First.other, count: library.settings(of: schedule))
+        let firsts = Array(repeating: Loading.FirstDue.other, count: library.variantCount(of: schedule))
         loading.spreads.append(Loading.Spread(schedule: schedule, firsts: firsts))
         loading.spreadNumbers[schedule] = number
         return number
     }
 
     /// Clears the cached first fires after the clock jumped back, as there may now be earlier ones.
-    private mutating func forgetFirsts() {
-        for place in loading.entries.indices { loading.entries[place]?.first = .other }
+    private mutating func clearFirstDueCache() {
+        for index in loading.entries.indices { loading.entries[index]?.first = .other }
         loading.spreads = []
         loading.spreadNumbers = [:]
     }
@@ -173,43 +173,43 @@ extension SchedulerMachine {
     /// Loads rows in blocks, prefetching the memory that each block needs.
     private mutating func load(_ rows: [JobPage.Row], at now: Moment) {
         let limit = 64
-        let fresh = freshRecord(at: now)
-        var ahead: [Loading.Row] = []
-        ahead.reserveCapacity(limit)
+        let fresh = templateRecord(at: now)
+        var prepared: [Loading.Row] = []
+        prepared.reserveCapacity(limit)
         for start in stride(from: 0, to: rows.count, by: limit) {
             let block = rows[start..<min(start + limit, rows.count)]
-            ahead.removeAll(keepingCapacity: true)
+            prepared.removeAll(keepingCapacity: true)
             for row in block {
                 let key = JobKey(high: row.uid.high, low: row.uid.low)
-                ahead.append(Loading.Row(key: key, hash: key.hash, seed: StableHash()))
+                prepared.append(Loading.Row(key: key, hash: key.hash, seed: StableHash()))
             }
-            touch(block, ahead)
-            hash(block, &ahead)
-            for place in ahead.indices {
-                load(block[start + place], ahead[place], like: fresh, at: now)
+            prefetch(block, prepared)
+            hash(block, &prepared)
+            for index in prepared.indices {
+                load(block[start + index], prepared[index], like: fresh, at: now)
             }
         }
     }
 
-    private func hash(_ rows: ArraySlice<JobPage.Row>, _ ahead: inout [Loading.Row]) {
+    private func hash(_ rows: ArraySlice<JobPage.Row>, _ prepared: inout [Loading.Row]) {
         let start = rows.startIndex
-        var place = 0
-        while place + 4 <= ahead.count {
-            let hashes = UIDBits.hashes(of: InlineArray { rows[start + place + $0].uid })
-            for lane in 0..<4 { ahead[place + lane].seed = hashes[lane] }
-            place += 4
+        var index = 0
+        while index + 4 <= prepared.count {
+            let hashes = UIDBits.hashes(of: InlineArray { rows[start + index + $0].uid })
+            for lane in 0..<4 { prepared[index + lane].seed = hashes[lane] }
+            index += 4
         }
-        for place in place..<ahead.count { rows[start + place].uid.add(to: &ahead[place].seed) }
+        for index in index..<prepared.count { rows[start + index].uid.add(to: &prepared[index].seed) }
     }
 
     /// The template record for new jobs; `nil` if the position does not fit into a record.
-    private func freshRecord(at now: Moment) -> JobRecord? {
+    private func templateRecord(at now: Moment) -> JobRecord? {
         var state = JobState()
         state.position = now.wall
         state.phase = .unread
         var record = JobRecord(key: JobKey(high: 0, low: 0), shard: VirtualShard(number: 0))
         guard record.pack(state) == nil else { return nil }
-        record.mark = loading.mark
+        record.loadMarker = loading.generation
         return record
     }
 
@@ -217,49 +217,49 @@ extension SchedulerMachine {
     ///
     /// In loops this short, the processor overlaps many cache misses. If each row were handled in
     /// full before the next, it would wait for them one at a time.
-    private mutating func touch(_ rows: ArraySlice<JobPage.Row>, _ ahead: [Loading.Row]) {
+    private mutating func prefetch(_ rows: ArraySlice<JobPage.Row>, _ prepared: [Loading.Row]) {
         var sum: UInt32 = 0
-        for row in ahead { sum &+= jobs.touchPart(row.hash) }
-        for row in ahead { sum &+= jobs.touch(row.hash) }
+        for row in prepared { sum &+= jobs.touchPart(row.hash) }
+        for row in prepared { sum &+= jobs.touch(row.hash) }
         for row in rows where loading.entries.indices.contains(row.outline) {
             sum &+= loading.entries[row.outline]?.used ?? 0
         }
-        loading.touched = sum
+        loading.prefetchSum = sum
     }
 
     private mutating func load(
         _ row: JobPage.Row,
-        _ ahead: Loading.Row,
+        _ prepared: Loading.Row,
         like fresh: JobRecord?,
         at now: Moment
     ) {
         guard loading.entries.indices.contains(row.outline),
             let entry = loading.entries[row.outline]
-        else { return refuse(row.uid.uid) }
+        else { return markIndexFull(row.uid.uid) }
         let plan = JobPlan.Index(entry.plan)
-        if let fresh, !ahead.key.isOdd, let startedAt, !(startedAt < row.createdAt),
+        if let fresh, !prepared.key.isIrregular, let startedAt, !(startedAt < row.createdAt),
             let origin = jobs.origin(plan, row.revision),
-            case .vacancy(let vacancy) = jobs.find(ahead.key, ahead.hash)
+            case .vacancy(let vacancy) = jobs.find(prepared.key, prepared.hash)
         {
-            let first = first(of: row, entry, ahead.seed, at: now)
+            let first = firstDue(of: row, entry, prepared.seed, at: now)
             if !first.isOther {
-                var record = fresh.copied(for: ahead.key, shard: VirtualShard(of: ahead.seed))
+                var record = fresh.copied(for: prepared.key, shard: VirtualShard(of: prepared.seed))
                 record.origin = origin
-                return enter(row, record, ahead.hash, at: vacancy, first)
+                return insertNew(row, record, prepared.hash, at: vacancy, first)
             }
         }
-        look(at: row, plan, at: now)
+        loadOnSlowPath(at: row, plan, at: now)
     }
 
     /// Inserts an ordinary new job on the fast path.
-    private mutating func enter(
+    private mutating func insertNew(
         _ row: JobPage.Row,
         _ fresh: JobRecord,
         _ hash: UInt64,
         at vacancy: UIDTable.Vacancy,
-        _ first: Loading.First
+        _ first: Loading.FirstDue
     ) {
-        guard let slot = jobs.enter(hash, at: vacancy) else { return refuse(row.uid.uid) }
+        guard let slot = jobs.enter(hash, at: vacancy) else { return markIndexFull(row.uid.uid) }
         var record = fresh
         if case .at(var spot) = first { fires.file(slot, &record, in: &spot, &jobs) }
         jobs[record: slot] = record
@@ -270,32 +270,32 @@ extension SchedulerMachine {
     }
 
     /// Loads a row on the slow path: its job may already exist, or need more than a record.
-    private mutating func look(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment) {
+    private mutating func loadOnSlowPath(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment) {
         let key = JobKey(row.uid)
         let present = if let key { jobs.slot(of: key) } else { jobs.slot(of: row.uid.uid) }
         if let slot = present {
-            jobs[record: slot].mark = loading.mark
+            jobs[record: slot].loadMarker = loading.generation
             // The job list wins even with an older revision, since its history may have been rolled
             // back. A repaired row has a different outline under the same revision.
             guard row.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan
             else { return }
-            plans.share(plan)
+            plans.retain(plan)
             return redefine(slot, plan, row.revision, at: now)
         }
         let fresh = if let key { jobs.insert(key) } else { jobs.insert(row.uid.uid) }
-        guard let slot = fresh else { return refuse(row.uid.uid) }
-        plans.share(plan)
-        begin(slot, plan, row.revision, createdAt: row.createdAt, at: now)
+        guard let slot = fresh else { return markIndexFull(row.uid.uid) }
+        plans.retain(plan)
+        startScheduling(slot, plan, row.revision, createdAt: row.createdAt, at: now)
     }
 
     /// Loads a job with an irregular uid; as with rows, the job list overrides the index.
     private mutating func load(_ entry: JobEntry, at now: Moment) {
         guard let slot = jobs.slot(of: entry.uid) else { return put(entry, at: now) }
-        jobs[record: slot].mark = loading.mark
+        jobs[record: slot].loadMarker = loading.generation
         let outline = JobOutline(of: entry.job, in: entry.name.tenant)
         guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
             remove(slot)
-            return refuse(entry.uid)
+            return markIndexFull(entry.uid)
         }
         guard entry.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan else {
             return plans.release(plan, &library, &ranking, &calendars)
@@ -306,11 +306,11 @@ extension SchedulerMachine {
     /// Releases the plan references that no job has used.
     private mutating func finishLoading() {
         for case let entry? in loading.entries {
-            let rest = Loading.shares - Int(entry.used)
+            let rest = Loading.reservedReferences - Int(entry.used)
             plans.release(JobPlan.Index(entry.plan), by: rest, &library, &ranking, &calendars)
         }
-        let mark = loading.mark
+        let generation = loading.generation
         loading = Loading()
-        loading.mark = mark
+        loading.generation = generation
     }
 }

@@ -9,7 +9,7 @@ extension SchedulerMachine {
     }
 
     /// Takes this node's turn, but reads the cursor first in case another node has claimed the run.
-    mutating func doubt(_ slot: JobSlot) {
+    mutating func rereadAndClaim(_ slot: JobSlot) {
         jobs[record: slot].hasTurn = true
         requestRead(slot)
     }
@@ -57,28 +57,28 @@ extension SchedulerMachine {
     }
 
     /// Applies cursors read from the store, ignoring jobs that are not waiting for one.
-    mutating func learn(_ cursors: [UID: Instant], at now: Moment) {
+    mutating func applyCursors(_ cursors: [UID: Instant], at now: Moment) {
         readBackoff.succeed()
-        absences.end(.refused, at: now.wall)
+        outages.end(.refused, at: now.wall)
         for (uid, cursor) in cursors.sorted(by: { $0.key < $1.key }) {
             guard let slot = jobs.slot(of: uid) else { continue }
             switch jobs[record: slot].phase {
-            case .wantsRead, .reading: learn(slot, cursor, at: now)
+            case .wantsRead, .reading: applyCursor(slot, cursor, at: now)
             case .unread:
                 fires.remove(slot, &jobs)
-                learn(slot, cursor, at: now)
+                applyCursor(slot, cursor, at: now)
             case .resting, .dormant, .turn, .ready, .claiming, .held, .aside: break
             }
         }
     }
 
-    private mutating func learn(_ slot: JobSlot, _ cursor: Instant, at now: Moment) {
+    private mutating func applyCursor(_ slot: JobSlot, _ cursor: Instant, at now: Moment) {
         fires.remove(slot, &jobs)
         let known = jobs[slot].knowsCursor ? jobs[slot].position : .endOfTime
-        jobs[slot].stand(at: cursor)
-        guard jobs[record: slot].hasTurn else { return rest(slot, at: now) }
-        settledShards.decide(jobs[record: slot].shard, through: cursor)
-        if cursor > known, isCaughtUpElsewhere(slot, at: now) { return rest(slot, at: now) }
+        jobs[slot].setCursor(at: cursor)
+        guard jobs[record: slot].hasTurn else { return waitUntilDue(slot, at: now) }
+        settledShards.recordDecision(jobs[record: slot].shard, through: cursor)
+        if cursor > known, isCaughtUpElsewhere(slot, at: now) { return waitUntilDue(slot, at: now) }
         proceed(slot, at: now)
     }
 
@@ -86,7 +86,7 @@ extension SchedulerMachine {
     ///
     /// The caller has checked that the cursor moved since this node last read it.
     private mutating func isCaughtUpElsewhere(_ slot: JobSlot, at now: Moment) -> Bool {
-        guard let due = attention(slot, after: jobs[slot].position),
+        guard let due = nextDueTime(slot, after: jobs[slot].position),
             due.duration(to: now.wall) > settings.lateAfter, let rank = rank(slot, due: due)
         else { return false }
         return rank > 0
@@ -105,7 +105,7 @@ extension SchedulerMachine {
 
     /// Retries a read that returned no cursor: the response was lost, or the store lacks the job.
     mutating func readTimedOut(_ slot: JobSlot) {
-        refreshing.append(jobs.uid(of: slot))
+        jobsToRefresh.append(jobs.uid(of: slot))
         requestRead(slot)
     }
 
@@ -129,10 +129,10 @@ extension SchedulerMachine {
                 {
                     found += 1
                     fires.remove(slot, &jobs)
-                    doubt(slot)
-                } else if isBeyond(slot, at: now) {
+                    rereadAndClaim(slot)
+                } else if isPassedIntoFuture(slot, at: now) {
                     found += 1
-                    rest(slot, at: now)
+                    waitUntilDue(slot, at: now)
                 }
             }
             slot += 1

@@ -8,7 +8,7 @@ package struct TimerAssignment: Equatable, Sendable {
     /// The timer lanes in which this node ranks first.
     package let lanes: TimerLanes
     /// The free slots of the job's workers; `nil` if the job needs no worker.
-    package let workerRoom: Int?
+    package let workerCapacity: Int?
 }
 
 extension SchedulerMachine {
@@ -21,13 +21,13 @@ extension SchedulerMachine {
     /// This node's assignment for the timers of `job`.
     ///
     /// `nil` if the job is unknown, paused or without timers, or if this node may not run it.
-    package mutating func standing(toTimersOf job: UID, at now: Instant) -> TimerAssignment? {
+    package mutating func assignment(forTimersOf job: UID, at now: Instant) -> TimerAssignment? {
         guard let slot = jobs.slot(of: job), let index = jobs.plan(of: slot),
             plans[index].hasTimers,
             !plans.isPaused(index, at: now)
         else { return nil }
         let audience = plans.audience(of: index)
-        let question = RouteContext(route: ranking.route(of: audience))
+        let context = RouteContext(route: ranking.route(of: audience))
         var lanes = TimerLanes()
         for lane in 0..<TimerLanes.count {
             // A lane ranks the nodes as a virtual shard does.
@@ -37,7 +37,7 @@ extension SchedulerMachine {
                 let rank = ranking.rank(
                     audience,
                     VirtualShard(number: number % VirtualShard.count),
-                    question
+                    context
                 )
             else { return nil }
             if rank == 0 { lanes.insert(TimerLanes(lane: lane)) }
@@ -45,8 +45,8 @@ extension SchedulerMachine {
         return TimerAssignment(
             revision: jobs.revision(of: slot),
             lanes: lanes,
-            workerRoom: worker(of: slot).map {
-                workerWaits.room(for: $0, besides: pendingClaims.workers)
+            workerCapacity: worker(of: slot).map {
+                workerWaits.capacity(for: $0, besides: pendingClaims.workers)
             }
         )
     }

@@ -56,7 +56,7 @@ package struct SchedulerMachine: Sendable {
     var lastNodes: [JobSlot: LastNode] = [:]
     /// This node's starts of sticky jobs that have not been announced yet.
     var newLastNodes: [LastNode] = []
-    var absences = StoreOutages()
+    var outages = StoreOutages()
     var pendingClaims = PendingClaims()
     var planClock = PlanClock()
     /// Items ready to be claimed; tenants take turns, each with its oldest item first.
@@ -89,16 +89,16 @@ package struct SchedulerMachine: Sendable {
     /// The jitter of each rank's turn, shared by all jobs due at the same time.
     var jitters: (base: Instant, delays: [Duration])?
     /// Jobs to refresh, collected during one call.
-    var refreshing: [UID] = []
+    var jobsToRefresh: [UID] = []
 
     /// - Parameters:
     ///   - me: This node; it takes part once it is among the members.
-    ///   - settings: Must have no ``SchedulerSettings/faults()``.
+    ///   - settings: Must have no ``SchedulerSettings/errors()``.
     ///   - zones: Where time zones are found.
     ///   - seed: Must differ from every other start of any node: request ids come from it.
     package init(me: NodeName, settings: SchedulerSettings, zones: ZoneCatalog, seed: UInt64) {
-        let faults = settings.faults()
-        precondition(faults.isEmpty, "scheduler settings: \(faults.joined(separator: "; "))")
+        let errors = settings.errors()
+        precondition(errors.isEmpty, "scheduler settings: \(errors.joined(separator: "; "))")
         self.settings = settings
         random = SeededGenerator(seed: seed)
         library = ScheduleLibrary(zones: zones)
@@ -116,7 +116,7 @@ package struct SchedulerMachine: Sendable {
         _ event: SchedulerEvent,
         at now: Moment
     ) -> [SchedulerAction] {
-        begin(at: now)
+        checkClocks(at: now)
         var actions: [SchedulerAction] = []
         switch event {
         case .put(let entries): for entry in entries { put(entry, at: now) }
@@ -127,35 +127,35 @@ package struct SchedulerMachine: Sendable {
         case .calendarsRemoved(let names): for name in names { remove(name, at: now) }
         case .zonesRenewed: renewZones(at: now)
         case .members(let candidates): update(candidates, at: now)
-        case .trusted(let until): trust(until: until, at: now)
+        case .trusted(let until): setTrusted(until: until, at: now)
         case .slots(let free): pendingClaims.free = free
         case .workers(let slots): workerWaits.update(slots)
         case .triggers(let list): triggers.update(list, at: now.wall)
-        case .cursors(let cursors): learn(cursors, at: now)
+        case .cursors(let cursors): applyCursors(cursors, at: now)
         case .cursorsUnavailable(let uids): readFailed(uids, at: now)
-        case .claimed(let id, let outcomes): actions = conclude(id, outcomes, at: now)
-        case .claimRefused(let id): refused(id, at: now)
-        case .claimUnknown(let id): unknown(id, at: now)
+        case .claimed(let id, let outcomes): actions = applyOutcomes(id, outcomes, at: now)
+        case .claimRefused(let id): handleRefusal(id, at: now)
+        case .claimUnknown(let id): handleUnknownOutcome(id, at: now)
         case .withdrawn(let id, let uids): withdraw(uids, from: id, at: now)
         case .settled(let notes):
-            settledShards.hear(notes, upTo: now.wall.advanced(by: settings.noteLead))
-        case .passed(let notes, let node): hear(notes, by: node, at: now)
-        case .ran(let lastNodes): for lastNode in lastNodes { place(lastNode) }
+            settledShards.record(notes, upTo: now.wall.advanced(by: settings.noteLead))
+        case .passed(let notes, let node): recordPasses(notes, by: node, at: now)
+        case .ran(let lastNodes): for lastNode in lastNodes { recordLastNode(lastNode) }
         case .deadlineReached: break
         }
         findDue(at: now)
         audit(at: now)
-        feedStarved(at: now)
-        feedLanes(at: now)
-        feedWorkers(at: now)
-        feedPaced(at: now)
+        retryStarved(at: now)
+        retryLaneWaits(at: now)
+        retryWorkerWaits(at: now)
+        retryPaced(at: now)
         retryQuotas(at: now)
-        tidyTurns()
+        pruneTurns()
         let claim = nextClaim(at: now)
         let reads = nextReads(at: now)
-        if !refreshing.isEmpty { actions.append(.refresh(refreshing)) }
-        refreshing = []
-        actions += claim + reads + notes(at: now) + news()
+        if !jobsToRefresh.isEmpty { actions.append(.refresh(jobsToRefresh)) }
+        jobsToRefresh = []
+        actions += claim + reads + settleActions(at: now) + announcements()
         if let wake = nextWake(at: now) { actions.append(.wake(at: wake)) }
         return actions
     }

@@ -17,7 +17,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// How long other nodes wait for the first to make progress on a job's missed runs.
     ///
     /// Applies to jobs owed several runs, which the first node counts. At least `staggerLimit`.
-    package var catchUpPatience = Duration.seconds(60)
+    package var catchUpTimeout = Duration.seconds(60)
     /// The age up to which a run is on time even though a newer one is also due; 0 to 60 s.
     ///
     /// Older runs, except the newest, are missed: after a stall, a job that is due every second
@@ -43,9 +43,9 @@ package struct SchedulerSettings: Equatable, Sendable {
     /// Jobs being read at the same time; at least `readBatch`.
     package var readLimit = 4_000
     /// The most scheduled times of one job in one claim; the rest follow in the next claim.
-    package var instantsPerItem = 10_000
+    package var timesPerItem = 10_000
     /// The most scheduled times examined in one call; the rest wait for the next call.
-    package var instantsPerCall = 20_000
+    package var timesPerCall = 20_000
     /// Jobs that one call may find due before the rest waits for the next call; at least 1.
     package var jobsPerCall = 10_000
     /// How far ahead of this node's clock a note may settle a shard; 0 to 60 s.
@@ -54,10 +54,10 @@ package struct SchedulerSettings: Equatable, Sendable {
     package init() {}
 
     /// Returns a message for each violated constraint; empty if the settings are valid.
-    package func faults() -> [String] {
-        var faults: [String] = []
-        func check(_ holds: Bool, _ words: String) {
-            if !holds { faults.append(words) }
+    package func errors() -> [String] {
+        var errors: [String] = []
+        func check(_ holds: Bool, _ message: String) {
+            if !holds { errors.append(message) }
         }
         check(
             stagger >= .milliseconds(10) && stagger <= .seconds(10),
@@ -68,8 +68,8 @@ package struct SchedulerSettings: Equatable, Sendable {
             "staggerLimit \(staggerLimit) is outside \(stagger) to 60 s"
         )
         check(
-            catchUpPatience >= staggerLimit,
-            "catchUpPatience \(catchUpPatience) is less than staggerLimit \(staggerLimit)"
+            catchUpTimeout >= staggerLimit,
+            "catchUpPatience \(catchUpTimeout) is less than staggerLimit \(staggerLimit)"
         )
         check(
             (1...100_000).contains(catchUpRate),
@@ -97,16 +97,16 @@ package struct SchedulerSettings: Equatable, Sendable {
             readLimit >= readBatch,
             "readLimit \(readLimit) is less than readBatch \(readBatch)"
         )
-        check(instantsPerItem >= 1, "instantsPerItem \(instantsPerItem) is under 1")
+        check(timesPerItem >= 1, "instantsPerItem \(timesPerItem) is under 1")
         check(
-            instantsPerCall >= instantsPerItem,
-            "instantsPerCall \(instantsPerCall) is less than instantsPerItem \(instantsPerItem)"
+            timesPerCall >= timesPerItem,
+            "instantsPerCall \(timesPerCall) is less than instantsPerItem \(timesPerItem)"
         )
         check(jobsPerCall >= 1, "jobsPerCall \(jobsPerCall) is under 1")
         check(
             noteLead >= .zero && noteLead <= .seconds(60),
             "noteLead \(noteLead) is outside 0 to 60 s"
         )
-        return faults
+        return errors
     }
 }

@@ -5,30 +5,30 @@ internal import Vocabulary
 /// Tracks the notes received from other nodes, and the ones that this node may send.
 struct SettledShards: Sendable {
     /// The latest note for each shard.
-    private var heard = Array(repeating: Instant.startOfTime, count: VirtualShard.count)
+    private var reported = Array(repeating: Instant.startOfTime, count: VirtualShard.count)
     /// The number of jobs in each shard that may have an undecided due run.
     private var undecided = Array(repeating: Int32(0), count: VirtualShard.count)
     /// Shards in which something was decided since the last note, and up to when.
     private var decided: [VirtualShard: Instant] = [:]
 
     /// Records received notes, capping their times at `limit`.
-    mutating func hear(_ notes: [SettledNote], upTo limit: Instant) {
+    mutating func record(_ notes: [SettledNote], upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
-            heard[note.shard.number] = max(heard[note.shard.number], through)
+            reported[note.shard.number] = max(reported[note.shard.number], through)
         }
     }
 
     /// The time up to which other nodes have reported `shard` as settled.
-    func heard(of shard: VirtualShard) -> Instant {
-        heard[shard.number]
+    func reported(of shard: VirtualShard) -> Instant {
+        reported[shard.number]
     }
 
     mutating func count(_ shard: VirtualShard, undecided change: Int32) {
         undecided[shard.number] += change
     }
 
-    mutating func decide(_ shard: VirtualShard, through: Instant) {
+    mutating func recordDecision(_ shard: VirtualShard, through: Instant) {
         decided[shard] = max(decided[shard] ?? through, through)
     }
 

@@ -15,11 +15,11 @@ struct StoreOutages: Equatable, Sendable {
     /// The number of past outages kept; runs due in older ones count as ordinary missed runs.
     private static let limit = 8
 
-    private var past: [Absence] = []
+    private var past: [OutagePeriod] = []
     private var open: [Instant?] = Reason.allCases.map { _ in nil }
 
-    mutating func begin(_ reason: Reason, at instant: Instant) {
-        if open[reason.rawValue] == nil { open[reason.rawValue] = instant }
+    mutating func begin(_ reason: Reason, at time: Instant) {
+        if open[reason.rawValue] == nil { open[reason.rawValue] = time }
     }
 
     mutating func end(_ reason: Reason, at now: Instant) {
@@ -27,18 +27,18 @@ struct StoreOutages: Equatable, Sendable {
         open[reason.rawValue] = nil
         guard since < now else { return }
         if let last = past.last, since <= last.through {
-            past[past.count - 1] = Absence(
+            past[past.count - 1] = OutagePeriod(
                 from: min(since, last.from),
                 through: max(now, last.through)
             )
         } else {
-            past.append(Absence(from: since, through: now))
+            past.append(OutagePeriod(from: since, through: now))
             if past.count > Self.limit { past.removeFirst() }
         }
     }
 
     /// All outages, with ongoing ones ending at `now`.
-    func all(at now: Instant) -> [Absence] {
-        past + open.compactMap { $0 }.filter { $0 < now }.map { Absence(from: $0, through: now) }
+    func all(at now: Instant) -> [OutagePeriod] {
+        past + open.compactMap { $0 }.filter { $0 < now }.map { OutagePeriod(from: $0, through: now) }
     }
 }

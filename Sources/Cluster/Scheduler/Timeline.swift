@@ -4,19 +4,19 @@ package import CronEval
 package import Vocabulary
 
 /// One nominal due time, and whether the job was paused then.
-package struct DueInstant: Hashable, Sendable {
-    package let instant: Instant
+package struct DueTime: Hashable, Sendable {
+    package let time: Instant
     package let isPaused: Bool
 
-    package init(_ instant: Instant, isPaused: Bool = false) {
-        self.instant = instant
+    package init(_ time: Instant, isPaused: Bool = false) {
+        self.time = time
         self.isPaused = isPaused
     }
 }
 
 /// The periods of a job's history, each with its compiled schedule.
 package struct Timeline: Sendable {
-    package struct Stretch: Sendable {
+    package struct Period: Sendable {
         /// `nil`: nothing is due in this stretch.
         package let schedule: Schedule?
         package let isPaused: Bool
@@ -30,7 +30,7 @@ package struct Timeline: Sendable {
     }
 
     /// Oldest first.
-    package let stretches: [Stretch]
+    package let periods: [Period]
     /// The end of the last era, which the cursor must pass even if nothing was due.
     ///
     /// A job keeps only its latest eras. A cursor left before a discarded era would produce runs
@@ -39,28 +39,28 @@ package struct Timeline: Sendable {
     /// The time up to which the oldest era may be standing in for discarded ones.
     let uncertainThrough: Instant?
 
-    package init(stretches: [Stretch], lastEraEnd: Instant?, uncertainThrough: Instant? = nil) {
+    package init(periods: [Period], lastEraEnd: Instant?, uncertainThrough: Instant? = nil) {
         self.uncertainThrough = uncertainThrough
-        self.stretches = stretches
+        self.periods = periods
         self.lastEraEnd = lastEraEnd
     }
 
-    /// The first scheduled time after `instant`, paused or not; `nil` if there is none.
-    package func next(after instant: Instant) -> DueInstant? {
-        var start = instant
-        for stretch in stretches where stretch.through > start {
-            if let due = stretch.schedule?.next(after: start), due <= stretch.through {
-                return DueInstant(due, isPaused: stretch.isPaused)
+    /// The first scheduled time after `time`, paused or not; `nil` if there is none.
+    package func next(after time: Instant) -> DueTime? {
+        var start = time
+        for period in periods where period.through > start {
+            if let due = period.schedule?.next(after: start), due <= period.through {
+                return DueTime(due, isPaused: period.isPaused)
             }
-            start = stretch.through
+            start = period.through
         }
         return nil
     }
 
-    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
-    package func attention(after instant: Instant) -> Instant? {
-        let due = next(after: instant)?.instant
-        guard let lastEraEnd, lastEraEnd > instant else { return due }
+    /// The next time a cursor at `time` must decide: a scheduled time or the last era's end.
+    package func nextDueTime(after time: Instant) -> Instant? {
+        let due = next(after: time)?.time
+        guard let lastEraEnd, lastEraEnd > time else { return due }
         return min(due ?? lastEraEnd, lastEraEnd)
     }
 
@@ -68,33 +68,33 @@ package struct Timeline: Sendable {
     ///
     /// Evenly spaced times get consecutive numbers. Where the gap changes, as from a Friday to a
     /// Monday, the number jumps.
-    package func ordinal(of instant: Instant) -> Int64 {
+    package func ordinal(of time: Instant) -> Int64 {
         let before = newest(
             after: .startOfTime,
-            through: instant.advanced(by: .milliseconds(-1)),
+            through: time.advanced(by: .milliseconds(-1)),
             passing: { _ in nil }
         )
-        guard let step = before?.duration(to: instant).milliseconds, step > 0 else { return 0 }
-        return instant.unixMilliseconds / step
+        guard let step = before?.duration(to: time).milliseconds, step > 0 else { return 0 }
+        return time.unixMilliseconds / step
     }
 
     /// The newest scheduled time that would be no later than `limit` without its jitter.
     ///
     /// Times in a pause or after the schedule's last day count, so that no older success can stand
-    /// in for them. Up to `birth`, the current schedule applies, as in a backfill.
-    package func newest(dueBeforeJitterBy limit: Instant, bornAt birth: Instant?) -> Instant? {
+    /// in for them. Up to `creation`, the current schedule applies, as in a backfill.
+    package func newest(dueBeforeJitterBy limit: Instant, createdAt creation: Instant?) -> Instant? {
         let found = newest(dueBeforeJitterBy: limit)
-        guard let birth, found ?? birth <= birth, let present = stretches.last?.schedule else {
+        guard let creation, found ?? creation <= creation, let present = periods.last?.schedule else {
             return found
         }
-        return present.newest(through: birth, scheduledBy: limit)
+        return present.newest(through: creation, scheduledBy: limit)
     }
 
     private func newest(dueBeforeJitterBy limit: Instant) -> Instant? {
-        for (index, stretch) in stretches.enumerated().reversed() {
-            guard let schedule = stretch.schedule?.withoutLastDay else { continue }
-            let floor = index == 0 ? .startOfTime : stretches[index - 1].through
-            if let due = schedule.newest(through: stretch.through, scheduledBy: limit), due > floor
+        for (index, period) in periods.enumerated().reversed() {
+            guard let schedule = period.schedule?.withoutLastDay else { continue }
+            let lowerBound = index == 0 ? .startOfTime : periods[index - 1].through
+            if let due = schedule.newest(through: period.through, scheduledBy: limit), due > lowerBound
             {
                 return due
             }
@@ -110,13 +110,13 @@ package struct Timeline: Sendable {
         through upper: Instant,
         passing: (Instant) -> Instant?
     ) -> Instant? {
-        for (index, stretch) in stretches.enumerated().reversed() where !stretch.isPaused {
-            guard let schedule = stretch.schedule else { continue }
-            let floor = max(lower, index == 0 ? .startOfTime : stretches[index - 1].through)
-            var top = min(upper, stretch.through)
-            while top > floor,
+        for (index, period) in periods.enumerated().reversed() where !period.isPaused {
+            guard let schedule = period.schedule else { continue }
+            let lowerBound = max(lower, index == 0 ? .startOfTime : periods[index - 1].through)
+            var top = min(upper, period.through)
+            while top > lowerBound,
                 let due = schedule.previous(before: top.advanced(by: .milliseconds(1))),
-                due > floor
+                due > lowerBound
             {
                 guard let earlier = passing(due) else { return due }
                 top = min(earlier, due.advanced(by: .milliseconds(-1)))

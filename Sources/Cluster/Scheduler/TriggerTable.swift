@@ -58,24 +58,24 @@ struct TriggerTable: Sendable {
         }
     }
 
-    /// Defers a trigger until `instant`, or drops it if the store no longer lists it.
-    mutating func wait(_ id: TriggerID, _ step: Step, until instant: Instant) {
+    /// Defers a trigger until `time`, or drops it if the store no longer lists it.
+    mutating func wait(_ id: TriggerID, _ step: Step, until time: Instant) {
         guard entries[id]?.isListed == true else {
             entries[id] = nil
             return
         }
         entries[id]?.step = step
-        entries[id]?.at = instant
-        alarms.insert(Alarm(at: instant, id: id))
+        entries[id]?.at = time
+        alarms.insert(Alarm(at: time, id: id))
     }
 
     /// Drops a trigger whose claim was won or lost, until the store lists it again.
     ///
     /// A trigger that was listed while its claim was in flight may have been released since the
-    /// store decided the claim, so it is tried once more at `instant`.
-    mutating func conclude(_ id: TriggerID, retryAt instant: Instant) {
+    /// store decided the claim, so it is tried once more at `time`.
+    mutating func finishClaim(_ id: TriggerID, retryAt time: Instant) {
         if entries[id]?.isListedSinceClaim == true {
-            wait(id, .waiting, until: instant)
+            wait(id, .waiting, until: time)
         } else {
             entries[id] = nil
         }
@@ -100,7 +100,7 @@ struct TriggerTable: Sendable {
     }
 
     /// Makes all waiting triggers due at `now`, after the clock jumped back.
-    mutating func recall(at now: Instant) {
+    mutating func makeAllDue(at now: Instant) {
         for alarm in alarms.removeAll() where entries[alarm.id]?.at == alarm.at {
             guard let entry = entries[alarm.id] else { continue }
             switch entry.step {

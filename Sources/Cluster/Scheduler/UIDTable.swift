@@ -10,31 +10,31 @@
 struct UIDTable: Sendable {
     /// The most slots there can be.
     static let limit = 1 << 26 - 1
-    private static let partBits: UInt64 = 12
+    private static let segmentBits: UInt64 = 12
     private static let vacant: UInt32 = 0
 
-    private var parts: [[UInt32]] = Array(repeating: [], count: 1 << partBits)
-    private var counts: [UInt32] = Array(repeating: 0, count: 1 << partBits)
+    private var segments: [[UInt32]] = Array(repeating: [], count: 1 << segmentBits)
+    private var counts: [UInt32] = Array(repeating: 0, count: 1 << segmentBits)
 
     /// The table's size in bytes.
     var footprint: Int {
-        parts.reduce(0) { $0 + $1.capacity * 4 + ($1.isEmpty ? 0 : 32) } + parts.count * 12
+        segments.reduce(0) { $0 + $1.capacity * 4 + ($1.isEmpty ? 0 : 32) } + segments.count * 12
     }
 
     /// Makes room for about `count` slots, so that none of the tables has to grow.
     mutating func reserve(_ count: Int, hashes: (JobSlot) -> UInt64) {
-        let even = count >> Int(Self.partBits)
+        let even = count >> Int(Self.segmentBits)
         // Tables are not filled evenly; four standard deviations do for nearly all.
         let most = even + 4 * Int(Double(even).squareRoot())
         // Aim for three quarters full, since a fuller table needs too many probes.
         let size = most + most / 3
-        for part in parts.indices where parts[part].count < size {
-            resize(part, to: size, hashes: hashes)
+        for segment in segments.indices where segments[segment].count < size {
+            resize(segment, to: size, hashes: hashes)
         }
     }
 
     /// The result of a lookup.
-    enum Found {
+    enum LookupResult {
         case slot(JobSlot)
         /// The key was not found, and would be inserted here.
         case vacancy(Vacancy)
@@ -42,109 +42,109 @@ struct UIDTable: Sendable {
 
     /// A place that is vacant until the next change of the table.
     struct Vacancy {
-        fileprivate let place: Int
+        fileprivate let index: Int
     }
 
-    /// Looks for the slot with `hash` for which `isIt` returns `true`.
-    func find(_ hash: UInt64, where isIt: (JobSlot) -> Bool) -> Found {
-        let part = Self.part(of: hash)
-        let size = parts[part].count
-        guard size > 0 else { return .vacancy(Vacancy(place: 0)) }
+    /// Looks for the slot with `hash` for which `matches` returns `true`.
+    func find(_ hash: UInt64, where matches: (JobSlot) -> Bool) -> LookupResult {
+        let segment = Self.segment(of: hash)
+        let size = segments[segment].count
+        guard size > 0 else { return .vacancy(Vacancy(index: 0)) }
         let tag = Self.tag(of: hash)
-        var place = Self.home(of: hash, in: size)
+        var index = Self.home(of: hash, in: size)
         while true {
-            let entry = parts[part][place]
-            if entry == Self.vacant { return .vacancy(Vacancy(place: place)) }
-            if entry >> 26 == tag, isIt(Self.slot(of: entry)) {
+            let entry = segments[segment][index]
+            if entry == Self.vacant { return .vacancy(Vacancy(index: index)) }
+            if entry >> 26 == tag, matches(Self.slot(of: entry)) {
                 return .slot(Self.slot(of: entry))
             }
-            place = place + 1 == size ? 0 : place + 1
+            index = index + 1 == size ? 0 : index + 1
         }
     }
 
-    /// Prefetches the small table that `hash` belongs to, ahead of ``touch(_:)``.
-    func touchPart(_ hash: UInt64) -> UInt32 {
-        UInt32(truncatingIfNeeded: parts[Self.part(of: hash)].count)
+    /// Prefetches the small table that `hash` belongs to, ahead of ``prefetch(_:)``.
+    func prefetchSegment(_ hash: UInt64) -> UInt32 {
+        UInt32(truncatingIfNeeded: segments[Self.segment(of: hash)].count)
     }
 
     /// Prefetches the entry at which a search for `hash` would begin.
-    func touch(_ hash: UInt64) -> UInt32 {
-        let part = Self.part(of: hash)
-        let size = parts[part].count
-        return size == 0 ? 0 : parts[part][Self.home(of: hash, in: size)]
+    func prefetch(_ hash: UInt64) -> UInt32 {
+        let segment = Self.segment(of: hash)
+        let size = segments[segment].count
+        return size == 0 ? 0 : segments[segment][Self.home(of: hash, in: size)]
     }
 
     /// Whether ``grow(for:hashes:)`` must be called before inserting an entry with `hash`.
     func isFull(for hash: UInt64) -> Bool {
-        let part = Self.part(of: hash)
+        let segment = Self.segment(of: hash)
         // Seven eighths full at most, so that a place is vacant in each.
-        return (Int(counts[part]) + 1) * 8 > parts[part].count * 7
+        return (Int(counts[segment]) + 1) * 8 > segments[segment].count * 7
     }
 
     mutating func grow(for hash: UInt64, hashes: (JobSlot) -> UInt64) {
-        let part = Self.part(of: hash)
-        let size = parts[part].count
-        resize(part, to: max(4, size + size / 4), hashes: hashes)
+        let segment = Self.segment(of: hash)
+        let size = segments[segment].count
+        resize(segment, to: max(4, size + size / 4), hashes: hashes)
     }
 
     /// Inserts a new slot; the table must have room, and fewer than ``limit`` slots.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64) {
-        let part = Self.part(of: hash)
-        put(Self.tag(of: hash) << 26 | UInt32(slot + 1), hash, in: part)
-        counts[part] += 1
+        let segment = Self.segment(of: hash)
+        put(Self.tag(of: hash) << 26 | UInt32(slot + 1), hash, in: segment)
+        counts[segment] += 1
     }
 
     /// Inserts a new slot at the `vacancy` that a search for it has just returned.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64, at vacancy: Vacancy) {
-        let part = Self.part(of: hash)
-        parts[part][vacancy.place] = Self.tag(of: hash) << 26 | UInt32(slot + 1)
-        counts[part] += 1
+        let segment = Self.segment(of: hash)
+        segments[segment][vacancy.index] = Self.tag(of: hash) << 26 | UInt32(slot + 1)
+        counts[segment] += 1
     }
 
     mutating func remove(_ slot: JobSlot, _ hash: UInt64, hashes: (JobSlot) -> UInt64) {
-        let part = Self.part(of: hash)
-        let size = parts[part].count
+        let segment = Self.segment(of: hash)
+        let size = segments[segment].count
         guard size > 0 else { return }
         let wanted = Self.tag(of: hash) << 26 | UInt32(slot + 1)
         var hole = Self.home(of: hash, in: size)
-        while parts[part][hole] != wanted {
-            if parts[part][hole] == Self.vacant { return }
+        while segments[segment][hole] != wanted {
+            if segments[segment][hole] == Self.vacant { return }
             hole = hole + 1 == size ? 0 : hole + 1
         }
-        counts[part] -= 1
+        counts[segment] -= 1
         // Move entries that were displaced past the hole back into it.
-        var place = hole
+        var index = hole
         while true {
-            place = place + 1 == size ? 0 : place + 1
-            let entry = parts[part][place]
+            index = index + 1 == size ? 0 : index + 1
+            let entry = segments[segment][index]
             guard entry != Self.vacant else { break }
             let home = Self.home(of: hashes(Self.slot(of: entry)), in: size)
             let isBetween =
-                hole <= place ? home > hole && home <= place : home > hole || home <= place
+                hole <= index ? home > hole && home <= index : home > hole || home <= index
             if !isBetween {
-                parts[part][hole] = entry
-                hole = place
+                segments[segment][hole] = entry
+                hole = index
             }
         }
-        parts[part][hole] = Self.vacant
+        segments[segment][hole] = Self.vacant
     }
 
-    private mutating func put(_ entry: UInt32, _ hash: UInt64, in part: Int) {
-        let size = parts[part].count
-        var place = Self.home(of: hash, in: size)
-        while parts[part][place] != Self.vacant { place = place + 1 == size ? 0 : place + 1 }
-        parts[part][place] = entry
+    private mutating func put(_ entry: UInt32, _ hash: UInt64, in segment: Int) {
+        let size = segments[segment].count
+        var index = Self.home(of: hash, in: size)
+        while segments[segment][index] != Self.vacant { index = index + 1 == size ? 0 : index + 1 }
+        segments[segment][index] = entry
     }
 
-    private mutating func resize(_ part: Int, to size: Int, hashes: (JobSlot) -> UInt64) {
-        let old = parts[part]
-        parts[part] = Array(repeating: Self.vacant, count: size)
+    private mutating func resize(_ segment: Int, to size: Int, hashes: (JobSlot) -> UInt64) {
+        let old = segments[segment]
+        segments[segment] = Array(repeating: Self.vacant, count: size)
         for entry in old where entry != Self.vacant {
-            put(entry, hashes(Self.slot(of: entry)), in: part)
+            put(entry, hashes(Self.slot(of: entry)), in: segment)
         }
     }
 
-    private static func part(of hash: UInt64) -> Int { Int(hash >> (64 - partBits)) }
+    private static func segment(of hash: UInt64) -> Int { Int(hash >> (64 - segmentBits)) }
     private static func slot(of entry: UInt32) -> JobSlot { JobSlot(entry & 0x3FF_FFFF) - 1 }
     private static func tag(of hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash & 0x3F) }
 

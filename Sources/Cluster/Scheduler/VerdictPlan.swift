@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// A time in which the store could not be reached: `(from, through]`.
-package struct Absence: Hashable, Sendable {
+package struct OutagePeriod: Hashable, Sendable {
     package let from: Instant
     package let through: Instant
 
@@ -20,7 +20,7 @@ package struct VerdictRules: Equatable, Sendable {
     package var catchUpWindow: Duration
     package var lateAfter: Duration
     /// The outages whose runs are skipped as `store`; empty unless the job has `store_loss: skip`.
-    package var absences: [Absence]
+    package var outages: [OutagePeriod]
     /// Since when the tenant has been waiting for its quota, if it is.
     var overQuotaSince: Instant?
 
@@ -29,26 +29,26 @@ package struct VerdictRules: Equatable, Sendable {
         startDeadline: Duration,
         catchUpWindow: Duration,
         lateAfter: Duration,
-        absences: [Absence] = []
+        outages: [OutagePeriod] = []
     ) {
         self.misfire = misfire
         self.startDeadline = startDeadline
         self.catchUpWindow = catchUpWindow
         self.lateAfter = lateAfter
-        self.absences = absences
+        self.outages = outages
     }
 
-    package init(_ spec: JobSpec, lateAfter: Duration, absences: [Absence]) {
-        self.init(JobPlan.Misfires(spec), lateAfter: lateAfter, absences: absences)
+    package init(_ spec: JobSpec, lateAfter: Duration, outages: [OutagePeriod]) {
+        self.init(JobPlan.Misfires(spec), lateAfter: lateAfter, outages: outages)
     }
 
-    init(_ misfires: JobPlan.Misfires, lateAfter: Duration, absences: [Absence]) {
+    init(_ misfires: JobPlan.Misfires, lateAfter: Duration, outages: [OutagePeriod]) {
         self.init(
             misfire: misfires.policy,
             startDeadline: misfires.startDeadline,
             catchUpWindow: misfires.catchUpWindow,
             lateAfter: lateAfter,
-            absences: misfires.storeLoss == .skip ? absences : []
+            outages: misfires.storeLoss == .skip ? outages : []
         )
     }
 }
@@ -56,7 +56,7 @@ package struct VerdictRules: Equatable, Sendable {
 /// How much one plan may hold.
 package struct PlanLimits: Equatable, Sendable {
     /// The most scheduled times to decide; at least 1.
-    package var instants: Int
+    package var scheduledTimes: Int
     /// Runs to plan; 0 plans skips only.
     package var runs: Int
     /// Catch-up runs to plan.
@@ -64,8 +64,8 @@ package struct PlanLimits: Equatable, Sendable {
     /// How much of `all(limit)` earlier plans of the same catch-up have used.
     package var runsBefore: Int
 
-    package init(instants: Int, runs: Int, catchUps: Int = .max, runsBefore: Int = 0) {
-        self.instants = instants
+    package init(scheduledTimes: Int, runs: Int, catchUps: Int = .max, runsBefore: Int = 0) {
+        self.scheduledTimes = scheduledTimes
         self.runs = runs
         self.catchUps = catchUps
         self.runsBefore = runsBefore
@@ -86,11 +86,11 @@ package struct PlanLimits: Equatable, Sendable {
 ///   `skip` skips it; `all(limit)` runs the oldest up to the limit and skips the rest as `limit`.
 package struct VerdictPlan: Equatable, Sendable {
     package struct Run: Hashable, Sendable {
-        package let instant: Instant
+        package let scheduledTime: Instant
         package let cause: Cause
 
-        package init(_ instant: Instant, _ cause: Cause) {
-            self.instant = instant
+        package init(_ scheduledTime: Instant, _ cause: Cause) {
+            self.scheduledTime = scheduledTime
             self.cause = cause
         }
     }
@@ -99,7 +99,7 @@ package struct VerdictPlan: Equatable, Sendable {
         /// Everything up to now is decided.
         case complete
         /// There are more scheduled times than one plan may hold.
-        case moreInstants
+        case moreTimes
         /// The next scheduled time should run, but the limit on runs is reached.
         case noSlot
         /// The next scheduled time should be caught up, but the limit on catch-up runs is reached.
@@ -141,12 +141,12 @@ package struct VerdictPlan: Equatable, Sendable {
                 skips[index].count = 0
             }
         }
-        let newest = timeline.newest(after: cursor, through: now) { instant in
-            rules.absence(of: instant, at: now)?.from
+        let newest = timeline.newest(after: cursor, through: now) { scheduledTime in
+            rules.outage(of: scheduledTime, at: now)?.from
         }
-        for due in DueInstants(of: timeline, after: cursor, through: now) {
-            guard examined < limits.instants else {
-                end = .moreInstants
+        for due in DueTimes(of: timeline, after: cursor, through: now) {
+            guard examined < limits.scheduledTimes else {
+                end = .moreTimes
                 return
             }
             examined += 1
@@ -163,29 +163,29 @@ package struct VerdictPlan: Equatable, Sendable {
                     }
                     catchUpRuns += 1
                 }
-                runs.append(Run(due.instant, cause))
+                runs.append(Run(due.time, cause))
             case .skip(let reason):
-                skip(due.instant, because: reason)
+                skip(due.time, because: reason)
             }
-            to = due.instant
+            to = due.time
         }
         if let lastEraEnd = timeline.lastEraEnd, lastEraEnd <= now { to = max(to, lastEraEnd) }
     }
 
     private func verdict(
-        on due: DueInstant,
+        on due: DueTime,
         newest: Instant?,
         at now: Instant,
         under rules: VerdictRules
     ) -> Verdict {
-        let instant = due.instant
+        let scheduledTime = due.time
         if due.isPaused { return .skip(.paused) }
-        if rules.absence(of: instant, at: now) != nil { return .skip(.store) }
-        let age = instant.duration(to: now)
-        if age <= rules.startDeadline, instant == newest || age <= rules.lateAfter {
+        if rules.outage(of: scheduledTime, at: now) != nil { return .skip(.store) }
+        let age = scheduledTime.duration(to: now)
+        if age <= rules.startDeadline, scheduledTime == newest || age <= rules.lateAfter {
             return .run(.schedule)
         }
-        if let since = rules.overQuotaSince, instant.duration(to: since) <= rules.startDeadline {
+        if let since = rules.overQuotaSince, scheduledTime.duration(to: since) <= rules.startDeadline {
             // Under `all`, a newer run does not replace one that may still start.
             guard case .all = rules.misfire, age <= rules.startDeadline else {
                 return .skip(.quota)
@@ -194,27 +194,27 @@ package struct VerdictPlan: Equatable, Sendable {
         }
         guard age <= rules.catchUpWindow else { return .skip(.window) }
         switch rules.misfire {
-        case .latest: return instant == newest ? .run(.catchUp) : .skip(.misfire)
+        case .latest: return scheduledTime == newest ? .run(.catchUp) : .skip(.misfire)
         case .skip: return .skip(.misfire)
         case .all(let limit): return catchUpRuns < limit ? .run(.catchUp) : .skip(.limit)
         }
     }
 
     /// Records a skip, extending the previous range if it is adjacent and has the same reason.
-    private mutating func skip(_ instant: Instant, because reason: SkipReason) {
+    private mutating func skip(_ scheduledTime: Instant, because reason: SkipReason) {
         if let last = skips.indices.last, skips[last].reason == reason, skips[last].through == to {
-            skips[last].through = instant
+            skips[last].through = scheduledTime
             skips[last].count += 1
         } else {
-            skips.append(SkipRange(from: to, through: instant, count: 1, reason: reason))
+            skips.append(SkipRange(from: to, through: scheduledTime, count: 1, reason: reason))
         }
     }
 }
 
 extension VerdictRules {
     /// The store outage that contains `instant`, if `instant` is older than `lateAfter`.
-    fileprivate func absence(of instant: Instant, at now: Instant) -> Absence? {
-        guard instant.duration(to: now) > lateAfter else { return nil }
-        return absences.first { $0.from < instant && instant <= $0.through }
+    fileprivate func outage(of scheduledTime: Instant, at now: Instant) -> OutagePeriod? {
+        guard scheduledTime.duration(to: now) > lateAfter else { return nil }
+        return outages.first { $0.from < scheduledTime && scheduledTime <= $0.through }
     }
 }

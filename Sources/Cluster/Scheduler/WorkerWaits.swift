@@ -23,19 +23,19 @@ struct WorkerWaits: Sendable {
     }
 
     /// How many runs may be claimed, besides those that claims under way have `reserved`.
-    func room(for need: WorkerNeed, besides reserved: [WorkerNeed: Int]) -> Int {
+    func capacity(for need: WorkerNeed, besides reserved: [WorkerNeed: Int]) -> Int {
         let able = slots[need.app]?.filter { $0.serves(need) } ?? []
-        let rivals = [won, reserved].joined().filter { other in
+        let competing = [won, reserved].joined().filter { other in
             able.contains { $0.serves(other.key) }
         }
-        return max(0, able.reduce(0) { $0 + $1.free } - rivals.reduce(0) { $0 + $1.value })
+        return max(0, able.reduce(0) { $0 + $1.free } - competing.reduce(0) { $0 + $1.value })
     }
 
     /// Removes and returns the items that now have a free slot, oldest first.
     mutating func release(besides reserved: [WorkerNeed: Int]) -> [ReadyItem] {
         var released: [ReadyItem] = []
         for need in waiting.keys {
-            for _ in 0..<room(for: need, besides: reserved) {
+            for _ in 0..<capacity(for: need, besides: reserved) {
                 guard let item = waiting[need]?.popFirst() else { break }
                 released.append(item)
             }

@@ -66,7 +66,7 @@ extension DispatchMachine {
             timers.queues.recordClock(summary.clock, requestedAt: summaryRequestedAt)
             return apply(summary, at: now)
         case .hint(let hint):
-            if let assignment = scheduler.standing(toTimersOf: hint.job, at: now.wall) {
+            if let assignment = scheduler.assignment(forTimersOf: hint.job, at: now.wall) {
                 timers.queues.recordHint(hint, assignment)
             }
             return []
@@ -133,11 +133,11 @@ extension DispatchMachine {
         var capacity = min(share, scheduler.spareSlots)
         var actions: [Action] = []
         for (index, job) in jobs.enumerated() where capacity > 0 {
-            guard let assignment = scheduler.standing(toTimersOf: job, at: now.wall) else {
+            guard let assignment = scheduler.assignment(forTimersOf: job, at: now.wall) else {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = min(max(1, capacity / (jobs.count - index)), assignment.workerRoom ?? .max)
+            let limit = min(max(1, capacity / (jobs.count - index)), assignment.workerCapacity ?? .max)
             guard limit > 0 else { continue }
             let nonce = ClaimNonce(timers.random.next())
             var claim = TimerClaim(
@@ -168,7 +168,7 @@ extension DispatchMachine {
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {
-            let assignment = scheduler.standing(toTimersOf: job, at: now.wall)
+            let assignment = scheduler.assignment(forTimersOf: job, at: now.wall)
             if let assignment, let oldest = found.oldest[.waiting] {
                 timers.queues.recordOldest(job, oldest: oldest, at: summary.clock, assignment)
             }

@@ -333,11 +333,11 @@ package struct DispatchMachine: Sendable {
             guard let job = found[item.job] else { return nil }
             var item = item
             if job.hasFlow || catchingUp.contains(item.job) {
-                item.snapshot = scheduler.snapshot(
+                item.snapshot = scheduler.claimContext(
                     for: item,
                     job.spec,
                     job.links,
-                    births: job.upstreamCreatedAt
+                    creationTimes: job.upstreamCreatedAt
                 )
                 item.snapshot?.tenant = job.name.tenant
             }
@@ -383,7 +383,7 @@ package struct DispatchMachine: Sendable {
             requests[$0]?.items.count ?? .max < Self.laneBatch ? $0 : nil
         }
         let jobs = Set(subrequest.items.map(\.job))
-        guard let aside = scheduler.setAside(jobs, of: tenant, from: id, joining: waiting) else {
+        guard let aside = scheduler.moveToLane(jobs, of: tenant, from: id, joining: waiting) else {
             return []
         }
         guard waiting == nil else {

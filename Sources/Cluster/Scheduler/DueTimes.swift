@@ -4,7 +4,7 @@ internal import CronEval
 package import Vocabulary
 
 /// Every scheduled time of a timeline in `(after, through]`, oldest first, including paused ones.
-package struct DueInstants: Sequence, Sendable {
+package struct DueTimes: Sequence, Sendable {
     private let timeline: Timeline
     private let after: Instant
     private let through: Instant
@@ -16,25 +16,25 @@ package struct DueInstants: Sequence, Sendable {
     }
 
     package func makeIterator() -> Iterator {
-        Iterator(stretches: timeline.stretches[...], position: after, through: through)
+        Iterator(periods: timeline.periods[...], position: after, through: through)
     }
 
     package struct Iterator: IteratorProtocol {
-        fileprivate var stretches: ArraySlice<Timeline.Stretch>
+        fileprivate var periods: ArraySlice<Timeline.Period>
         fileprivate var position: Instant
         fileprivate let through: Instant
 
-        package mutating func next() -> DueInstant? {
-            while let stretch = stretches.first, position < through {
-                if stretch.through > position,
-                    let due = stretch.schedule?.next(after: position), due <= stretch.through
+        package mutating func next() -> DueTime? {
+            while let period = periods.first, position < through {
+                if period.through > position,
+                    let due = period.schedule?.next(after: position), due <= period.through
                 {
                     guard due <= through else { return nil }
                     position = due
-                    return DueInstant(due, isPaused: stretch.isPaused)
+                    return DueTime(due, isPaused: period.isPaused)
                 }
-                position = Swift.max(position, stretch.through)
-                stretches = stretches.dropFirst()
+                position = Swift.max(position, period.through)
+                periods = periods.dropFirst()
             }
             return nil
         }
