@@ -71,7 +71,7 @@ import Testing
 
     @Test func `a letter opens for its addressee alone`() throws {
         let (mine, other) = (Identity.random(), Identity.random())
-        let letter = try #require(mine.publicHalf.seal([1, 2, 3]))
+        let letter = try #require(mine.publicKey.seal([1, 2, 3]))
         #expect(letter.count == 3 + Identity.overhead)
         #expect(mine.open(letter) == [1, 2, 3])
         #expect(other.open(letter) == nil)
@@ -88,8 +88,8 @@ import Testing
     @Test func `an identity comes back from what was written down`() throws {
         let mine = Identity.random()
         let again = Identity(secret: try SecretKey(base64: mine.secretBase64))
-        #expect(again.publicHalf == mine.publicHalf)
-        #expect(PublicIdentity(base64: mine.publicHalf.base64) == mine.publicHalf)
+        #expect(again.publicKey == mine.publicKey)
+        #expect(PublicIdentity(base64: mine.publicKey.base64) == mine.publicKey)
         #expect(PublicIdentity(base64: "abc") == nil)
         #expect(!"\(mine)".contains(mine.secretBase64))
     }

@@ -150,7 +150,7 @@ struct RunLog {
     mutating func hide(_ secrets: [[UInt8]]) {
         guard !secrets.isEmpty else { return }
         let passwords = secrets.filter { Self.passwordBytes.contains($0.count) }
-        mask = SecretMask(secrets + passwords.flatMap(Base64.traces).map { Array($0.utf8) })
+        mask = SecretMask(secrets + passwords.flatMap(Base64.fragments).map { Array($0.utf8) })
         collector = OutputCollector(mask: mask)
     }
 

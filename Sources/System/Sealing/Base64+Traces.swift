@@ -5,7 +5,7 @@ extension Base64 {
     ///
     /// Three bytes make four digits, so the preceding data can align the secret in three ways.
     /// Digits shared with neighbouring bytes are left out; they hold at most four of its bits.
-    package static func traces(of secret: [UInt8]) -> [String] {
+    package static func fragments(of secret: [UInt8]) -> [String] {
         (0..<3).map { shift in
             let digits = text([UInt8](repeating: 0, count: shift) + secret)
             let first = (8 * shift + 5) / 6

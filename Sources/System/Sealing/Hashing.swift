@@ -38,7 +38,7 @@ package enum Hashing {
     }
 
     /// A 32-byte keyed hash, which cannot be computed without both `bytes` and `key`.
-    package static func mix(_ bytes: [UInt8], with key: SecretKey) -> [UInt8] {
+    package static func keyedHash(_ bytes: [UInt8], with key: SecretKey) -> [UInt8] {
         blake2b(bytes, length: 32, key: key.bytes)
     }
 

@@ -39,7 +39,7 @@ package struct Identity: Sendable {
     package static let overhead = 48
 
     private let secret: SecretKey
-    package let publicHalf: PublicIdentity
+    package let publicKey: PublicIdentity
 
     package static func random() -> Identity { Identity(secret: .random()) }
 
@@ -49,7 +49,7 @@ package struct Identity: Sendable {
         var own = [UInt8](repeating: 0, count: PublicIdentity.length)
         _ = unsafe crypto_scalarmult_base(&own, secret.bytes)
         self.secret = secret
-        publicHalf = PublicIdentity(exactly: own)
+        publicKey = PublicIdentity(exactly: own)
     }
 
     /// The private key in base64; write it only to where the machine stores its secrets.
@@ -64,7 +64,7 @@ package struct Identity: Sendable {
             &plain,
             sealed,
             UInt64(sealed.count),
-            publicHalf.bytes,
+            publicKey.bytes,
             secret.bytes
         )
         return code == 0 ? plain : nil

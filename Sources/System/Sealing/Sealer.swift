@@ -45,7 +45,7 @@ package enum Sealer {
     /// Returns `header` followed by the result of ``seal(_:nonce:additional:key:)``, in one array.
     package static func seal(
         _ plain: [UInt8],
-        behind header: [UInt8],
+        after header: [UInt8],
         nonce: [UInt8],
         additional: [UInt8],
         key: SecretKey

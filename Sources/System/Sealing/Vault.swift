@@ -8,23 +8,24 @@ package struct Vault: Sendable {
         keys = ([used] + others).map { Hashing.derive($0, purpose: "rota vault") }
     }
 
-    /// Encrypts `plain` into a base64 string that decrypts only with the same `place`.
-    package func seal(_ plain: [UInt8], for place: String) -> String {
+    /// Encrypts `plain` into a base64 string that decrypts only with the same `context`.
+    package func seal(_ plain: [UInt8], for context: String) -> String {
         let nonce = SecureRandom.bytes(Sealer.nonceLength)
         return Base64.text(
-            nonce + Sealer.seal(plain, nonce: nonce, additional: Array(place.utf8), key: keys[0])
+            nonce + Sealer.seal(plain, nonce: nonce, additional: Array(context.utf8), key: keys[0])
         )
     }
 
-    /// Decrypts `text`, or returns `nil` if it is from another cluster or `place`, or was altered.
-    package func open(_ text: String, for place: String) -> [UInt8]? {
+    /// Decrypts `text`, or returns `nil` if it is from another cluster or `context`, or was
+    /// altered.
+    package func open(_ text: String, for context: String) -> [UInt8]? {
         guard let bytes = Base64.bytes(text), bytes.count > Sealer.nonceLength else { return nil }
         let nonce = Array(bytes.prefix(Sealer.nonceLength))
         return keys.lazy.compactMap {
             Sealer.open(
                 bytes.dropFirst(nonce.count),
                 nonce: nonce,
-                additional: Array(place.utf8),
+                additional: Array(context.utf8),
                 key: $0
             )
         }.first
@@ -39,7 +40,7 @@ package struct Vault: Sendable {
 
     private static func token(_ subject: String, _ key: SecretKey) -> String {
         Base64.urlText(
-            Hashing.mix(Array(subject.utf8), with: Hashing.derive(key, purpose: "tokens"))
+            Hashing.keyedHash(Array(subject.utf8), with: Hashing.derive(key, purpose: "tokens"))
         )
     }
 }

@@ -55,7 +55,7 @@ struct PacketCipher {
         authenticate(header[...])
         return Sealer.seal(
             plain,
-            behind: header,
+            after: header,
             nonce: nonce,
             additional: additional,
             key: key.packets

@@ -91,6 +91,6 @@ struct StreamKeys {
         _ server: StreamHandshake,
         _ secret: [UInt8]
     ) -> [UInt8] {
-        Hashing.mix(client.bytes + server.bytes + secret + clusterID, with: key.streams)
+        Hashing.keyedHash(client.bytes + server.bytes + secret + clusterID, with: key.streams)
     }
 }

@@ -49,7 +49,7 @@ package struct EncryptedRing: Equatable, Sendable {
         let nonce = SecureRandom.bytes(Sealer.nonceLength)
         encrypted = Sealer.seal(
             Array(ring.text.utf8),
-            behind: nonce,
+            after: nonce,
             nonce: nonce,
             additional: Self.binding(version, cluster),
             key: oneTimeKey
@@ -69,7 +69,7 @@ package struct EncryptedRing: Equatable, Sendable {
         by identity: Identity,
         of name: NodeName
     ) throws(KeyRingError) -> KeyRing? {
-        guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicHalf else { return nil }
+        guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicKey else { return nil }
         guard let text = identity.open(wrapped.box),
             let oneTimeKey = ifValid({ try SecretKey(base64: String(decoding: text, as: UTF8.self)) }),
             encrypted.count > Sealer.nonceLength,

@@ -193,7 +193,7 @@ package final class KeyManager: Sendable {
         let document = MemberDocument(
             role: me.role,
             gossip: me.address.text,
-            identity: local.identity.publicHalf,
+            identity: local.identity.publicKey,
             cluster: keys.ring.clusterFingerprint
         )
         let key = MemberDocument.key(of: local.name)
@@ -322,7 +322,7 @@ package final class KeyManager: Sendable {
         over record: ObjectRecord?
     ) -> ObjectEdit {
         var recipients = recipients
-        recipients[local.name] = local.identity.publicHalf
+        recipients[local.name] = local.identity.publicKey
         let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
         return ObjectEdit(
             key: EncryptedRing.key,

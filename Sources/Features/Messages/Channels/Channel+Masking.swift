@@ -42,7 +42,7 @@ extension Channel {
 
     /// The encodings in which `secret` can appear in a request or be quoted in a response.
     private static func forms(of secret: String) -> [String] {
-        let traces = Base64.traces(of: secret.utf8Bytes).filter { $0.count >= shortestFragment }
+        let traces = Base64.fragments(of: secret.utf8Bytes).filter { $0.count >= shortestFragment }
         return ([secret] + traces).flatMap { form in
             // PHP, for one, escapes the slashes in JSON.
             [form, form.inURL, form.inXML, form.inJSON, form.inJSON.replacing("/", with: "\\/")]
