@@ -17,7 +17,7 @@ struct AttemptThrottle {
         }
     }
 
-    private static let memory = Duration.seconds(3_600)
+    private static let failureLifetime = Duration.seconds(3_600)
 
     private var failures: [Key: (count: Int, last: MonotonicInstant)] = [:]
     private var sweepAt = 1_000
@@ -28,20 +28,20 @@ struct AttemptThrottle {
     }
 
     /// Returns the time to wait, or `nil` to admit the attempt, which counts as failed until
-    /// `succeed`.
+    /// `recordSuccess`.
     mutating func attempt(
         _ name: String,
         from address: String,
         at now: MonotonicInstant
     ) -> Duration? {
         if failures.count > sweepAt {
-            failures = failures.filter { $1.last.duration(to: now) < Self.memory }
+            failures = failures.filter { $1.last.duration(to: now) < Self.failureLifetime }
             sweepAt = 1_000 + 2 * failures.count
         }
         var wait = Duration.zero
         for key in keys(name, address) {
             guard let (count, last) = failures[key] else { continue }
-            if last.duration(to: now) >= Self.memory { failures[key] = nil }
+            if last.duration(to: now) >= Self.failureLifetime { failures[key] = nil }
             guard count >= key.rule.free else { continue }
             let pause = min(key.rule.longest, .seconds(1 << min(20, count - key.rule.free)))
             wait = max(wait, pause - last.duration(to: now))
@@ -51,7 +51,7 @@ struct AttemptThrottle {
         return nil
     }
 
-    mutating func succeed(_ name: String, from address: String) {
+    mutating func recordSuccess(_ name: String, from address: String) {
         let keys = keys(name, address)
         failures[keys[0]] = nil
         for key in keys[1...] { failures[key]?.count -= 1 }

@@ -56,7 +56,7 @@ struct Claims {
     }
 
     /// Whether there is an address whose verification status is unknown.
-    var hasAddressInDoubt: Bool { address != nil && address?.isVerified == nil }
+    var isVerificationUnknown: Bool { address != nil && address?.isVerified == nil }
 
     /// A valid name for a new account.
     var userName: String {

@@ -45,20 +45,20 @@ package struct OpenIDProvider: Sendable {
     private let client = HTTPClient()
 
     /// Reads the settings `oidc-…`; `nil` if they name no issuer.
-    package init?(_ given: Invocation) throws {
-        guard let issuer = given.text("oidc-issuer") else { return nil }
+    package init?(_ invocation: Invocation) throws {
+        guard let issuer = invocation.text("oidc-issuer") else { return nil }
         guard issuer.isSecureURL else {
             throw MemberError("--oidc-issuer is \(issuer.quoted). Write an https:// URL")
         }
         self.issuer = issuer
-        clientID = given.text("oidc-client-id") ?? "rota"
-        scopes = given.text("oidc-scopes") ?? "openid profile email"
-        groupsClaim = given.text("oidc-groups-claim") ?? "groups"
-        if let path = given.text("oidc-client-secret-file") {
+        clientID = invocation.text("oidc-client-id") ?? "rota"
+        scopes = invocation.text("oidc-scopes") ?? "openid profile email"
+        groupsClaim = invocation.text("oidc-groups-claim") ?? "groups"
+        if let path = invocation.text("oidc-client-secret-file") {
             let secret = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
             clientSecret = FileSetting(secret, path: path)
         }
-        for text in given.texts("oidc-role") {
+        for text in invocation.texts("oidc-role") {
             guard
                 let (_, group, word, tenant) = text.wholeMatch(of: /(.+)=([a-z]+)@([^=@]+)/)?
                     .output, let role = Role(word: String(word)),
@@ -99,10 +99,10 @@ package struct OpenIDProvider: Sendable {
         call.headers = [("Content-Type", "application/x-www-form-urlencoded")]
         // Basic is the default (Discovery, section 3), and a request uses one method only.
         let methods = endpoints.texts("token_endpoint_auth_methods_supported")
-        let takesBasic =
+        let acceptsBasic =
             methods.contains("client_secret_basic") || !methods.contains("client_secret_post")
         let clientSecret = clientSecret?.current()
-        if let clientSecret, takesBasic {
+        if let clientSecret, acceptsBasic {
             let pair = "\(PercentCoding.encode(clientID)):\(PercentCoding.encode(clientSecret))"
             call.headers.append(("Authorization", "Basic \(Base64.text(Array(pair.utf8)))"))
         } else {
@@ -110,11 +110,11 @@ package struct OpenIDProvider: Sendable {
             fields["client_secret"] = clientSecret
         }
         call.body = Array(Self.form(fields).utf8)
-        let answer = try await ask(call)
+        let response = try await fetchJSON(call)
         return Tokens(
             flow: flow,
-            idToken: answer.text("id_token"),
-            accessToken: answer.text("access_token"),
+            idToken: response.text("id_token"),
+            accessToken: response.text("access_token"),
             userInfoURL: endpoints["userinfo_endpoint"]?.string
         )
     }
@@ -123,12 +123,12 @@ package struct OpenIDProvider: Sendable {
     func claims(by tokens: Tokens, at now: Instant) async throws(Problem) -> Claims {
         let idToken = try payload(of: tokens.idToken, tokens.flow, at: now)
         var claims = Claims(idToken, groupsClaim: groupsClaim)
-        guard claims.groups == nil || claims.hasAddressInDoubt, let url = tokens.userInfoURL else {
+        guard claims.groups == nil || claims.isVerificationUnknown, let url = tokens.userInfoURL else {
             return claims
         }
         let call = HTTPCall(url: url, headers: [("Authorization", "Bearer \(tokens.accessToken)")])
         do throws(Problem) {
-            claims.add(userInfo: try await ask(call))
+            claims.add(userInfo: try await fetchJSON(call))
         } catch {
             // The address is optional, but missing groups would cost the user their roles.
             if claims.groups == nil, !claims.hasTooManyGroups { throw error }
@@ -151,7 +151,7 @@ package struct OpenIDProvider: Sendable {
         let checks: KeyValuePairs = [
             "iss": claims.text("iss") == issuer, "aud": isForUs,
             "azp": parties.allSatisfy { $0 == clientID },
-            "exp": Self.isAhead(claims["exp"], of: now),
+            "exp": Self.isInFuture(claims["exp"], of: now),
             "nonce": claims.text("nonce") == flow.nonce, "sub": !claims.text("sub").isEmpty,
         ]
         if let (name, _) = checks.first(where: { !$1 }) {
@@ -161,7 +161,7 @@ package struct OpenIDProvider: Sendable {
     }
 
     /// Whether `date`, in seconds that may have a fraction (RFC 7519, section 2), is yet to come.
-    private static func isAhead(_ date: Value?, of now: Instant) -> Bool {
+    private static func isInFuture(_ date: Value?, of now: Instant) -> Bool {
         if let seconds = date?.fraction {
             return seconds * 1_000 > Double(now.unixMilliseconds)
         }
@@ -183,27 +183,27 @@ package struct OpenIDProvider: Sendable {
 
     private func discover() async throws(Problem) -> Value {
         let base = issuer.hasSuffix("/") ? issuer : issuer + "/"
-        let document = try await ask(HTTPCall(url: base + ".well-known/openid-configuration"))
+        let document = try await fetchJSON(HTTPCall(url: base + ".well-known/openid-configuration"))
         guard document.text("issuer") == issuer else {
             throw Refusals.signIn.issuerDiffers(document.text("issuer").showingTheInvisible)
         }
         return document
     }
 
-    private func ask(_ call: HTTPCall) async throws(Problem) -> Value {
+    private func fetchJSON(_ call: HTTPCall) async throws(Problem) -> Value {
         guard call.url.isSecureURL else {
             throw Refusals.signIn.providerNotHTTPS(call.url.showingTheInvisible)
         }
         var call = call
         (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
         if call.url.hasPrefix("http:") { call.proxy = .none }
-        let answer: HTTPClientResponse
-        do { answer = try await client.send(call) } catch {
-            throw Refusals.signIn.providerSilent("\(error)")
+        let response: HTTPClientResponse
+        do { response = try await client.send(call) } catch {
+            throw Refusals.signIn.providerUnreachable("\(error)")
         }
-        let value = JSON.parseIfValid(answer.body) ?? [:]
-        guard answer.status == 200 else {
-            throw Refusals.signIn.providerFailed(call.url, answer.status, value.text("error"))
+        let value = JSON.parseIfValid(response.body) ?? [:]
+        guard response.status == 200 else {
+            throw Refusals.signIn.providerFailed(call.url, response.status, value.text("error"))
         }
         return value
     }

@@ -37,32 +37,32 @@ struct Page {
 
     private var isChinese: Bool { request.header("accept-language")?.hasPrefix("zh") == true }
 
-    private func say(_ english: String, _ chinese: String) -> String {
+    private func localized(_ english: String, _ chinese: String) -> String {
         isChinese ? chinese : english
     }
 
     /// The sign-in page, whose forms have no action so that the requested view stays in the URL.
     func signIn(hasProvider: Bool) -> HTTPResponse {
-        let title = say("Sign in", "登录")
+        let title = localized("Sign in", "登录")
         let provider: HTML = """
             <a class="button" href="\(request.prefix)/sso">
-            \(say("Use single sign-on", "使用单点登录"))</a>
+            \(localized("Use single sign-on", "使用单点登录"))</a>
             """
         return page(
             title,
             """
             \(hasProvider ? provider : HTML(""))
             <form method="post">
-            <label>\(say("Name", "用户名")) <input name="name" autocomplete="username" required
+            <label>\(localized("Name", "用户名")) <input name="name" autocomplete="username" required
               autocapitalize="none" autofocus value="\(request.form["name"] ?? "")"></label>
-            <label>\(say("Password", "密码")) <input name="password" type="password" required
+            <label>\(localized("Password", "密码")) <input name="password" type="password" required
               autocomplete="current-password"></label>
             <button>\(title)</button></form>
-            <details><summary>\(say("No password?", "没有密码？"))</summary>
-            <p>\(say("These commands print a link:", "以下命令会输出登录链接："))<br>
+            <details><summary>\(localized("No password?", "没有密码？"))</summary>
+            <p>\(localized("These commands print a link:", "以下命令会输出登录链接："))<br>
             <code>rota console</code><br><code>rota-master user link NAME</code></p>
             <form method="post">
-            <label>\(say("Or a token", "或使用令牌")) <input name="token" type="password" required
+            <label>\(localized("Or a token", "或使用令牌")) <input name="token" type="password" required
               autocomplete="off"></label>
             <button>\(title)</button></form></details>
             """
@@ -74,27 +74,27 @@ struct Page {
     /// Only submitting the form consumes the link, so a mail scanner that opens it does no harm.
     func welcome(_ name: String, code: String, needsPassword: Bool) -> HTTPResponse {
         let password: HTML = """
-            <label>\(say("Name", "用户名"))
+            <label>\(localized("Name", "用户名"))
             <input autocomplete="username" readonly value="\(name)"></label>
-            <label>\(say("Choose a password, 10 characters or more", "设置密码（至少 10 个字符）"))
+            <label>\(localized("Choose a password, 10 characters or more", "设置密码（至少 10 个字符）"))
             <input name="password" type="password" autocomplete="new-password" minlength="10"
               required autofocus></label>
             """
         return page(
-            say("Welcome, \(name)", "欢迎，\(name)"),
+            localized("Welcome, \(name)", "欢迎，\(name)"),
             """
             <form method="post"><input type="hidden" name="code" value="\(code)">
             \(needsPassword ? password : HTML(""))
-            <button>\(say("Sign in", "登录"))</button></form>
+            <button>\(localized("Sign in", "登录"))</button></form>
             """
         )
     }
 
     /// An intermediate page, because browsers withhold strict cookies after a cross-site redirect.
-    func onward() -> HTTPResponse {
+    func redirectPage() -> HTTPResponse {
         var page = page(
-            say("Signed in", "已登录"),
-            "<a href=\"\(request.prefix)/\">\(say("Go on", "继续"))</a>"
+            localized("Signed in", "已登录"),
+            "<a href=\"\(request.prefix)/\">\(localized("Go on", "继续"))</a>"
         )
         page.headers.append(("Refresh", "0; url=\(request.prefix)/"))
         return page
@@ -102,8 +102,8 @@ struct Page {
 
     func failure() -> HTTPResponse {
         page(
-            say("That did not work", "操作未成功"),
-            "<a href=\"\(request.prefix)/sign-in\">\(say("Sign in", "登录"))</a>"
+            localized("That did not work", "操作未成功"),
+            "<a href=\"\(request.prefix)/sign-in\">\(localized("Sign in", "登录"))</a>"
         )
     }
 
@@ -116,12 +116,12 @@ struct Page {
             case .rateLimited: "尝试次数过多，请在 \(problem.extra["retry_after"]?.integer ?? 1) 秒后重试。"
             case _: problem.detail
             }
-        return "<p role=\"alert\">\(say("\(problem.detail) \(hint)", chinese))</p>"
+        return "<p role=\"alert\">\(localized("\(problem.detail) \(hint)", chinese))</p>"
     }
 
     private func page(_ title: String, _ content: HTML) -> HTTPResponse {
         let html: HTML = """
-            <!doctype html><html lang="\(say("en", "zh-CN"))"><meta charset="utf-8">
+            <!doctype html><html lang="\(localized("en", "zh-CN"))"><meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(title) · Rota</title><link rel="icon" href="data:,">
             <style>\(Self.style)</style>

@@ -19,7 +19,7 @@ struct PageRoutes: Sendable {
         [
             page("GET", "/sign-in", signIn), page("POST", "/sign-in", signIn),
             page("GET", "/welcome", welcome), page("POST", "/welcome", welcome),
-            page("GET", "/sso", leave), page("GET", "/sso/callback", comeBack),
+            page("GET", "/sso", redirectToProvider), page("GET", "/sso/callback", handleCallback),
         ]
     }
 
@@ -38,7 +38,7 @@ struct PageRoutes: Sendable {
                         by: SignInRequest(lenient: form),
                         call.request
                     )
-                    return .redirect(to: call.request.prefix + "/").holding(secret)
+                    return .redirect(to: call.request.prefix + "/").settingSession(secret)
                 } catch { page.problem = error }
             }
             do throws(Problem) { return try await show(page) } catch {
@@ -59,7 +59,7 @@ struct PageRoutes: Sendable {
         return page.welcome(name, code: code.text, needsPassword: code.account == .user(name))
     }
 
-    private func leave(_ page: Page) async throws(Problem) -> HTTPResponse {
+    private func redirectToProvider(_ page: Page) async throws(Problem) -> HTTPResponse {
         let flow = OpenIDFlow(callback: callback(page))
         return .redirect(to: try await provider().authorizationURL(for: flow)).setting(
             Self.flowCookie,
@@ -69,7 +69,7 @@ struct PageRoutes: Sendable {
         )
     }
 
-    private func comeBack(_ page: Page) async throws(Problem) -> HTTPResponse {
+    private func handleCallback(_ page: Page) async throws(Problem) -> HTTPResponse {
         let provider = try self.provider()
         let tokens: OpenIDProvider.Tokens
         do throws(Problem) {
@@ -80,7 +80,7 @@ struct PageRoutes: Sendable {
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
-        return page.onward().holding(secret).setting(Self.flowCookie, to: "", for: .zero)
+        return page.redirectPage().settingSession(secret).setting(Self.flowCookie, to: "", for: .zero)
     }
 
     /// Exchanges the authorization code in the callback request for tokens.

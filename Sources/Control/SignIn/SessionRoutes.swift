@@ -54,7 +54,7 @@ struct SessionRoutes: Sendable {
         let secret = try await sessions.open(by: request.body, http)
         let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
         let caller = try await view(principal, in: principal.defaultTenant)
-        return .other(.json(caller.value, status: 201).holding(secret))
+        return .other(.json(caller.value, status: 201).settingSession(secret))
     }
 
     private func list(
@@ -72,7 +72,7 @@ struct SessionRoutes: Sendable {
             by: sessions.caller(of: call).source
         )
         let done = HTTPResponse(status: 204)
-        return .other(id == nil || id == call.principal.session ? done.holding(nil) : done)
+        return .other(id == nil || id == call.principal.session ? done.settingSession(nil) : done)
     }
 
     /// Creates a sign-in link for the caller's token.
@@ -136,7 +136,7 @@ struct SessionRoutes: Sendable {
     /// The caller, who must be a user; a token is rejected even if it has a user's name.
     private func user(_ call: Call) throws(Problem) -> Caller {
         guard call.principal.token == nil, !call.principal.isMember else {
-            throw Refusals.signIn.tokenIsNoUser(call.principal.name)
+            throw Refusals.signIn.tokenIsNotUser(call.principal.name)
         }
         return sessions.caller(of: call)
     }

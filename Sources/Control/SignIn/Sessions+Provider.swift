@@ -14,7 +14,7 @@ extension Sessions {
         of provider: OpenIDProvider,
         _ request: HTTPRequest
     ) async throws(Problem) -> LoginSecret {
-        var source = self.source(Self.stranger, request, via: "single sign-on")
+        var source = self.source(Self.unknownUser, request, via: "single sign-on")
         var details: [String] = []
         do throws(Problem) {
             let claims = try await provider.claims(by: tokens, at: SystemClock.wall)
@@ -49,7 +49,7 @@ extension Sessions {
     /// Logs why a single sign-on failed.
     func logRefusal(
         _ problem: Problem,
-        of name: String = Sessions.stranger,
+        of name: String = Sessions.unknownUser,
         _ request: HTTPRequest,
         details: [String] = []
     ) {
@@ -63,5 +63,5 @@ extension Sessions {
     }
 
     /// The placeholder name for a user without valid claims.
-    static let stranger = "(unknown)"
+    static let unknownUser = "(unknown)"
 }

@@ -86,7 +86,7 @@ package final class Sessions: Sendable {
             return try await authorizer.principal(of: request)
         }
         if !["GET", "HEAD"].contains(request.method) {
-            try request.requireOwnOrigin(orNone: false)
+            try request.requireSameOrigin(orNone: false)
         }
         return try await principal(ofSession: cookie, from: request.peer)
     }
@@ -124,7 +124,7 @@ package final class Sessions: Sendable {
         by fields: SignInRequest,
         _ request: HTTPRequest
     ) async throws(Problem) -> LoginSecret {
-        try request.requireOwnOrigin(orNone: true)
+        try request.requireSameOrigin(orNone: true)
         if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
             throw Refusals.signIn.sessionNeedsHTTPS()
         }
@@ -180,14 +180,14 @@ package final class Sessions: Sendable {
             throw .tooOften(Refusals.signIn.tooManyWrongPasswords(), wait: wait)
         }
         let answer = try await attempt()
-        throttle.withLock { $0.succeed(name, from: request.peer) }
+        throttle.withLock { $0.recordSuccess(name, from: request.peer) }
         return answer
     }
 }
 
 extension HTTPResponse {
     /// Returns the response with the cookie set to `session`, or removed if that is `nil`.
-    func holding(_ session: LoginSecret?) -> Self {
+    func settingSession(_ session: LoginSecret?) -> Self {
         setting(
             Sessions.cookie,
             to: session?.text ?? "",

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let signIn = SignInRefusals()
+    package static let signIn = SignInProblems()
 }
 
 /// The refusals of sessions and of single sign-on.
-package final class SignInRefusals: Catalogue {
+package final class SignInProblems: Catalogue {
     package let tooManyGroups = Refusal<String>(
         "too-many-groups",
         .notAllowed,
@@ -48,7 +48,7 @@ package final class SignInRefusals: Catalogue {
         .unavailable,
         #"The provider's "{url}" is not HTTPS."#
     )
-    package let providerSilent = Refusal<String>(
+    package let providerUnreachable = Refusal<String>(
         "provider-silent",
         .unavailable,
         "The provider does not answer: {why}"
@@ -86,7 +86,7 @@ package final class SignInRefusals: Catalogue {
         "Only a token is made into a link.",
         hint: "rota user link NAME"
     )
-    package let tokenIsNoUser = Refusal<String>(
+    package let tokenIsNotUser = Refusal<String>(
         "token-is-no-user",
         .conflict,
         "{caller} is a token, and no user.",
