@@ -95,13 +95,13 @@ import Vocabulary
     }
 
     @Test func `is not made by who only looks at it`() async throws {
-        #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", isThere: true) }
+        #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         #expect(!FileManager.default.fileExists(atPath: path))
         // As a copy without its write-ahead log is: a file of one empty page.
         #expect(FileManager.default.createFile(atPath: path, contents: nil))
-        #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", isThere: true) }
+        #expect(throws: StoreError.self) { try openStore("sqlite://\(path)", mustExist: true) }
         let made = try await openStore("sqlite://\(path)").identify().id
-        let found = try await openStore("sqlite://\(path)", isThere: true).identify().id
+        let found = try await openStore("sqlite://\(path)", mustExist: true).identify().id
         #expect(found == made)
     }
 

@@ -124,7 +124,7 @@ package enum JoinCommand {
             : "Say where this host finds it: --store URL"
         let found: StoreIdentity
         do {
-            let store = try openStore(url, isThere: true)
+            let store = try openStore(url, mustExist: true)
             found = try await withStoreRetries { try await store.identify() }
         } catch {
             throw MemberError("this host does not reach the cluster's store: \(error). \(advice)")

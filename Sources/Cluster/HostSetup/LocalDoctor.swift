@@ -82,7 +82,7 @@ package enum LocalDoctor {
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await CheckResult.store {
-            try openStore(settings.storeURL, isThere: true, witness: HistoryWitness(seen: seen))
+            try openStore(settings.storeURL, mustExist: true, witness: HistoryWitness(seen: seen))
         }
         if port == 0 {
             results.append(

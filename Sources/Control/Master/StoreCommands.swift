@@ -74,7 +74,7 @@ enum StoreCommands {
     }
 
     private static func show(_ url: String) async throws -> Int32 {
-        let store = try openStore(url, isThere: true)
+        let store = try openStore(url, mustExist: true)
         let identity = try await store.identify()
         let sessions = try await store.sessions()
         print("store     \(identity.id), schema \(identity.schema)")
@@ -88,7 +88,7 @@ enum StoreCommands {
     }
 
     private static func accept(_ url: String, isConfirmed: Bool) async throws -> Int32 {
-        let store = try openStore(url, isThere: true)
+        let store = try openStore(url, mustExist: true)
         let identity = try await store.identify()
         guard isConfirmed else {
             let open = try await store.sessions().map(\.openRuns).reduce(0, +)

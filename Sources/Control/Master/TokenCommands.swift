@@ -68,11 +68,11 @@ enum TokenCommands {
     static func run(_ invocation: Invocation) async throws -> Int32 {
         let url = try MemberOptions.storeURL(invocation)
         switch invocation.path.last {
-        case "list": return try await list(try openStore(url, isThere: true))
+        case "list": return try await list(try openStore(url, mustExist: true))
         case "rm":
             return try await remove(
                 invocation.argument("ID") ?? "",
-                try openStore(url, isThere: true)
+                try openStore(url, mustExist: true)
             )
         case _: return try await create(invocation, url)
         }

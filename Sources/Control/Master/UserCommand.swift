@@ -37,7 +37,7 @@ enum UserCommand {
             publicURL: try APISettings(invocation).publicURL
         )
         let accounts = Accounts(
-            store: try openStore(try MemberOptions.storeURL(invocation), isThere: true)
+            store: try openStore(try MemberOptions.storeURL(invocation), mustExist: true)
         ) { SystemClock.wall }
         do throws(Problem) {
             _ = try await accounts.createFirstUser(by: .command("user link"))

@@ -13,17 +13,17 @@ package func openMoveSource(path: String) throws(StoreError) -> any MoveSource {
 /// Opens the store that a cluster moves to, which connects on its first call.
 package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget {
     // No session depends on these calls, and some of them count or remove a whole history.
-    let callLimit = Duration.seconds(120)
+    let timeout = Duration.seconds(120)
     switch try StoreURL(url) {
     case .sqlite:
         throw .incompatible("a cluster cannot move to SQLite. Write a postgres:// or etcd:// URL")
     case .postgres(let url):
         var settings = PostgresStoreSettings()
-        settings.callTimeout = callLimit
+        settings.callTimeout = timeout
         return try PostgresLeaseStore(url: url, settings: settings)
     case .etcd(let url):
         var settings = try EtcdSettings(url: url)
-        settings.callTimeout = callLimit
+        settings.callTimeout = timeout
         return EtcdLeaseStore(settings)
     }
 }

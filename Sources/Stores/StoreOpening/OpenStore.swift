@@ -11,7 +11,7 @@ internal import SQLiteStore
 /// A networked store connects on its first call, not here. `witness` records how far the store's
 /// history has advanced, and rejects a store that went back.
 ///
-/// With `isThere`, an embedded store must already exist and is not created.
+/// With `mustExist`, an embedded store must already exist and is not created.
 ///
 /// `reread` returns the current URL, whose credentials are used for each new connection.
 ///
@@ -19,13 +19,13 @@ internal import SQLiteStore
 ///   opening the store.
 package func openStore(
     _ url: String,
-    isThere: Bool = false,
+    mustExist: Bool = false,
     reread: (@Sendable () -> String?)? = nil,
     witness: HistoryWitness = HistoryWitness(),
     monitor: ActivityMonitor? = nil
 ) throws(StoreError) -> any LeaseStore {
     var settings = SQLiteStoreSettings()
-    settings.createsStore = !isThere
+    settings.createsStore = !mustExist
     var postgres = PostgresStoreSettings()
     postgres.createsStore = witness.view.seen == nil
     let store: any LeaseStore =
