@@ -53,7 +53,7 @@ import Vocabulary
 
     private func lines(_ timeline: JobTimeline, on instant: Instant) throws -> [String] {
         let span = try #require(timeline.span(at: instant))
-        return CalendarWords.lines(on: instant, in: span, zones: zones).map(\.text)
+        return CalendarExplanation.lines(on: instant, in: span, zones: zones).map(\.text)
     }
 
     @Test func `an instant that a calendar took out is told from those it left`() throws {

@@ -78,7 +78,7 @@ import Vocabulary
                 let question = WhyQuestion(asked, at: now, along: timeline)
                 #expect(question.at == start, "row \(row)")
                 #expect(
-                    question.calling == (edit.isWithdrawn ? .withdrawn(editedAt: editedAt) : .due),
+                    question.dueStatus == (edit.isWithdrawn ? .withdrawn(editedAt: editedAt) : .due),
                     "row \(row)"
                 )
             }
@@ -89,7 +89,7 @@ import Vocabulary
         let timeline = try timeline(since: "@every 200ms")
         let asked = try at("2026-01-01T07:00:00Z")
         let question = WhyQuestion(asked, at: try at("2026-01-01T08:00:00Z"), along: timeline)
-        #expect(question.at == asked && question.calling == .due)
+        #expect(question.at == asked && question.dueStatus == .due)
     }
 
     @Test func `without one is about the newest instant, or the first to come`() throws {
@@ -99,15 +99,15 @@ import Vocabulary
 
     @Test func `finds the instant in the second that was named`() throws {
         let due = try question("2026-01-01T08:00:00Z")
-        #expect(due.calling == .due)
+        #expect(due.dueStatus == .due)
         #expect(try due.before == at("2026-01-01T07:30:00Z"))
         #expect(try due.after == at("2026-01-01T08:30:00Z"))
-        #expect(try question("2026-01-01T06:00:00Z").calling == .due)
+        #expect(try question("2026-01-01T06:00:00Z").dueStatus == .due)
     }
 
     @Test func `goes by the schedule that was in force then`() throws {
         let old = try question("2026-01-01T05:30:00Z")
-        #expect(old.calling == .notDue)
+        #expect(old.dueStatus == .notDue)
         #expect(try old.at == at("2026-01-01T05:30:00Z"))
         #expect(try old.before == at("2026-01-01T05:00:00Z"))
         #expect(try old.after == at("2026-01-01T06:00:00Z"))
@@ -121,7 +121,7 @@ import Vocabulary
 
     @Test func `knows instants to come, paused or not`() throws {
         let future = try question("2026-01-01T10:30:00Z")
-        #expect(future.calling == .due)
+        #expect(future.dueStatus == .due)
         #expect(try timeline().span(at: future.at)?.period.isPaused == true)
         #expect(
             try timeline().next(after: at("2026-01-01T08:45:00Z")) == at("2026-01-01T09:00:00Z")
@@ -129,8 +129,8 @@ import Vocabulary
     }
 
     @Test func `before the job goes by its present schedule`() throws {
-        #expect(try question("2025-12-31T23:30:00Z").calling == .due)
-        #expect(try question("2025-12-31T23:31:00Z").calling == .notDue)
+        #expect(try question("2025-12-31T23:30:00Z").dueStatus == .due)
+        #expect(try question("2025-12-31T23:31:00Z").dueStatus == .notDue)
     }
 
     @Test func `finds what nobody's schedule names`() throws {
@@ -139,7 +139,7 @@ import Vocabulary
         let now = try at("2026-01-01T08:10:00Z")
         let question = WhyQuestion(asked, at: now, along: try timeline(), besides: [byHand])
         #expect(question.at == byHand)
-        #expect(question.calling == .notDue)
+        #expect(question.dueStatus == .notDue)
     }
 
     @Test func `a stretch of the past has each instant once, in order`() throws {

@@ -29,21 +29,21 @@ import Vocabulary
             createdAt: at(0),
             updatedAt: at(0),
             author: "li",
-            clock: WhyFacts.Clock(schedule: "* * * * *", zone: "UTC", words: "every minute"),
+            effective: WhyFacts.EffectiveSchedule(schedule: "* * * * *", zone: "UTC", summary: "every minute"),
             before: at(9),
             after: at(11),
             next: at(21),
             cursor: at(19),
-            living: [SessionID(1)],
+            liveSessions: [SessionID(1)],
             placement: Placement(
                 [
-                    .init(node: NodeName("n2"), obstacle: nil),
-                    .init(node: NodeName("n3"), obstacle: nil),
+                    .init(node: NodeName("n2"), ineligibility: nil),
+                    .init(node: NodeName("n3"), ineligibility: nil),
                     .init(
                         node: NodeName("n4"),
-                        obstacle: Reasons.obstacles.nodeNotSelected("gpu=1")
+                        ineligibility: Reasons.obstacles.nodeNotSelected("gpu=1")
                     ),
-                    .init(node: NodeName("n1"), obstacle: Reasons.obstacles.nodeFailed()),
+                    .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeFailed()),
                 ],
                 ranking: ["n1", "n2", "n3", "n4"].map(NodeName.init)
             )
@@ -110,15 +110,15 @@ import Vocabulary
 
     @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
         let retry = trigger(.retry(of: RunID("01R1")), attempt: 2)
-        #expect(retry.wait(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
-        #expect(retry.wait(at: at(21)).text == "for its turn as attempt 2")
+        #expect(retry.waitReason(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
+        #expect(retry.waitReason(at: at(21)).text == "for its turn as attempt 2")
     }
 
     @Test func `names each node's obstacle, once, when a start waits and no node is able`() {
         var stuck = facts { $0.waiting = [trigger(.retry(of: RunID("01R1")), attempt: 2)] }
         #expect(!WhyReport(stuck).lines.contains("place     no node may run it"))
         stuck.placement = Placement([
-            .init(node: NodeName("n1"), obstacle: Reasons.obstacles.nodeDraining())
+            .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeDraining())
         ])
         // The start's own instant, an earlier one, and one to come.
         for minute: Int64 in [10, 5, 30] {
@@ -186,7 +186,7 @@ import Vocabulary
                 "with its node gone",
                 {
                     $0.runs = [run(.open)]
-                    $0.living = []
+                    $0.liveSessions = []
                 }
             ),
             (
@@ -218,7 +218,7 @@ import Vocabulary
                 {
                     $0.now = at(5)
                     $0.placement = Placement([
-                        .init(node: NodeName("n1"), obstacle: Reasons.obstacles.nodeDraining())
+                        .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeDraining())
                     ])
                 }
             ),
@@ -227,7 +227,7 @@ import Vocabulary
                 {
                     $0.now = at(5)
                     $0.job.pause = Pause(reason: "schema change", since: at(4))
-                    $0.clock.isPaused = true
+                    $0.effective.isPaused = true
                     $0.next = nil
                 }
             ),
@@ -236,7 +236,7 @@ import Vocabulary
                 {
                     $0.now = at(5)
                     $0.job.pause = Pause([.undeclared(by: "shop")], since: at(4))
-                    $0.clock.isPaused = true
+                    $0.effective.isPaused = true
                     $0.next = nil
                 }
             ),
@@ -255,7 +255,7 @@ import Vocabulary
             (
                 "nothing was due",
                 {
-                    $0.calling = .notDue
+                    $0.dueStatus = .notDue
                     $0.at = at(10, 30_000)
                     $0.before = at(10)
                 }
@@ -263,8 +263,8 @@ import Vocabulary
             (
                 "only by hand",
                 {
-                    $0.calling = .noSchedule
-                    $0.clock = WhyFacts.Clock(schedule: nil, zone: "UTC", words: "only by hand")
+                    $0.dueStatus = .noSchedule
+                    $0.effective = WhyFacts.EffectiveSchedule(schedule: nil, zone: "UTC", summary: "only by hand")
                     $0.before = nil
                     $0.after = nil
                     $0.next = nil
@@ -273,14 +273,14 @@ import Vocabulary
             (
                 "taken out by a calendar",
                 {
-                    $0.calling = .takenOut
+                    $0.dueStatus = .excluded
                     $0.calendars = [
                         Reasons.why.calendarDay(
                             "freeze",
                             "Thu",
                             CivilDate(daysSinceEpoch: 20_454),
                             true,
-                            Reasons.why.dayLeftOut()
+                            Reasons.why.dayExcluded()
                         )
                     ]
                     $0.skip = skip(.misfire)
@@ -296,8 +296,8 @@ import Vocabulary
             (
                 "in an era that an edit ended",
                 {
-                    $0.clock.until = at(15)
-                    $0.clock.isGuessed = true
+                    $0.effective.until = at(15)
+                    $0.effective.isGuessed = true
                     $0.updatedAt = at(15)
                     $0.skip = skip(.limit)
                 }
@@ -312,7 +312,7 @@ import Vocabulary
             (
                 "in a pause, and not decided yet",
                 {
-                    $0.clock.isPaused = true
+                    $0.effective.isPaused = true
                     $0.cursor = at(3)
                 }
             ),
@@ -351,8 +351,8 @@ import Vocabulary
                 "of a deleted job",
                 {
                     $0.isDeleted = true
-                    $0.calling = .noSchedule
-                    $0.clock.schedule = nil
+                    $0.dueStatus = .noSchedule
+                    $0.effective.schedule = nil
                     $0.updatedAt = at(15)
                     $0.next = nil
                 }
@@ -361,8 +361,8 @@ import Vocabulary
                 "run before its job was deleted",
                 {
                     $0.isDeleted = true
-                    $0.calling = .noSchedule
-                    $0.clock.schedule = nil
+                    $0.dueStatus = .noSchedule
+                    $0.effective.schedule = nil
                     $0.runs = [run(.succeeded)]
                     $0.next = nil
                 }
@@ -383,7 +383,7 @@ import Vocabulary
                         count: 1,
                         reason: .overlap
                     )
-                    facts.rival = run(.succeeded)
+                    facts.overlappingRun = run(.succeeded)
                 }
             )
         }
@@ -397,7 +397,7 @@ import Vocabulary
                 facts.at = at(11)
                 facts.skip = SkipRange(from: at(10), through: at(11), count: 1, reason: .overlap)
                 let earlier = run(.succeeded, after: 90_000)
-                facts.rival = hasStarted ? earlier : nil
+                facts.overlappingRun = hasStarted ? earlier : nil
                 let start = Trigger(
                     id: TriggerID(1),
                     key: earlier.key,
@@ -455,7 +455,7 @@ import Vocabulary
         let spec = try JobSpec(checking: written)
         let members = [member("n1") { $0.release = release }, member("n2") { $0.release = needed }]
         let words = Placement(of: job, spec, among: members)
-        #expect(words.who?.text == "n2")
+        #expect(words.eligibleSummary?.text == "n2")
         #expect(
             words.ineligibleSummary?.text
                 == "n1 has release \(release), and the job needs \(needed)"
@@ -465,7 +465,7 @@ import Vocabulary
         }
         #expect(isMet == [false, true])
         let plain = JobSpec(task: .shell(ShellTask(command: "true")))
-        #expect(Placement(of: job, plain, among: members).able.count == 2)
+        #expect(Placement(of: job, plain, among: members).eligible.count == 2)
     }
 
     @Test func `ranks as the nodes do, and says what keeps the others out`() {
@@ -479,16 +479,16 @@ import Vocabulary
         ]
         let placement = Placement(of: job, spec, among: members)
         let ranked = VirtualShard(of: job).ranked(["n1", "n5"].map(NodeName.init))
-        #expect(placement.able == ranked)
-        #expect(Set(placement.places.map(\.node.text)) == ["n1", "n2", "n3", "n4", "n5"])
+        #expect(placement.eligible == ranked)
+        #expect(Set(placement.entries.map(\.node.text)) == ["n1", "n2", "n3", "n4", "n5"])
         let ineligibleSummary = placement.ineligibleSummary?.text ?? ""
         for words in ["n2 is draining", "n3 does not match where: gpu=1", "n4 is not alive"] {
             #expect(ineligibleSummary.contains(words))
         }
         #expect(
-            placement.who?.text == "\(placement.able[0]) (first of 2), then \(placement.able[1])"
+            placement.eligibleSummary?.text == "\(placement.eligible[0]) (first of 2), then \(placement.eligible[1])"
         )
         spec.selector.nodes = [NodeName("n5")]
-        #expect(Placement(of: job, spec, among: members).who?.text == "n5")
+        #expect(Placement(of: job, spec, among: members).eligibleSummary?.text == "n5")
     }
 }

@@ -13,22 +13,22 @@ package enum Blocker: Equatable, Sendable {
     case cooldown(until: Instant)
     case fullPool(String, limit: Int)
     /// The job's pool is rate-limited, and nothing else blocks the job.
-    case pacedPool(String, rate: String)
-    case usedUp(Quota, limit: Int)
+    case rateLimitedPool(String, rate: String)
+    case quotaExhausted(Quota, limit: Int)
 
     /// The quotas that can delay a start.
     package static let quotas = [Quota.running, .starts]
 
     /// The blocker, phrased as a start's reason for waiting.
-    package var wait: Reason {
+    package var waitReason: Reason {
         switch self {
-        case .noNode(let nodes): Reasons.waits.awaitsAbleNode(nodes)
+        case .noNode(let nodes): Reasons.waits.awaitsEligibleNode(nodes)
         case .noWorker(let app): Reasons.waits.awaitsWorker(app)
         case .busyChain(let instant): Reasons.waits.awaitsChain(instant)
         case .cooldown(let end): Reasons.waits.awaitsCooldown(end)
         case .fullPool(let name, let limit): Reasons.waits.awaitsPool(name, limit)
-        case .pacedPool(let name, let rate): Reasons.waits.awaitsRate(name, rate)
-        case .usedUp(let quota, let limit): Reasons.waits.awaitsQuota(quota.rawValue, limit)
+        case .rateLimitedPool(let name, let rate): Reasons.waits.awaitsRate(name, rate)
+        case .quotaExhausted(let quota, let limit): Reasons.waits.awaitsQuota(quota.rawValue, limit)
         }
     }
 }

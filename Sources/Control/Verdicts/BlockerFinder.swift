@@ -15,12 +15,12 @@ package struct BlockerFinder {
     private let editor: Editor
     private let members: [Member]
     private var jobs: [ObjectKey: (uid: UID, job: Job)] = [:]
-    private var ofJobs: [ObjectKey: Blocker?] = [:]
-    private var ofPools: [ObjectKey: Blocker?] = [:]
+    private var jobBlockers: [ObjectKey: Blocker?] = [:]
+    private var poolBlockers: [ObjectKey: Blocker?] = [:]
     /// By tenant, the job of each open run.
     private var openRuns: [String: [ObjectKey]] = [:]
     private var idle: [UID: Bool] = [:]
-    private var ofTenants: [String: Blocker?] = [:]
+    private var tenantBlockers: [String: Blocker?] = [:]
 
     package init(store: any LeaseStore, replica: Replica, editor: Editor, members: [Member]) {
         self.store = store
@@ -31,18 +31,18 @@ package struct BlockerFinder {
 
     /// The job's blocker, or `nil` if there is none or the job is deleted or unreadable.
     package mutating func blocker(of job: ObjectKey) async throws(Problem) -> Blocker? {
-        if let known = ofJobs[job] { return known }
+        if let known = jobBlockers[job] { return known }
         let found = try await find(job)
-        ofJobs[job] = .some(found)
+        jobBlockers[job] = .some(found)
         return found
     }
 
     /// The reason why a job's due timers are waiting, or the error that prevented finding it.
-    package mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
-        do { return try await findWait(ofTimersOf: key, at: later) } catch { return error.reason }
+    package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
+        do { return try await findWaitReason(ofTimersOf: key, at: later) } catch { return error.reason }
     }
 
-    private mutating func findWait(
+    private mutating func findWaitReason(
         ofTimersOf key: ObjectKey,
         at later: Instant?
     ) async throws(Problem) -> Reason? {
@@ -51,8 +51,8 @@ package struct BlockerFinder {
         // For a future time, only pauses are known.
         guard later == nil else { return nil }
         if let full = try await timerShare(of: key.tenant) { return full }
-        if let blocker = try await blocker(of: key) { return blocker.wait }
-        return try await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
+        if let blocker = try await blocker(of: key) { return blocker.waitReason }
+        return try await rate(of: job.spec, in: key.tenant)?.waitReason ?? Reasons.waits.awaitsNode()
     }
 
     /// Whether a start that the store does not offer yet is waiting only behind other starts.
@@ -80,7 +80,7 @@ package struct BlockerFinder {
             ),
             let rate = PoolSpec(body: pool.body)?.rate
         else { return nil }
-        return .pacedPool(name, rate: rate.description)
+        return .rateLimitedPool(name, rate: rate.description)
     }
 
     /// Loads a job through the cache, or returns `nil` if it is deleted or unreadable.
@@ -103,15 +103,15 @@ package struct BlockerFinder {
         }
         if let usedUp = try await quota(of: key.tenant) { return usedUp }
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
-        guard placement.able.isEmpty else {
+        guard placement.eligible.isEmpty else {
             if let busy = try await chain(of: uid, spec) { return busy }
             if let cooling = try await cooldown(of: uid, spec) { return cooling }
             guard let paced = try await rate(of: spec, in: key.tenant) else { return nil }
             if case .allow = spec.overlap { return paced }
             return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
         }
-        let lacksWorker = placement.places.contains {
-            $0.obstacle?.code == Reasons.obstacles.nodeHasNoWorker.code
+        let lacksWorker = placement.entries.contains {
+            $0.ineligibility?.code == Reasons.obstacles.nodeHasNoWorker.code
         }
         if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
         return .noNode(placement.ineligibleSummary)
@@ -121,16 +121,16 @@ package struct BlockerFinder {
         guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil
         }
-        let use = try await ask { store async throws(StoreError) in
+        let usage = try await withStore { store async throws(StoreError) in
             try await store.ledger(TimerUsage.key(tenant: tenant))
         }
         let share = TimerUsage.share(of: limit)
-        return TimerUsage.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
+        return TimerUsage.count(usage) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
     package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard let length = spec.flow.cooldown else { return nil }
-        let entry = try await ask { store async throws(StoreError) in
+        let entry = try await withStore { store async throws(StoreError) in
             try await store.ledger(Cooldown.key(job))
         }
         let end = Cooldown(entry).end(of: length, at: editor.clock.now)
@@ -139,7 +139,7 @@ package struct BlockerFinder {
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
-        let outcome = try await ask { store async throws(StoreError) in
+        let outcome = try await withStore { store async throws(StoreError) in
             try await store.steer(.checkChainIdle(job), posting: [])
         }
         guard case .chainBusy(let instant)? = outcome.blocker else { return nil }
@@ -147,18 +147,18 @@ package struct BlockerFinder {
     }
 
     private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Blocker? {
-        if let known = ofPools[key] { return known }
+        if let known = poolBlockers[key] { return known }
         var found: Blocker?
         if let record = try await replica.object(key), !record.isDeleted,
-            let limit = PoolSpec(body: record.body)?.limit, try await use(ofPool: key) >= limit
+            let limit = PoolSpec(body: record.body)?.limit, try await usage(ofPool: key) >= limit
         {
             found = .fullPool(key.name, limit: limit)
         }
-        ofPools[key] = .some(found)
+        poolBlockers[key] = .some(found)
         return found
     }
 
-    private mutating func use(ofPool pool: ObjectKey) async throws(Problem) -> Int {
+    private mutating func usage(ofPool pool: ObjectKey) async throws(Problem) -> Int {
         if openRuns[pool.tenant] == nil {
             var filter = RunFilter()
             filter.tenant = pool.tenant
@@ -166,7 +166,7 @@ package struct BlockerFinder {
             filter.limit = .max
             openRuns[pool.tenant] = try await runs(filter).map(\.name)
         }
-        var count = try await ask { store async throws(StoreError) in
+        var count = try await withStore { store async throws(StoreError) in
             TimerUsage.count(try await store.ledger(TimerUsage.key(pool: pool)))
         }
         for name in openRuns[pool.tenant] ?? []
@@ -175,26 +175,26 @@ package struct BlockerFinder {
     }
 
     private func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        try await ask { store async throws(StoreError) in try await store.runs(filter) }
+        try await withStore { store async throws(StoreError) in try await store.runs(filter) }
     }
 
-    private func ask<Answer>(
-        _ question: (any LeaseStore) async throws(StoreError) -> Answer
+    private func withStore<Answer>(
+        _ query: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await question(store) } catch { throw Problem(error) }
+        do throws(StoreError) { return try await query(store) } catch { throw Problem(error) }
     }
 
     private mutating func quota(of tenant: String) async throws(Problem) -> Blocker? {
-        if let known = ofTenants[tenant] { return known }
+        if let known = tenantBlockers[tenant] { return known }
         let limits = try await editor.tenant(tenant).quotas
         var found: Blocker?
         for quota in Blocker.quotas where found == nil {
             guard let limit = limits[quota] else { continue }
             if try await editor.use(of: quota, in: tenant) >= limit {
-                found = .usedUp(quota, limit: limit)
+                found = .quotaExhausted(quota, limit: limit)
             }
         }
-        ofTenants[tenant] = .some(found)
+        tenantBlockers[tenant] = .some(found)
         return found
     }
 }

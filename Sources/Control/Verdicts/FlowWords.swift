@@ -9,22 +9,22 @@ extension FlowStep {
         if let stopReason { return [stopReason] }
         if shards.count > 0 {
             let failed = shards.failed.isEmpty ? nil : shards.failed.count
-            return [Reasons.waits.partsEnded(shards.ended, shards.count, failed)]
+            return [Reasons.waits.shardsEnded(shards.ended, shards.count, failed)]
         }
         guard phase == .waiting && !isStandalone || phase == .passed else { return [] }
-        return flow.after.sorted { $0.key < $1.key }.compactMap { name, wanted in
-            let instant = awaited[name]
+        return flow.after.sorted { $0.key < $1.key }.compactMap { name, required in
+            let time = awaited[name]
             guard let state = upstreamStates[name] else {
                 return isFinished
-                    ? Reasons.waits.jobBeforeLate(name, instant)
-                    : Reasons.waits.awaitsJob(name, instant)
+                    ? Reasons.waits.upstreamLate(name, time)
+                    : Reasons.waits.awaitsJob(name, time)
             }
-            guard !wanted.isMet(by: state) else { return nil }
-            return Reasons.waits.jobBeforeEndedOtherwise(
+            guard !required.isMet(by: state) else { return nil }
+            return Reasons.waits.upstreamOutcomeMismatch(
                 name,
-                instant,
+                time,
                 state.rawValue,
-                wanted.rawValue
+                required.rawValue
             )
         }
     }
@@ -32,9 +32,9 @@ extension FlowStep {
 
 extension FlowSpec {
     /// Each job in `after`, as in `load` or `rates (ended)`.
-    package var jobsBefore: [Reason] {
-        after.sorted { $0.key < $1.key }.map { name, wanted in
-            Reasons.waits.jobBefore(name, wanted == .succeeded ? nil : wanted.rawValue)
+    package var upstreamJobs: [Reason] {
+        after.sorted { $0.key < $1.key }.map { name, required in
+            Reasons.waits.upstreamJob(name, required == .succeeded ? nil : required.rawValue)
         }
     }
 }
@@ -55,7 +55,7 @@ extension Trigger {
     /// The reason why the trigger is waiting.
     ///
     /// `isDue` means that it is the trigger's turn, so that only a `blocker` can delay it.
-    package func wait(
+    package func waitReason(
         at now: Instant,
         isDue: Bool = true,
         isPaused: Bool = false,
@@ -63,7 +63,7 @@ extension Trigger {
     ) -> Reason {
         if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
         if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
-        if isDue, let blocker, blocker != .busyChain(key.instant) { return blocker.wait }
+        if isDue, let blocker, blocker != .busyChain(key.instant) { return blocker.waitReason }
         return switch cause {
         case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
         case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)
@@ -73,7 +73,7 @@ extension Trigger {
                 ? Reasons.waits.awaitsRetry(notBefore, key.attempt)
                 : Reasons.waits.awaitsRetryTurn(key.attempt)
         case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
-        case .part(let node): Reasons.waits.awaitsPart(node, key.shard.description)
+        case .part(let node): Reasons.waits.awaitsShard(node, key.shard.description)
         case .schedule, .manual, .after, .timer: Reasons.waits.awaitsNode()
         }
     }

@@ -9,24 +9,24 @@ package struct Placement: Equatable, Sendable {
     package struct Place: Equatable, Sendable {
         package let node: NodeName
         /// Why the node is ineligible, as in `n1 is draining`, or `nil` if it may run the job.
-        package let obstacle: Reason?
+        package let ineligibility: Reason?
     }
 
     /// The obstacles that are worded as full clauses, and so need a colon after the node's name.
-    private static let clauses = [
+    private static let fullClauseCodes = [
         Reasons.obstacles.routeNamesOther.code, Reasons.obstacles.nodeClockOff.code,
         Reasons.obstacles.listTooOld.code, Reasons.obstacles.nodeRunnerSilent.code,
     ]
 
     /// The eligible nodes in order of preference, followed by the others.
-    package let places: [Place]
+    package let entries: [Place]
     /// All nodes, eligible or not, as ranked by the job's virtual shard.
     ///
     /// It is empty if the route changes the order from run to run.
     let ranking: [NodeName]
 
-    package init(_ places: [Place], ranking: [NodeName] = []) {
-        self.places = places
+    package init(_ entries: [Place], ranking: [NodeName] = []) {
+        self.entries = entries
         self.ranking = ranking
     }
 
@@ -40,18 +40,18 @@ package struct Placement: Equatable, Sendable {
         let gone = nodes.filter { $0.state != .alive }.sorted { $0.name < $1.name }
         let outdated = JobRequirements(of: spec, in: tenant).outdated(among: nodes)
         let present = order.map {
-            Place(node: $0.name, obstacle: $0.obstacle?.reason ?? outdated[$0.name])
+            Place(node: $0.name, ineligibility: $0.obstacle?.reason ?? outdated[$0.name])
         }
-        places =
-            present.filter { $0.obstacle == nil } + present.filter { $0.obstacle != nil }
-            + gone.map { Place(node: $0.name, obstacle: Self.obstacle(in: $0.state)) }
+        entries =
+            present.filter { $0.ineligibility == nil } + present.filter { $0.ineligibility != nil }
+            + gone.map { Place(node: $0.name, ineligibility: Self.ineligibility(in: $0.state)) }
         switch spec.route {
         case .spread, .node: ranking = shard.ranked(nodes.map(\.name))
         case .leastLoaded, .sticky, .roundRobin: ranking = []
         }
     }
 
-    private static func obstacle(in state: MemberState) -> Reason? {
+    private static func ineligibility(in state: MemberState) -> Reason? {
         switch state {
         case .alive: nil
         case .suspect: Reasons.obstacles.nodeSilent()
@@ -61,21 +61,21 @@ package struct Placement: Equatable, Sendable {
     }
 
     /// The eligible nodes, in the order in which they try to claim.
-    package var able: [NodeName] { places.filter { $0.obstacle == nil }.map(\.node) }
+    package var eligible: [NodeName] { entries.filter { $0.ineligibility == nil }.map(\.node) }
 
-    package func obstacle(of node: NodeName) -> Reason? {
-        places.first { $0.node == node }?.obstacle
+    package func ineligibility(of node: NodeName) -> Reason? {
+        entries.first { $0.node == node }?.ineligibility
     }
 
     /// Describes the eligible nodes, as in `n2 (first of 2), then n3`; `nil` if there are none.
-    package var who: Reason? {
-        let able = able
-        guard let first = able.first else { return nil }
-        let others = Array(able.dropFirst().prefix(4))
-        let more = able.count - 1 - others.count
-        return Reasons.why.ableNodes(
+    package var eligibleSummary: Reason? {
+        let eligible = eligible
+        guard let first = eligible.first else { return nil }
+        let others = Array(eligible.dropFirst().prefix(4))
+        let more = eligible.count - 1 - others.count
+        return Reasons.why.eligibleNodes(
             first,
-            others.isEmpty ? nil : able.count,
+            others.isEmpty ? nil : eligible.count,
             others,
             more > 0 ? more : nil
         )
@@ -84,16 +84,16 @@ package struct Placement: Equatable, Sendable {
     /// Describes the ineligible nodes, as in `n1 is draining; n4 has left`; `nil` if there are
     /// none.
     package var ineligibleSummary: Reason? {
-        let unable = places.compactMap { place in
-            place.obstacle.map { obstacle in
-                Self.clauses.contains(obstacle.code)
-                    ? Reasons.why.nodeHasObstacle(place.node, obstacle)
-                    : Reasons.why.nodeIsUnable(place.node, obstacle)
+        let ineligible = entries.compactMap { entry in
+            entry.ineligibility.map { ineligibility in
+                Self.fullClauseCodes.contains(ineligibility.code)
+                    ? Reasons.why.nodeIneligibleBecause(entry.node, ineligibility)
+                    : Reasons.why.nodeIsIneligible(entry.node, ineligibility)
             }
         }
-        guard !unable.isEmpty else { return nil }
-        let shown = Array(unable.prefix(8))
-        let more = unable.count - shown.count
-        return Reasons.why.unableNodes(shown, more > 0 ? more : nil)
+        guard !ineligible.isEmpty else { return nil }
+        let shown = Array(ineligible.prefix(8))
+        let more = ineligible.count - shown.count
+        return Reasons.why.ineligibleNodes(shown, more > 0 ? more : nil)
     }
 }

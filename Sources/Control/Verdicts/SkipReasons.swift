@@ -28,7 +28,7 @@ package final class SkipReasons: Catalogue {
         "misfire-limit",
         "misfire: {misfire} had made up for as many as it may"
     )
-    package let storeAway = PlainSentence(
+    package let storeUnavailable = PlainSentence(
         "store-away",
         "the store was away, and store_loss: skip runs nothing afterwards"
     )
@@ -77,11 +77,11 @@ package final class SkipReasons: Catalogue {
         "overlap-limit",
         "[[{limit}||some]] were under way, as many as overlap: {overlap} allows"
     )
-    package let rivalUnderWay = Sentence<RunID, Instant, NodeName>(
+    package let earlierRunActive = Sentence<RunID, Instant, NodeName>(
         "rival-under-way",
         "run {run} (due {due}, on {node}) was under way"
     )
-    package let rivalAwaitedPool = Sentence<Instant, String>(
+    package let earlierRunAwaitedPool = Sentence<Instant, String>(
         "rival-awaited-pool",
         "the start that was due {due} still waited for the pool {pool}"
     )
@@ -89,9 +89,9 @@ package final class SkipReasons: Catalogue {
         "cooling-down",
         "an earlier start still waited; the job has a cooldown of {cooldown}"
     )
-    package let chainUnderWay = PlainSentence(
+    package let chainBusy = PlainSentence(
         "chain-under-way",
         "its serial chain was busy with another instant"
     )
-    package let otherUnderWay = PlainSentence("other-under-way", "another run was under way")
+    package let otherRunActive = PlainSentence("other-under-way", "another run was under way")
 }

@@ -29,12 +29,12 @@ package final class WaitReasons: Catalogue {
         "for the jobs before it, until {until}"
     )
     package let awaitsResume = PlainSentence("awaits-resume", "for its job's pause to end")
-    package let awaitsPart = Sentence<NodeName?, String>(
+    package let awaitsShard = Sentence<NodeName?, String>(
         "awaits-part",
         "for [[{node}||a node]] to take part {part}"
     )
     package let awaitsNode = PlainSentence("awaits-node", "for a node to take it")
-    package let awaitsAbleNode = Sentence<Reason?>(
+    package let awaitsEligibleNode = Sentence<Reason?>(
         "awaits-able-node",
         "for a node that may run it[[: {nodes}]]"
     )
@@ -75,21 +75,21 @@ package final class WaitReasons: Catalogue {
         "awaits-jobs",
         "for {after}[[ until {until}||, however long that takes]]"
     )
-    package let jobBefore = Sentence<String, String?>("job-before", "{job}[[ ({condition})]]")
+    package let upstreamJob = Sentence<String, String?>("job-before", "{job}[[ ({condition})]]")
     package let awaitsApproval = Sentence<[String], Instant, RunID>(
         "awaits-approval",
         "waits for [[{approvers/ or }||a person]] until {until}: rota run approve {run}"
     )
-    package let partsEnded = Sentence<Int, Int, Int?>(
+    package let shardsEnded = Sentence<Int, Int, Int?>(
         "parts-ended",
         "{ended} of {count} parts have ended[[, {failed} of them badly]]"
     )
     package let awaitsJob = Sentence<String, Instant?>("awaits-job", "waits for {job}[[ of {at}]]")
-    package let jobBeforeLate = Sentence<String, Instant?>(
+    package let upstreamLate = Sentence<String, Instant?>(
         "job-before-late",
         "{job}[[ of {at}]] did not end in time"
     )
-    package let jobBeforeEndedOtherwise = Sentence<String, Instant?, String, String>(
+    package let upstreamOutcomeMismatch = Sentence<String, Instant?, String, String>(
         "job-before-ended-otherwise",
         "{job}[[ of {at}]] ended as {state}, and this wants {wanted}"
     )

@@ -33,7 +33,7 @@ extension WhyFacts {
 
     /// The command that ends the pause and starts the chain steps that it held back.
     var continuing: VerdictView.Remedy {
-        .init(.retry, "rota job resume \(name) --continue", Reasons.remedies.goOnWithCut())
+        .init(.retry, "rota job resume \(name) --continue", Reasons.remedies.continueHeldSteps())
     }
 
     private var backfillCommand: String { "rota job backfill \(name) --from \(at) --to \(at)" }

@@ -6,10 +6,10 @@ package import Vocabulary
 /// Everything known about one scheduled time of one job.
 package struct WhyFacts: Sendable {
     /// How the time relates to the schedule that the job had then.
-    package enum Calling: Equatable, Sendable {
+    package enum DueStatus: Equatable, Sendable {
         case due
         /// A calendar excluded or moved the time.
-        case takenOut
+        case excluded
         /// An edit took it off the schedule while it was waiting out its jitter.
         case withdrawn(editedAt: Instant)
         /// Nothing was due then.
@@ -19,10 +19,10 @@ package struct WhyFacts: Sendable {
     }
 
     /// The schedule in effect at the time in question.
-    package struct Clock: Equatable, Sendable {
+    package struct EffectiveSchedule: Equatable, Sendable {
         package var schedule: String?
         package var zone: String
-        package var words: String
+        package var summary: String
         /// The time when an edit replaced this schedule, or `nil` if it is current.
         package var until: Instant?
         /// Whether an older edit that is no longer retained may have intervened.
@@ -32,14 +32,14 @@ package struct WhyFacts: Sendable {
         package init(
             schedule: String?,
             zone: String,
-            words: String,
+            summary: String,
             until: Instant? = nil,
             isGuessed: Bool = false,
             isPaused: Bool = false
         ) {
             self.schedule = schedule
             self.zone = zone
-            self.words = words
+            self.summary = summary
             self.until = until
             self.isGuessed = isGuessed
             self.isPaused = isPaused
@@ -55,8 +55,8 @@ package struct WhyFacts: Sendable {
     package var updatedAt: Instant
     package var author: String
     package var isDeleted = false
-    package var calling = Calling.due
-    package var clock: Clock
+    package var dueStatus = DueStatus.due
+    package var effective: EffectiveSchedule
     /// How the calendars then in effect treat the time.
     package var calendars: [Reason] = []
     /// The nearest scheduled times before and after `at`.
@@ -68,7 +68,7 @@ package struct WhyFacts: Sendable {
     package var runs: [RunRecord] = []
     package var skip: SkipRange?
     /// The run in progress that caused a skip for overlap.
-    package var rival: RunRecord?
+    package var overlappingRun: RunRecord?
     /// Describes the job's oldest timer that is being retried, and how its last attempt ended.
     package var timerRetry: Reason?
     /// The refused requests to the job's webhook, pings or app.
@@ -83,11 +83,11 @@ package struct WhyFacts: Sendable {
     /// Triggers that wait for this job.
     package var waiting: [Trigger] = []
     /// Sessions that are alive; an open run of any other is lost.
-    package var living: Set<SessionID> = []
+    package var liveSessions: Set<SessionID> = []
     /// The tenant's current run quotas, with their usage.
     package var quotas: [Reason] = []
     /// For a downstream job, its chain's first job and whether that has begun this scheduled time.
-    package var first: (name: String, hasBegun: Bool)?
+    package var chainRoot: (name: String, hasBegun: Bool)?
     package var step: FlowStep?
     /// The reason why the open run's Pod is waiting.
     package var podWait: Reason?
@@ -107,11 +107,11 @@ extension WhyFacts {
     package init(
         of record: ObjectRecord,
         _ job: Job,
-        at instant: Instant,
-        by clock: Clock,
+        at time: Instant,
+        by effective: EffectiveSchedule,
         now: Instant
     ) {
-        (self.now, at, name, self.job, self.clock) = (now, instant, record.key.name, job, clock)
+        (self.now, at, name, self.job, self.effective) = (now, time, record.key.name, job, effective)
         (createdAt, updatedAt) = (record.createdAt, record.updatedAt)
         (author, isDeleted) = (record.author, record.isDeleted)
     }

@@ -7,82 +7,82 @@ package import Vocabulary
 package struct WhyQuestion: Equatable, Sendable {
     /// The tolerance for a time given in whole seconds, since scheduled times can have
     /// milliseconds.
-    private static let second = Duration.milliseconds(999)
+    private static let tolerance = Duration.milliseconds(999)
 
     package let at: Instant
-    package let calling: WhyFacts.Calling
+    package let dueStatus: WhyFacts.DueStatus
     /// The nearest scheduled times before and after `at`.
     package let before: Instant?
     package let after: Instant?
 
-    /// Resolves `asked`, defaulting to the latest scheduled time, or else the first future one.
+    /// Resolves `requested`, defaulting to the latest scheduled time, or else the first future one.
     ///
     /// `others` are the times of runs and triggers that no schedule produced.
     package init(
-        _ asked: Instant?,
+        _ requested: Instant?,
         at now: Instant,
         along timeline: JobTimeline,
         besides others: [Instant] = []
     ) {
-        let (at, calling) =
-            asked.map { Self.given($0, timeline, others) } ?? Self.newest(now, timeline)
+        let (at, dueStatus) =
+            requested.map { Self.resolve($0, timeline, others) } ?? Self.resolveLatest(now, timeline)
         self.at = at
-        self.calling = calling
+        self.dueStatus = dueStatus
         before = timeline.instant(atOrBefore: at.advanced(by: .milliseconds(-1)))
         after = timeline.instant(after: at)
     }
 
     /// Whether the time is on no schedule, so that only a manual start can have it.
-    package var isAboutNothing: Bool { calling == .noSchedule || calling == .notDue }
+    package var isUnscheduled: Bool { dueStatus == .noSchedule || dueStatus == .notDue }
 
     /// The time of the edit that took this time off the schedule, if any.
     package var withdrawnAt: Instant? {
-        if case .withdrawn(let time) = calling { time } else { nil }
+        if case .withdrawn(let time) = dueStatus { time } else { nil }
     }
 
-    /// The range of times that `asked` may refer to.
-    package static func reach(of asked: Instant) -> ClosedRange<Instant> {
-        guard asked.unixMilliseconds % 1_000 == 0 else { return asked...asked }
-        return asked...asked.advanced(by: second)
+    /// The range of times that `requested` may refer to.
+    package static func matchRange(of requested: Instant) -> ClosedRange<Instant> {
+        guard requested.unixMilliseconds % 1_000 == 0 else { return requested...requested }
+        return requested...requested.advanced(by: tolerance)
     }
 
-    private static func given(
-        _ asked: Instant,
+    private static func resolve(
+        _ requested: Instant,
         _ timeline: JobTimeline,
         _ others: [Instant]
-    ) -> (Instant, WhyFacts.Calling) {
+    ) -> (Instant, WhyFacts.DueStatus) {
         // A job that is due several times a second may be due at the whole second, too.
-        if timeline.instant(atOrBefore: asked) == asked { return (asked, .due) }
-        let reach = reach(of: asked)
-        let hasSchedule = timeline.span(at: asked)?.period.schedule != nil
-        if let due = timeline.instant(atOrBefore: reach.upperBound), reach.contains(due) {
+        if timeline.instant(atOrBefore: requested) == requested { return (requested, .due) }
+        let matchRange = matchRange(of: requested)
+        let hasSchedule = timeline.span(at: requested)?.period.schedule != nil
+        if let due = timeline.instant(atOrBefore: matchRange.upperBound), matchRange.contains(due) {
             return (due, .due)
         }
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: reach.upperBound), reach.contains(bare) {
-            return (bare, .takenOut)
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: matchRange.upperBound), matchRange.contains(bare) {
+            return (bare, .excluded)
         }
-        if let unborn = timeline.timeBeforeCreation(in: reach) { return (unborn, .due) }
-        let other = others.filter(reach.contains).min()
-        if other == nil, let start = timeline.start(scheduledIn: reach) { return (start, .due) }
-        let end = reach.upperBound
+        if let beforeCreation = timeline.timeBeforeCreation(in: matchRange) { return (beforeCreation, .due) }
+        let other = others.filter(matchRange.contains).min()
+        if other == nil, let start = timeline.start(scheduledIn: matchRange) { return (start, .due) }
+        let end = matchRange.upperBound
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
         }
-        .first { reach.contains($0.start) || reach.contains($0.scheduledAt) }
+        .first { matchRange.contains($0.start) || matchRange.contains($0.scheduledAt) }
         if other == nil, let withdrawn {
             return (withdrawn.start, .withdrawn(editedAt: withdrawn.editedAt))
         }
-        return (other ?? asked, hasSchedule ? .notDue : .noSchedule)
+        return (other ?? requested, hasSchedule ? .notDue : .noSchedule)
     }
 
-    private static func newest(
+    private static func resolveLatest(
         _ now: Instant,
         _ timeline: JobTimeline
-    ) -> (Instant, WhyFacts.Calling) {
+    ) -> (Instant, WhyFacts.DueStatus) {
         let due = timeline.instant(atOrBefore: now)
         // If this is later than the last due time, a calendar excluded or moved it.
         if let bare = timeline.timeIgnoringCalendars(atOrBefore: now), due.map({ $0 < bare }) ?? true {
-            return (bare, .takenOut)
+            return (bare, .excluded)
         }
         if let withdrawn = timeline.withdrawnStart(scheduledBy: now),
             due ?? .startOfTime <= withdrawn.editedAt

@@ -24,7 +24,7 @@ package final class WhyReasons: Catalogue {
         "in-outage-grace",
         "its node is away; the run counts as under way until its outage_grace ({grace}) is over"
     )
-    package let dueOnlyByHand = PlainSentence("due-only-by-hand", "only by hand or by triggers")
+    package let dueOnlyManually = PlainSentence("due-only-by-hand", "only by hand or by triggers")
     package let dueBySchedule = Sentence<Instant, String, String, Duration?, String>(
         "due-by-schedule",
         "{at}  by {schedule} ({zone}[[, jitter {jitter}]]): [[{words}||only by hand]]"
@@ -78,11 +78,11 @@ package final class WhyReasons: Catalogue {
         "withdrawn-by-edit",
         "an edit at {at} took it off the schedule while it was waiting out its jitter"
     )
-    package let jobMadeLater = Sentence<Instant>(
+    package let jobCreatedLater = Sentence<Instant>(
         "job-made-later",
         "the job was made at {made_at}, after that"
     )
-    package let backfillForgotten = PlainSentence(
+    package let backfillPruned = PlainSentence(
         "backfill-forgotten",
         "a backfill has asked for it, and no record is kept of whether it ran"
     )
@@ -94,7 +94,7 @@ package final class WhyReasons: Catalogue {
         "caught-up-later",
         "for now: the window {window} catches it up after its end"
     )
-    package let pausedForGood = PlainSentence(
+    package let skippedOnResume = PlainSentence(
         "paused-for-good",
         "the job was paused then; it is skipped for good on resume"
     )
@@ -149,16 +149,16 @@ package final class WhyReasons: Catalogue {
     package let noNodeMayRun = PlainSentence("no-node-may-run", "no node may run it")
     package let wouldRunOn = Sentence<Reason>("would-run-on", "would run on {nodes}")
     package let wouldNotRunOn = Sentence<Reason>("would-not-run-on", "not: {nodes}")
-    package let ableNodes = Sentence<NodeName, Int?, [NodeName], Int?>(
+    package let eligibleNodes = Sentence<NodeName, Int?, [NodeName], Int?>(
         "able-nodes",
         "{node}[[ (first of {count})]][[, then {others}]][[ and {more} more]]"
     )
-    package let unableNodes = Sentence<[Reason], Int?>(
+    package let ineligibleNodes = Sentence<[Reason], Int?>(
         "unable-nodes",
         "{nodes/; }[[; and {more} more]]"
     )
-    package let nodeIsUnable = Sentence<NodeName, Reason>("node-is-unable", "{node} {obstacle}")
-    package let nodeHasObstacle = Sentence<NodeName, Reason>(
+    package let nodeIsIneligible = Sentence<NodeName, Reason>("node-is-unable", "{node} {obstacle}")
+    package let nodeIneligibleBecause = Sentence<NodeName, Reason>(
         "node-has-obstacle",
         "{node}: {obstacle}"
     )
@@ -175,6 +175,6 @@ package final class WhyReasons: Catalogue {
         "{calendar}: it lies in {period}: left out"
     )
     package let dayAllowed = PlainSentence("day-allowed", "allowed")
-    package let dayLeftOut = PlainSentence("day-left-out", "left out")
+    package let dayExcluded = PlainSentence("day-left-out", "left out")
     package let dayMoved = Sentence<String, CivilDate>("day-moved", "moved to {weekday} {day}")
 }

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Explains what happened, or will happen, at one scheduled time of one job.
 package struct WhyReport: Equatable, Sendable {
     /// The longest delay that counts as on time, shorter than the second-ranked node's wait.
-    static let punctual = Duration.milliseconds(200)
+    static let onTimeLimit = Duration.milliseconds(200)
 
     package private(set) var verdict = WhyVerdict.pending
     /// How late the first run started.
@@ -17,88 +17,88 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var setting: String?
     /// Suggested commands that change the behavior or make up for the run.
     package private(set) var remedies: [VerdictView.Remedy] = []
-    package private(set) var findings: [VerdictView.Line] = []
+    package private(set) var entries: [VerdictView.Line] = []
     /// Whether the job's handler is gone, in which case no remedy that starts the job is suggested.
     private var isUndeclared = false
 
     package init(_ facts: WhyFacts) {
-        say(.due, Self.due(facts))
-        if let until = facts.clock.until {
-            say(.era, Reasons.why.scheduleEnded(until, facts.clock.isGuessed))
+        add(.due, Self.due(facts))
+        if let until = facts.effective.until {
+            add(.era, Reasons.why.scheduleEnded(until, facts.effective.isGuessed))
         }
-        for calendar in facts.calendars { say(.calendar, calendar) }
+        for calendar in facts.calendars { add(.calendar, calendar) }
         if let pause = facts.job.pause(at: facts.now), !facts.isDeleted {
-            say(.paused, Reasons.why.pausedSince(pause.since, pause.until, pause.summary))
+            add(.paused, Reasons.why.pausedSince(pause.since, pause.until, pause.summary))
         }
         decide(facts)
         if facts.job.isUndeclared, !facts.isDeleted {
             isUndeclared = true
             remedies = [facts.removing]
         }
-        if let timers = facts.timers { tell(of: timers, facts) }
-        for refusal in facts.refusals { say(.refused, refusal) }
-        for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { say(.chain, reason) }
-        if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { say(.pool, pool) }
-        for quota in facts.quotas where verdict != .ran { say(.quota, quota) }
+        if let timers = facts.timers { explainTimers(of: timers, facts) }
+        for refusal in facts.refusals { add(.refused, refusal) }
+        for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { add(.chain, reason) }
+        if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { add(.pool, pool) }
+        for quota in facts.quotas where verdict != .ran { add(.quota, quota) }
         let others = facts.waiting.count { $0.key.instant != facts.at }
-        if others > 0 { say(.waiting, Reasons.why.moreStarts(others)) }
+        if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
         if case .cooldown(let end)? = facts.blocker, verdict != .waiting {
-            say(.waiting, Reasons.waits.awaitsCooldown(end))
+            add(.waiting, Reasons.waits.awaitsCooldown(end))
         }
         // An unclaimed scheduled time has already reported its placement.
-        if !facts.waiting.isEmpty, facts.placement.able.isEmpty,
-            !findings.contains(where: { $0.topic == .place })
+        if !facts.waiting.isEmpty, facts.placement.eligible.isEmpty,
+            !entries.contains(where: { $0.topic == .place })
         {
-            place(facts)
+            explainPlacement(facts)
         }
-        if let next = facts.next, verdict != .toCome { say(.next, Reasons.why.nextDue(next)) }
+        if let next = facts.next, verdict != .toCome { add(.next, Reasons.why.nextDue(next)) }
     }
 
     /// The report as text, with the remedies before the next scheduled time.
     package var lines: [String] {
-        let found = findings.filter { $0.topic != .next }.map {
+        let found = entries.filter { $0.topic != .next }.map {
             $0.text + ($0.topic == .paused && !isUndeclared ? "    mend: rota job resume" : "")
         }
         return found + remedies.map { "mend      \($0.text)" }
-            + findings.filter { $0.topic == .next }.map(\.text)
+            + entries.filter { $0.topic == .next }.map(\.text)
     }
 
-    private mutating func say(_ topic: VerdictView.Line.Topic, _ reason: Reason) {
-        findings.append(VerdictView.Line(topic, reason))
+    private mutating func add(_ topic: VerdictView.Line.Topic, _ reason: Reason) {
+        entries.append(VerdictView.Line(topic, reason))
     }
 
     private static func due(_ facts: WhyFacts) -> Reason {
-        if let first = facts.first?.name {
-            return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.jobsBefore, first)
+        if let first = facts.chainRoot?.name {
+            return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.upstreamJobs, first)
         }
-        guard let schedule = facts.clock.schedule else {
+        guard let schedule = facts.effective.schedule else {
             if facts.isDeleted { return Reasons.why.scheduleNotKept() }
-            guard facts.job.spec.timers != nil else { return Reasons.why.dueOnlyByHand() }
+            guard facts.job.spec.timers != nil else { return Reasons.why.dueOnlyManually() }
             return Reasons.why.dueByTimers(facts.name)
         }
         let sentence =
-            switch facts.calling {
-            case .due, .takenOut, .withdrawn: Reasons.why.dueBySchedule
+            switch facts.dueStatus {
+            case .due, .excluded, .withdrawn: Reasons.why.dueBySchedule
             case .notDue, .noSchedule: Reasons.why.notBySchedule
             }
         let jitter = facts.job.spec.rules.jitter
-        let clock = facts.clock
-        return sentence(facts.at, schedule, clock.zone, jitter == .zero ? nil : jitter, clock.words)
+        let clock = facts.effective
+        return sentence(facts.at, schedule, clock.zone, jitter == .zero ? nil : jitter, clock.summary)
     }
 
-    private mutating func tell(of timers: TimerSummary.Job, _ facts: WhyFacts) {
+    private mutating func explainTimers(of timers: TimerSummary.Job, _ facts: WhyFacts) {
         let counts = TimerState.allCases.compactMap { state in
             timers.counts[state].map { Reasons.why.timersInState($0, state.rawValue) }
         }
-        guard !counts.isEmpty else { return say(.timers, Reasons.why.noTimers()) }
-        say(.timers, Reasons.why.timersCounted(counts))
-        if let retry = facts.timerRetry { say(.more, retry) }
+        guard !counts.isEmpty else { return add(.timers, Reasons.why.noTimers()) }
+        add(.timers, Reasons.why.timersCounted(counts))
+        if let retry = facts.timerRetry { add(.more, retry) }
         if let first = timers.oldest[.waiting] {
-            let words = Reasons.why
-            say(
+            let texts = Reasons.why
+            add(
                 .more,
                 first > facts.now
-                    ? words.nextTimerDue(first) : words.oldestTimerDue(first, facts.timerWait)
+                    ? texts.nextTimerDue(first) : texts.oldestTimerDue(first, facts.timerWait)
             )
         }
         remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
@@ -108,151 +108,151 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.waiting.contains { $0.key.instant == facts.at }
-        if let window = facts.window, facts.calling == .due, facts.runs.isEmpty, !isWaiting {
+        if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
             verdict = .paused
-            say(.notRun, Reasons.why.caughtUpLater(window))
+            add(.notRun, Reasons.why.caughtUpLater(window))
             return remedies.append(.init(.look, "rota window show \(window)"))
         }
         // A skip range may span times that a calendar or an edit removed.
         let skip: SkipRange? =
-            switch facts.calling {
-            case .takenOut, .withdrawn: nil
+            switch facts.dueStatus {
+            case .excluded, .withdrawn: nil
             case .due, .notDue, .noSchedule: facts.skip
             }
         if let skip,
             facts.runs.isEmpty
-                || skip.reason != .after && !(skip.reason == .paused && facts.first != nil)
+                || skip.reason != .after && !(skip.reason == .paused && facts.chainRoot != nil)
         {
-            skipped(skip, facts)
+            explainSkip(skip, facts)
         }
-        if !facts.runs.isEmpty { ran(facts) }
+        if !facts.runs.isEmpty { explainRuns(facts) }
         if let trigger = facts.waiting.first(where: { $0.key.instant == facts.at }) {
             let isHeld = trigger.cause == .after && facts.step?.phase == .waiting
             let isDue = trigger.notBefore <= facts.now
             let reason =
                 isHeld
-                ? Reasons.waits.awaitsJobs(facts.job.spec.flow.jobsBefore, trigger.notBefore)
-                : trigger.wait(
+                ? Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, trigger.notBefore)
+                : trigger.waitReason(
                     at: facts.now,
                     isPaused: facts.job.isPaused(at: facts.now),
                     blocker: isDue ? facts.blocker : nil
                 )
-            say(.waiting, reason)
+            add(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
         guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
-        if let first = facts.first, follows(first, facts) { return }
-        switch facts.calling {
-        case .takenOut: verdict = .calendar
+        if let first = facts.chainRoot, explainDownstream(first, facts) { return }
+        switch facts.dueStatus {
+        case .excluded: verdict = .calendar
         case .withdrawn(let editedAt):
             verdict = .skipped
-            say(.skipped, Reasons.why.withdrawnByEdit(editedAt))
-        case .noSchedule, .notDue: notDue(facts)
-        case .due: undecided(facts)
+            add(.skipped, Reasons.why.withdrawnByEdit(editedAt))
+        case .noSchedule, .notDue: explainNotDue(facts)
+        case .due: explainUndecided(facts)
         }
     }
 
     /// Decides the verdict for a chain's past scheduled time for which this job has no record.
-    private mutating func follows(
+    private mutating func explainDownstream(
         _ first: (name: String, hasBegun: Bool),
         _ facts: WhyFacts
     ) -> Bool {
         guard
             facts.step != nil
                 || facts.createdAt < facts.at && facts.at <= facts.now
-                    && (first.hasBegun || facts.calling == .due)
+                    && (first.hasBegun || facts.dueStatus == .due)
         else { return false }
         if facts.step?.isFinished == true {
-            pruned(facts)
+            explainPruned(facts)
         } else if first.hasBegun || facts.step != nil {
             verdict = .waiting
-            say(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.jobsBefore, nil))
+            add(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil))
             if facts.updatedAt > facts.at {
                 remedies.append(
-                    .init(.retry, "rota run retry RUN --graph", Reasons.remedies.goOnAsEdited())
+                    .init(.retry, "rota run retry RUN --graph", Reasons.remedies.continueAsEdited())
                 )
             }
         } else {
             verdict = .skipped
-            say(.notRun, Reasons.why.chainNotBegun(first.name))
+            add(.notRun, Reasons.why.chainNotBegun(first.name))
             let command = "rota why \(first.name) --at \(facts.at)"
             remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
         }
         return true
     }
 
-    private mutating func notDue(_ facts: WhyFacts) {
+    private mutating func explainNotDue(_ facts: WhyFacts) {
         verdict = .notDue
         if facts.isDeleted {
             verdict = .deleted
-            say(.deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
+            add(.deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
             return
         }
-        if facts.timers != nil, facts.calling == .noSchedule { return }
-        if facts.at <= facts.createdAt { return unborn(facts) }
-        say(.notRun, Reasons.why.nothingDue(facts.before, facts.after))
+        if facts.timers != nil, facts.dueStatus == .noSchedule { return }
+        if facts.at <= facts.createdAt { return explainBeforeCreation(facts) }
+        add(.notRun, Reasons.why.nothingDue(facts.before, facts.after))
     }
 
-    private mutating func unborn(_ facts: WhyFacts) {
-        if facts.mayBeBackfilled, facts.calling == .due {
+    private mutating func explainBeforeCreation(_ facts: WhyFacts) {
+        if facts.mayBeBackfilled, facts.dueStatus == .due {
             verdict = .pruned
-            return forgotten(facts)
+            return explainPrunedBackfill(facts)
         }
         verdict = .unborn
-        say(.notRun, Reasons.why.jobMadeLater(facts.createdAt))
-        if facts.calling == .due { remedies.append(facts.backfill) }
+        add(.notRun, Reasons.why.jobCreatedLater(facts.createdAt))
+        if facts.dueStatus == .due { remedies.append(facts.backfill) }
     }
 
-    private mutating func forgotten(_ facts: WhyFacts) {
-        say(.pruned, Reasons.why.backfillForgotten())
+    private mutating func explainPrunedBackfill(_ facts: WhyFacts) {
+        add(.pruned, Reasons.why.backfillPruned())
         remedies.append(facts.backfillAgain)
     }
 
-    private mutating func undecided(_ facts: WhyFacts) {
+    private mutating func explainUndecided(_ facts: WhyFacts) {
         if facts.at > facts.now {
             verdict = .toCome
             // A downstream job has its first job's schedule, but its own pauses.
-            if facts.clock.isPaused || facts.job.isPaused(at: facts.at) {
+            if facts.effective.isPaused || facts.job.isPaused(at: facts.at) {
                 verdict = .paused
-                say(.notRun, Reasons.why.unlessResumed())
+                add(.notRun, Reasons.why.unlessResumed())
                 remedies.append(facts.resuming())
             }
-            place(facts)
+            explainPlacement(facts)
             return
         }
-        if facts.at <= facts.createdAt { return unborn(facts) }
-        if let cursor = facts.cursor, facts.at <= cursor { return pruned(facts) }
-        if facts.clock.isPaused {
+        if facts.at <= facts.createdAt { return explainBeforeCreation(facts) }
+        if let cursor = facts.cursor, facts.at <= cursor { return explainPruned(facts) }
+        if facts.effective.isPaused {
             verdict = .paused
-            say(.notRun, Reasons.why.pausedForGood())
+            add(.notRun, Reasons.why.skippedOnResume())
             return
         }
         if facts.job.isPaused(at: facts.now) {
             verdict = .paused
-            say(.notRun, Reasons.why.unclaimedAtPause())
-            say(.more, Reasons.why.decidedOnResume())
+            add(.notRun, Reasons.why.unclaimedAtPause())
+            add(.more, Reasons.why.decidedOnResume())
             remedies.append(facts.resuming())
             return
         }
         verdict = .pending
-        say(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now)))
-        place(facts)
+        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now)))
+        explainPlacement(facts)
     }
 
-    private mutating func pruned(_ facts: WhyFacts) {
+    private mutating func explainPruned(_ facts: WhyFacts) {
         let keep = facts.job.spec.keep
-        let gone = facts.at.advanced(by: keep.age)
+        let prunedAt = facts.at.advanced(by: keep.age)
         let isKept = facts.newerRuns.map { $0 < keep.runs } ?? false
-        if isKept, gone > facts.now, facts.at.duration(to: facts.now) < StoreRetention().skips {
-            return passed(facts)
+        if isKept, prunedAt > facts.now, facts.at.duration(to: facts.now) < StoreRetention().skips {
+            return explainPassedByCursor(facts)
         }
         verdict = .pruned
-        if gone <= facts.now {
-            say(.pruned, Reasons.why.prunedByAge(gone, keep.age))
+        if prunedAt <= facts.now {
+            add(.pruned, Reasons.why.prunedByAge(prunedAt, keep.age))
             setting = "keep.age=\(DurationText.format(keep.age))"
             remedies.append(facts.setting("keep.age=365d", Reasons.remedies.keepForYear()))
         } else {
-            say(.pruned, Reasons.why.prunedByCount(keep.runs))
+            add(.pruned, Reasons.why.prunedByCount(keep.runs))
             setting = "keep.runs=\(keep.runs)"
             remedies.append(
                 facts.setting("keep.runs=\(keep.runs * 10)", Reasons.remedies.keepMore())
@@ -261,41 +261,41 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     /// Reports a time that became due after the cursor passed it; pruning cannot explain the gap.
-    private mutating func passed(_ facts: WhyFacts) {
+    private mutating func explainPassedByCursor(_ facts: WhyFacts) {
         verdict = .missed
-        say(.missed, Reasons.why.passedByClock())
+        add(.missed, Reasons.why.passedByClock())
         guard !facts.isDeleted else { return }
         remedies.append(facts.backfillAgain)
     }
 
     // MARK: What happened
 
-    private mutating func skipped(_ skip: SkipRange, _ facts: WhyFacts) {
-        let words = SkipWords.of(skip, facts)
-        verdict = words.verdict
-        setting = words.setting
-        say(words.verdict == .missed ? .missed : .skipped, Self.range(skip, words.reason))
+    private mutating func explainSkip(_ skip: SkipRange, _ facts: WhyFacts) {
+        let texts = SkipExplanation.of(skip, facts)
+        verdict = texts.verdict
+        setting = texts.setting
+        add(texts.verdict == .missed ? .missed : .skipped, Self.range(skip, texts.reason))
         // The store records the skip, but not the policies in effect then.
-        if words.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt), !facts.isDeleted
+        if texts.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt), !facts.isDeleted
         {
-            say(.more, Reasons.why.jobEditedSince(facts.updatedAt))
+            add(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
         guard !facts.isDeleted else { return }
-        if let remedy = words.remedy { remedies.append(remedy) }
-        guard facts.runs.isEmpty, facts.first == nil else { return }
+        if let remedy = texts.remedy { remedies.append(remedy) }
+        guard facts.runs.isEmpty, facts.chainRoot == nil else { return }
         // The pending start replaces the skipped one.
         if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil { return }
-        guard !facts.mayBeBackfilled else { return forgotten(facts) }
+        guard !facts.mayBeBackfilled else { return explainPrunedBackfill(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
     }
 
-    private mutating func ran(_ facts: WhyFacts) {
-        for run in facts.runs { say(.attempt, Self.attempt(run, facts)) }
+    private mutating func explainRuns(_ facts: WhyFacts) {
+        for run in facts.runs { add(.attempt, Self.attempt(run, facts)) }
         // A returned attempt has not begun, unless it left a Pod running.
         let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
-        if let wait = facts.podWait { say(.waiting, wait) }
-        if let wait = last.approvalWait(facts.job.spec) { say(.approval, wait) }
+        if let wait = facts.podWait { add(.waiting, wait) }
+        if let wait = last.approvalWait(facts.job.spec) { add(.approval, wait) }
         let delay = facts.at.duration(to: (begun ?? last).claimedAt)
         switch first.cause {
         // A later backfill does not change the original verdict, if that is known.
@@ -303,11 +303,11 @@ package struct WhyReport: Equatable, Sendable {
         case .backfill, .catchUp: verdict = .late
         case .after, .part: verdict = .ran
         case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement, .timer:
-            verdict = delay > Self.punctual ? .late : .ran
+            verdict = delay > Self.onTimeLimit ? .late : .ran
         }
         lateness = max(.zero, delay)
         if last.state == .skipped, !last.cause.isPart, let reason = last.ending.reason {
-            say(.ran, reason)
+            add(.ran, reason)
         }
         if begun == nil, facts.waiting.contains(where: { $0.key.instant == facts.at }) {
             verdict = .waiting
@@ -322,12 +322,12 @@ package struct WhyReport: Equatable, Sendable {
                 )
             )
         }
-        if verdict == .late, let turn = Self.turn(first, facts) { say(.turn, turn) }
+        if verdict == .late, let rankingReason = Self.rankingReason(first, facts) { add(.turn, rankingReason) }
     }
 
     private static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
         run.state == .lost
-            || run.state.isOpen && !run.outlivesNode && !facts.living.contains(run.session)
+            || run.state.isOpen && !run.outlivesNode && !facts.liveSessions.contains(run.session)
     }
 
     private static func attempt(_ run: RunRecord, _ facts: WhyFacts) -> Reason {
@@ -347,12 +347,12 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     /// Explains why the top-ranked node did not start `run`, as far as the current state shows.
-    private static func turn(_ run: RunRecord, _ facts: WhyFacts) -> Reason? {
+    private static func rankingReason(_ run: RunRecord, _ facts: WhyFacts) -> Reason? {
         let placement = facts.placement
         guard let first = placement.ranking.first, first != run.node,
             placement.ranking.contains(run.node)
         else { return nil }
-        return Reasons.why.otherGoesFirst(first, placement.obstacle(of: first))
+        return Reasons.why.otherGoesFirst(first, placement.ineligibility(of: first))
     }
 
     private static func range(_ skip: SkipRange, _ why: Reason) -> Reason {
@@ -365,12 +365,12 @@ package struct WhyReport: Equatable, Sendable {
         )
     }
 
-    private mutating func place(_ facts: WhyFacts) {
+    private mutating func explainPlacement(_ facts: WhyFacts) {
         let placement = facts.placement
-        guard !placement.places.isEmpty else { return say(.place, Reasons.why.noNodeKnown()) }
-        say(.place, placement.who.map { Reasons.why.wouldRunOn($0) } ?? Reasons.why.noNodeMayRun())
+        guard !placement.entries.isEmpty else { return add(.place, Reasons.why.noNodeKnown()) }
+        add(.place, placement.eligibleSummary.map { Reasons.why.wouldRunOn($0) } ?? Reasons.why.noNodeMayRun())
         if let ineligibleSummary = placement.ineligibleSummary {
-            say(.more, Reasons.why.wouldNotRunOn(ineligibleSummary))
+            add(.more, Reasons.why.wouldNotRunOn(ineligibleSummary))
         }
     }
 }

@@ -88,7 +88,7 @@ package struct JobSnapshot: Sendable {
     package mutating func checkPlacement(among members: [Member]) {
         guard let spec else { return }
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
-        hasNode = !placement.able.isEmpty
+        hasNode = !placement.eligible.isEmpty
         guard !hasNode else { return }
         ineligibility = placement.ineligibleSummary
         let wanted = members.sorted { $0.name < $1.name }.filter {

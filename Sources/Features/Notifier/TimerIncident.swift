@@ -114,7 +114,7 @@ extension TimerIncident {
             var paced = Instant.epoch
             // The rate limit does not justify the wait if no node may run the job.
             if isBehind, let name = job.spec.flow.pool,
-                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).able.isEmpty
+                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).eligible.isEmpty
             {
                 paced = try await host.store.pacedUntil(
                     of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
@@ -128,7 +128,7 @@ extension TimerIncident {
                 retried: retried[uid],
                 failure: explained.contains(uid)
                     ? try await host.store.timerFailure(of: uid, at: summary.clock) : nil,
-                wait: isBehind ? await blockers.wait(ofTimersOf: key, at: nil) : nil,
+                wait: isBehind ? await blockers.waitReason(ofTimersOf: key, at: nil) : nil,
                 rateLimitedUntil: paced,
                 lateness: lateness,
                 at: summary.clock

@@ -23,7 +23,7 @@ enum MasterAPI {
                 master.gossip.members
             } wait: { job, later in
                 var finder = BlockerFinder(master)
-                return await finder.wait(ofTimersOf: job, at: later)
+                return await finder.waitReason(ofTimersOf: job, at: later)
             }.routes.map(\.markedIdempotent),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,

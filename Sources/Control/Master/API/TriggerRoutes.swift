@@ -82,7 +82,7 @@ struct TriggerRoutes: Sendable {
     private func view(of cancelled: [Trigger], left: Int? = nil) -> CancelledView {
         let now = master.clock.now
         return CancelledView { view in
-            view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.wait(at: now))) }
+            view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.waitReason(at: now))) }
             view.left = left
         }
     }
@@ -114,7 +114,7 @@ extension BlockerFinder {
         if !isDue { isDue = try await isNextInLine(trigger) }
         let blocker = isDue ? try await blocker(of: trigger.name) : nil
         let isPaused = try await job(trigger.name)?.job.isPaused(at: now) == true
-        let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, blocker: blocker)
+        let wait = trigger.waitReason(at: now, isDue: isDue, isPaused: isPaused, blocker: blocker)
         return TriggerView(trigger, waiting: wait)
     }
 }

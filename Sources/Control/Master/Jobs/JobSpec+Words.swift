@@ -15,14 +15,14 @@ extension JobSpec {
         let text = schedule?.summary(in: language, cooldown: flow.cooldown) ?? ""
         guard let use = rules.calendar else { return text }
         return switch language {
-        case .english: "\(text), \(use.words)"
+        case .english: "\(text), \(use.summary)"
         case .chinese: "\(text)，按日历 \(use.names.joined(separator: "、"))"
         }
     }
 
     /// The message to show if `schedule` does not say when the job is due; otherwise `nil`.
     func reasonInstead(of schedule: Schedule?) -> Reason? {
-        if isFollower { return Reasons.due.dueAfter(flow.jobsBefore) }
+        if isFollower { return Reasons.due.dueAfter(flow.upstreamJobs) }
         if case .ping(let task) = task {
             return Reasons.due.expectsPings(task.schedule, task.schedule == nil ? task.period : nil)
         }

@@ -113,7 +113,7 @@ struct NextRoutes: Sendable {
                 tenant: row.record.key.tenant,
                 among: members
             )
-            guard filter.node.map({ placement.able.first == $0 }) ?? true else { continue }
+            guard filter.node.map({ placement.eligible.first == $0 }) ?? true else { continue }
             items.append(Self.view(row, placement))
             if row.number < filter.perJob { Self.add(row, to: &later) }
         }
@@ -150,7 +150,7 @@ struct NextRoutes: Sendable {
     }
 
     private static func view(_ row: Row, _ placement: Placement) -> UpcomingView.Start {
-        let eligible = placement.able
+        let eligible = placement.eligible
         return UpcomingView.Start { start in
             start.job = row.record.key.name
             start.scheduledTime = row.due

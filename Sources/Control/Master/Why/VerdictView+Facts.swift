@@ -17,29 +17,29 @@ extension VerdictView {
         lateMilliseconds = report.lateness?.milliseconds
         setting = report.setting
         lines = report.lines
-        codedLines = report.findings
+        codedLines = report.entries
         fixes = report.remedies.map(\.text)
         remedies = report.remedies
         runs = facts.runs.map { run in
             let isLost =
-                run.state == .lost || run.state.isOpen && !facts.living.contains(run.session)
+                run.state == .lost || run.state.isOpen && !facts.liveSessions.contains(run.session)
             return RunView(run, isLost: isLost)
         }
         skip = facts.skip.map(Skip.init)
-        era.schedule = facts.clock.schedule
-        era.timeZone = facts.clock.zone
-        era.isPaused = facts.clock.isPaused
-        era.until = facts.clock.until
+        era.schedule = facts.effective.schedule
+        era.timeZone = facts.effective.zone
+        era.isPaused = facts.effective.isPaused
+        era.until = facts.effective.until
         isDeleted = facts.isDeleted
         before = facts.before
         after = facts.after
         next = facts.next
-        nodeRanks = facts.placement.places.enumerated().map { rank, candidate in
+        nodeRanks = facts.placement.entries.enumerated().map { rank, candidate in
             Place { view in
                 view.node = candidate.node
                 view.rank = rank
-                view.ineligibility = candidate.obstacle?.text
-                view.codedIneligibility = candidate.obstacle
+                view.ineligibility = candidate.ineligibility?.text
+                view.codedIneligibility = candidate.ineligibility
             }
         }
     }

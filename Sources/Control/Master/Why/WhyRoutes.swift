@@ -56,11 +56,11 @@ struct WhyRoutes: Sendable {
             in: request.query.wording.language
         )
         var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
-        (facts.calling, facts.waiting) = (question.calling, waiting)
+        (facts.dueStatus, facts.waiting) = (question.dueStatus, waiting)
         (facts.before, facts.after) = (question.before, question.after)
         facts.next = timeline.next(after: now)
         if let span = timeline.span(at: question.at) {
-            facts.calendars = CalendarWords.lines(on: question.at, in: span, zones: master.zones)
+            facts.calendars = CalendarExplanation.lines(on: question.at, in: span, zones: master.zones)
         }
         try await addRecords(of: record, to: &facts)
         if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
@@ -77,7 +77,7 @@ struct WhyRoutes: Sendable {
             facts.window = try await master.operations.window(catchingUp: facts.at, of: held)
         }
         if job.spec.isFollower {
-            facts.first = (first.record.key.name, steps.contains(question.at))
+            facts.chainRoot = (first.record.key.name, steps.contains(question.at))
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
@@ -109,7 +109,7 @@ struct WhyRoutes: Sendable {
         }
         var requested = given ?? manualStart
         let newest = WhyQuestion(nil, at: now, along: timeline)
-        if requested == nil, newest.isAboutNothing || newest.withdrawnAt != nil,
+        if requested == nil, newest.isUnscheduled || newest.withdrawnAt != nil,
             let started = try await newestScheduledTime(of: job, orOf: waiting),
             started > newest.withdrawnAt ?? .startOfTime
         {
@@ -117,7 +117,7 @@ struct WhyRoutes: Sendable {
         }
         var others = waiting.map(\.key.instant) + steps
         if let requested {
-            others += try await runs(job, in: WhyQuestion.reach(of: requested)).map(\.key.instant)
+            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(\.key.instant)
         }
         return WhyQuestion(requested, at: now, along: timeline, besides: others)
     }
@@ -184,7 +184,7 @@ struct WhyRoutes: Sendable {
         facts.timerRetry = try await master.withStore { store async throws(StoreError) in
             try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
-        facts.timerWait = isDue ? await finder.wait(ofTimersOf: record.key, at: nil) : nil
+        facts.timerWait = isDue ? await finder.waitReason(ofTimersOf: record.key, at: nil) : nil
     }
 
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
@@ -223,14 +223,14 @@ struct WhyRoutes: Sendable {
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
         facts.skip = try await skip(record.uid, at)
         if facts.skip?.reason == .overlap {
-            facts.rival = try await overlappingRun(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
+            facts.overlappingRun = try await overlappingRun(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
         }
         facts.cursor = try await cursor(record.uid)
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
             facts.newerRuns = try await newerRuns(record.uid, than: at, facts.job.spec.keep.runs)
         }
         if facts.runs.contains(where: \.state.isOpen) {
-            facts.living = try await master.liveSessions()
+            facts.liveSessions = try await master.liveSessions()
         }
         if let run = facts.runs.last(where: \.outlivesNode) { facts.podWait = await podWait(run) }
         facts.placement = Placement(
@@ -312,15 +312,15 @@ struct WhyRoutes: Sendable {
 
 extension JobTimeline {
     /// The schedule that was, is or will be in force at `time`.
-    func scheduleInForce(at time: Instant, of job: Job, in language: Language = .english) -> WhyFacts.Clock
+    func scheduleInForce(at time: Instant, of job: Job, in language: Language = .english) -> WhyFacts.EffectiveSchedule
     {
         guard let span = span(at: time) else {
-            return WhyFacts.Clock(schedule: nil, zone: job.spec.timeZone, words: "")
+            return WhyFacts.EffectiveSchedule(schedule: nil, zone: job.spec.timeZone, summary: "")
         }
-        return WhyFacts.Clock(
+        return WhyFacts.EffectiveSchedule(
             schedule: span.period.schedule,
             zone: span.period.timeZone,
-            words: span.withoutCalendars?.summary(in: language) ?? "",
+            summary: span.withoutCalendars?.summary(in: language) ?? "",
             until: span.period.isPast ? span.period.through : nil,
             isGuessed: span.period.through <= job.uncertainThrough ?? .startOfTime,
             isPaused: span.period.isPaused

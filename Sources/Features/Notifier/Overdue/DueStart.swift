@@ -31,7 +31,7 @@ package struct DueStart {
 
     /// Returns the obligation to start by `cutoff`, marked as excused if the wait is intentional.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
-        let eligible = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).able)
+        let eligible = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible)
         let hasFreeSlot = members.contains {
             eligible.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
         }
@@ -51,9 +51,9 @@ package struct DueStart {
     private func isLimited(at cutoff: Instant) -> Bool {
         switch blocker {
         case nil, .noNode, .noWorker: false
-        case .fullPool, .usedUp, .cooldown: true
+        case .fullPool, .quotaExhausted, .cooldown: true
         case .busyChain(let other): other != key.instant
-        case .pacedPool: rateLimitedUntil > cutoff
+        case .rateLimitedPool: rateLimitedUntil > cutoff
         }
     }
 

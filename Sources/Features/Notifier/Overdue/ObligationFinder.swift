@@ -204,7 +204,7 @@ struct ObligationFinder {
     ) async throws -> DueStart {
         var start = DueStart(key, cause, of: job, spec)
         start.blocker = try await blockers.blocker(of: job)
-        if case .pacedPool(let name, _)? = start.blocker {
+        if case .rateLimitedPool(let name, _)? = start.blocker {
             let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
             start.rateLimitedUntil = try await host.store.pacedUntil(of: pool, at: now)
         }

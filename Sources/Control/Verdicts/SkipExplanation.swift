@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The explanation of one skip.
-struct SkipWords: Equatable, Sendable {
+struct SkipExplanation: Equatable, Sendable {
     let verdict: WhyVerdict
     let reason: Reason
     /// The spec field that caused the skip, with its value, as in `overlap=forbid`.
@@ -26,7 +26,7 @@ struct SkipWords: Equatable, Sendable {
         case .store:
             Self(
                 verdict: .missed,
-                reason: Reasons.skips.storeAway(),
+                reason: Reasons.skips.storeUnavailable(),
                 setting: "store_loss=skip",
                 remedy: facts.setting("store_loss=hold", Reasons.remedies.startLate())
             )
@@ -42,8 +42,8 @@ struct SkipWords: Equatable, Sendable {
     }
 
     private static func overlap(_ facts: WhyFacts) -> Self {
-        let isRivalRunning = facts.rival.map { $0.claimedAt <= facts.at } ?? false
-        if let length = facts.job.spec.flow.cooldown, !isRivalRunning {
+        let isOtherRunning = facts.overlappingRun.map { $0.claimedAt <= facts.at } ?? false
+        if let length = facts.job.spec.flow.cooldown, !isOtherRunning {
             let setting = "cooldown=" + DurationText.format(length)
             return Self(
                 verdict: .skipped,
@@ -53,21 +53,21 @@ struct SkipWords: Equatable, Sendable {
         }
         let policy = facts.job.spec.overlap
         let pooled = poolWait(facts)
-        let rival =
-            pooled ?? facts.rival.map {
-                Reasons.skips.rivalUnderWay($0.id, $0.key.instant, $0.node)
+        let otherRun =
+            pooled ?? facts.overlappingRun.map {
+                Reasons.skips.earlierRunActive($0.id, $0.key.instant, $0.node)
             }
             ?? (facts.job.spec.flow.isSerial
-                ? Reasons.skips.chainUnderWay() : Reasons.skips.otherUnderWay())
+                ? Reasons.skips.chainBusy() : Reasons.skips.otherRunActive())
         let reason: Reason
         var remedy: VerdictView.Remedy
         switch policy {
         case .forbid, .replace:
-            reason = Reasons.skips.overlapOne(rival, policy.text)
+            reason = Reasons.skips.overlapOne(otherRun, policy.text)
             remedy = facts.setting("overlap=queue", Reasons.remedies.letOneWait())
         case .queue:
-            reason = Reasons.skips.overlapQueueFull(rival)
-            remedy = facts.setting("overlap=allow", Reasons.remedies.runSideBySide())
+            reason = Reasons.skips.overlapQueueFull(otherRun)
+            remedy = facts.setting("overlap=allow", Reasons.remedies.runConcurrently())
         case .allow(let limit):
             reason = Reasons.skips.overlapLimit(limit, policy.text)
             remedy = facts.setting("overlap=allow", Reasons.remedies.allowAnyNumber())
@@ -81,24 +81,24 @@ struct SkipWords: Equatable, Sendable {
     private static func poolWait(_ facts: WhyFacts) -> Reason? {
         guard let pool = facts.job.spec.flow.pool, !facts.job.spec.flow.isSerial else { return nil }
         let due =
-            if let rival = facts.rival {
-                rival.claimedAt > facts.at ? rival.key.instant : nil
+            if let otherRun = facts.overlappingRun {
+                otherRun.claimedAt > facts.at ? otherRun.key.instant : nil
             } else {
                 facts.waiting.filter { $0.notBefore < facts.at }.map(\.key.instant).min()
             }
-        return due.map { Reasons.skips.rivalAwaitedPool($0, pool) }
+        return due.map { Reasons.skips.earlierRunAwaitedPool($0, pool) }
     }
 
     private static func paused(_ facts: WhyFacts) -> Self {
         // A downstream job is skipped when its turn comes, and uses its first job's schedule.
-        let isCut = facts.job.spec.isFollower
+        let isDownstream = facts.job.spec.isFollower
         let time = facts.step?.pausedAt ?? facts.at
-        var reason = Reasons.skips.skippedInPause(nil, isCut ? nil : facts.clock.until, "")
+        var reason = Reasons.skips.skippedInPause(nil, isDownstream ? nil : facts.effective.until, "")
         if let pause = facts.job.pause(at: time), time > pause.since {
             reason = Reasons.skips.skippedInPause(pause.since, pause.until, pause.summary)
         }
         let remedy =
-            if isCut { facts.continuing } else if facts.job.isPaused(at: facts.now) {
+            if isDownstream { facts.continuing } else if facts.job.isPaused(at: facts.now) {
                 facts.resuming(Reasons.remedies.endPause())
             } else { VerdictView.Remedy?.none }
         return Self(verdict: .skipped, reason: reason, remedy: remedy)
@@ -123,7 +123,7 @@ struct SkipWords: Equatable, Sendable {
             verdict: .missed,
             reason: reason,
             setting: setting,
-            remedy: facts.setting("misfire='all(100)'", Reasons.remedies.makeUpForSome(100))
+            remedy: facts.setting("misfire='all(100)'", Reasons.remedies.catchUpSome(100))
         )
     }
 
@@ -133,7 +133,7 @@ struct SkipWords: Equatable, Sendable {
             verdict: .missed,
             reason: Reasons.skips.beyondWindow(window),
             setting: "catch_up_window=\(DurationText.format(window))",
-            remedy: facts.setting("catch_up_window=7d", Reasons.remedies.makeUpForWeek())
+            remedy: facts.setting("catch_up_window=7d", Reasons.remedies.catchUpWeek())
         )
     }
 
@@ -145,7 +145,7 @@ struct SkipWords: Equatable, Sendable {
             verdict: .missed,
             reason: Reasons.skips.misfireLimit(policy),
             setting: "misfire=\(policy)",
-            remedy: facts.setting("misfire='all(10000)'", Reasons.remedies.makeUpForMore())
+            remedy: facts.setting("misfire='all(10000)'", Reasons.remedies.catchUpMore())
         )
     }
 
@@ -164,7 +164,7 @@ struct SkipWords: Equatable, Sendable {
         return Self(
             verdict: .skipped,
             reason: facts.step?.stopReason ?? Reasons.skips.afterNotMet(),
-            setting: "after=" + facts.job.spec.flow.jobsBefore.map(\.text).joined(separator: ", "),
+            setting: "after=" + facts.job.spec.flow.upstreamJobs.map(\.text).joined(separator: ", "),
             remedy: .init(.look, command, Reasons.remedies.seeChain())
         )
     }

@@ -5,11 +5,11 @@ package import Operations
 package import Vocabulary
 
 /// Produces one sentence for each calendar that a job uses.
-package enum CalendarWords {
-    /// Explains how the calendars of `span` affect `instant`, a time that would be due without
+package enum CalendarExplanation {
+    /// Explains how the calendars of `span` affect `time`, a time that would be due without
     /// them.
     package static func lines(
-        on instant: Instant,
+        on time: Instant,
         in span: JobTimeline.Span,
         zones: ZoneCatalog
     ) -> [Reason] {
@@ -19,16 +19,16 @@ package enum CalendarWords {
         }
         guard let bare = span.withoutCalendars, let zone = zones.rules(named: bare.zoneName) else { return [] }
         // Calendars apply to the scheduled day, before jitter is added.
-        let named = instant.advanced(by: .zero - bare.delay(at: instant))
+        let named = time.advanced(by: .zero - bare.delay(at: time))
         let allowed = use.rule(calendars.map(\.calendar)).allowed
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil
             switch entry.calendar.match(at: named, in: zone) {
             case .day(let date):
-                let end = isOnly ? Reasons.why.dayAllowed() : fate(date, use.shift, allowed)
+                let end = isOnly ? Reasons.why.dayAllowed() : shiftOutcome(date, use.shift, allowed)
                 return Reasons.why.calendarDay(entry.name, weekday(of: date), date, true, end)
             case .outside(let date):
-                let end = isOnly ? fate(date, use.shift, allowed) : Reasons.why.dayAllowed()
+                let end = isOnly ? shiftOutcome(date, use.shift, allowed) : Reasons.why.dayAllowed()
                 return Reasons.why.calendarDay(entry.name, weekday(of: date), date, false, end)
             case .period(let period):
                 return Reasons.why.calendarPeriod(entry.name, "\(period)")
@@ -36,7 +36,7 @@ package enum CalendarWords {
         }
     }
 
-    private static func fate(
+    private static func shiftOutcome(
         _ date: CivilDate,
         _ shift: CalendarShift?,
         _ allowed: DaySet
@@ -47,7 +47,7 @@ package enum CalendarWords {
             case .next: allowed.first(onOrAfter: date)
             case .previous: allowed.last(onOrBefore: date)
             }
-        return other.map { Reasons.why.dayMoved(weekday(of: $0), $0) } ?? Reasons.why.dayLeftOut()
+        return other.map { Reasons.why.dayMoved(weekday(of: $0), $0) } ?? Reasons.why.dayExcluded()
     }
 
     private static func weekday(of date: CivilDate) -> String {
@@ -57,7 +57,7 @@ package enum CalendarWords {
 
 extension CalendarUse {
     /// A description such as `on days of cn-workdays, except freeze, else the next day`.
-    package var words: String {
+    package var summary: String {
         var parts: [String] = []
         if let only { parts.append("on days of \(only)") }
         if !except.isEmpty { parts.append("except \(except.joined(separator: " and "))") }
