@@ -169,9 +169,9 @@ struct IndexRace {
         return runs.map { run in
             Grant(
                 run: run.run,
-                key: RunKey(job: item.job, instant: run.scheduledTime),
+                key: RunKey(job: item.job, scheduledTime: run.scheduledTime),
                 cause: run.cause,
-                fence: Fence(1),
+                fence: FencingToken(1),
                 digest: .zero
             )
         }

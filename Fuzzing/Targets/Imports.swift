@@ -51,7 +51,7 @@ private func checkTaken(_ job: ImportedJob) {
     check(tasks.count == 1, "a job with the tasks \(tasks): \(job)")
     // The largest request that a master takes.
     check(JSON.bytes(job.manifest).count <= 4 << 20, "a small export became a huge job")
-    for text in job.spec["http"]?.allTexts ?? [] where text != job.spec["http"]?.text("method") {
+    for text in job.spec["http"]?.allStrings ?? [] where text != job.spec["http"]?.text("method") {
         // Other schedulers fill nothing in, so nothing in their requests may name a secret.
         let isPattern = text == job.spec["http"]?.text("expect_body")
         check(isPattern || (try? TaskTemplate(text))?.isPlain == true, "a template: \(text)")

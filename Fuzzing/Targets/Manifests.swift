@@ -45,10 +45,10 @@ private func readSpec(_ spec: Value, kind: String) {
 /// A job that was taken is the same when it is exported and applied, and when nodes read it.
 private func readJob(_ value: Value) {
     let spec: JobSpec
-    do throws(DocumentFaults) {
+    do throws(FieldErrors) {
         spec = try JobDocument.decodeSpec(value, zones: SystemZones.catalog)
     } catch {
-        return checkFaults(error.faults)
+        return checkFaults(error.errors)
     }
     let manifest = Manifest(.object(.job), name: "job", spec: JobDocument.encodeSpec(spec))
     let export = YAML.text(manifest.encoded, keyOrder: .ofManifests)
@@ -70,14 +70,14 @@ private func readJob(_ value: Value) {
 }
 
 private func readCalendar(_ value: Value) {
-    do throws(DocumentFaults) {
+    do throws(FieldErrors) {
         let spec = try CalendarDocument.decodeSpec(value)
         let written = CalendarDocument.encodeSpec(spec)
         check((try? CalendarDocument.decodeSpec(written)) == spec, "another calendar: \(written)")
         let body = CalendarDocument.encodeBody(CalendarBody(spec: spec))
         check((try? CalendarDocument.decodeBody(body))?.spec == spec, "nodes read another calendar")
     } catch {
-        checkFaults(error.faults)
+        checkFaults(error.errors)
     }
 }
 
@@ -87,12 +87,12 @@ private func readStored(_ value: Value, by read: (Value) throws -> Value) {
         let stored = try read(value)
         check((try? read(stored)) == stored, "what is stored is not taken again: \(stored)")
     } catch {
-        let faults = (error as? Problem)?.faults ?? []
-        checkFaults(faults.map { DocumentFault(pointer: $0.pointer, .relaying($0.detail)) })
+        let faults = (error as? Problem)?.errors ?? []
+        checkFaults(faults.map { FieldError(pointer: $0.pointer, .relaying($0.detail)) })
     }
 }
 
-private func checkFaults(_ faults: [DocumentFault]) {
+private func checkFaults(_ faults: [FieldError]) {
     check(!faults.isEmpty, "a refusal without a fault")
     for fault in faults {
         check(fault.pointer.utf8.starts(with: "#/spec".utf8), "a fault elsewhere: \(fault)")

@@ -29,7 +29,7 @@ private struct Run {
     private var starter: String?
 
     init() {
-        lease = WorkerLease(app: app, fence: Fence(7), at: now)
+        lease = WorkerLease(app: app, fence: FencingToken(7), at: now)
     }
 
     mutating func hear(_ item: WorkReport.Item, from worker: WorkerID) {
@@ -38,7 +38,7 @@ private struct Run {
         guard outcome.answer != WorkAnswer.refusal else {
             return check(outcome.output.isEmpty && outcome.end == nil, "a refusal has effects")
         }
-        check(worker.app == app && item.fence == Fence(7), "a stranger was heard")
+        check(worker.app == app && item.fence == FencingToken(7), "a stranger was heard")
         check(starter != nil || item.state == .started, "a run goes on that has not started")
         check(starter ?? worker.name == worker.name, "two workers have the run")
         starter = worker.name
@@ -48,7 +48,7 @@ private struct Run {
             return check(again?.output == [], "output was taken twice")
         }
         let reason = end.reason?.text ?? ""
-        check(reason == reason.plain && reason.utf8.count < 4_200, "\(end)")
+        check(reason == reason.sanitized && reason.utf8.count < 4_200, "\(end)")
         check(end.retry ?? .zero <= .seconds(7 * 86_400), "\(end)")
         lease = nil
     }
@@ -88,7 +88,7 @@ private func readAnswer(_ value: Value) {
 }
 
 private func checkRefusal(_ problem: Problem) {
-    check(problem.faults.count == 1 && problem.faults[0].pointer.hasPrefix("#/"), "\(problem)")
-    check(problem.detail == problem.detail.plain, "control characters: \(problem)")
+    check(problem.errors.count == 1 && problem.errors[0].pointer.hasPrefix("#/"), "\(problem)")
+    check(problem.detail == problem.detail.sanitized, "control characters: \(problem)")
     check(problem.detail.utf8.count < 400, "a long refusal: \(problem)")
 }

@@ -228,7 +228,7 @@ package struct Schedule: Equatable, Sendable {
 
     /// Returns the schedule restricted to fire times within `bounds`.
     package func within(_ bounds: ScheduleBounds) -> Self {
-        guard !bounds.isOpen else { return self }
+        guard !bounds.isUnbounded else { return self }
         let moved = anchored(by: bounds)
         return moved.restricted(
             by: Restriction(like: moved.restriction, within: bounds, in: clock.zone)

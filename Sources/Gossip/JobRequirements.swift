@@ -6,11 +6,11 @@ package import Vocabulary
 ///
 /// An edit is refused while a member lacks a required feature, but such a member may join later.
 package struct JobRequirements: Hashable, Sendable {
-    package let terms: Eligibility.Terms
+    package let terms: Eligibility.Requirements
     private let features: [ClusterFeature]
 
     package init(of spec: JobSpec, in tenant: String = "default") {
-        terms = Eligibility.Terms(of: spec, in: tenant)
+        terms = Eligibility.Requirements(of: spec, in: tenant)
         features = ClusterFeature.allCases.filter { $0.isNeeded(by: spec) }
     }
 
@@ -20,7 +20,7 @@ package struct JobRequirements: Hashable, Sendable {
         for feature in features.sorted(by: { $0.since < $1.since }) {
             for member in members.lacking(feature) {
                 reasons[member.name] =
-                    Reasons.obstacles.nodeOutdated("\(member.release)", "\(feature.since)")
+                    Reasons.ineligibility.nodeOutdated("\(member.release)", "\(feature.since)")
             }
         }
         return reasons
@@ -46,9 +46,9 @@ extension ClusterFeature {
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
         case .outageGrace: job.flow.outageGrace > .zero
         case .cycles: job.hasCycleOrAnchor
-        case .extendedPatterns: job.hasLaterPatterns
+        case .extendedPatterns: job.hasNewerPatterns
         case .containers: job.hasContainer || job.pod != nil
-        case .extendedPlaceholders: job.hasLaterNames
+        case .extendedPlaceholders: job.hasNewerNames
         case .jsonNames: job.hasJSONNames
         case .attachedFiles: !job.attached.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

@@ -256,7 +256,7 @@ extension ByteReader {
                 LastNode(
                     job: UID(try text("a job", upTo: WireLimit.name)),
                     node: try nodeName(),
-                    fence: Fence(try signed("a fence"))
+                    fence: FencingToken(try signed("a fence"))
                 )
             )
         }

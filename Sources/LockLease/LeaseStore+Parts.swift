@@ -6,7 +6,7 @@ extension LeaseStore {
     /// The run that represents the outcome of the scheduled time of `run`: itself or a failed
     /// shard.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
-        guard run.cause.isPart, run.state.wentWell, let step = try await dividedStep(of: run.key)
+        guard run.cause.isShard, run.state.isSuccessful, let step = try await dividedStep(of: run.key)
         else { return run }
         return try await failedPart(of: step, run.key) ?? run
     }
@@ -16,8 +16,8 @@ extension LeaseStore {
         if let stored = try await steps(of: [key])[0] { return stored }
         var filter = RunFilter()
         filter.job = key.job
-        filter.from = key.instant
-        filter.through = key.instant
+        filter.from = key.scheduledTime
+        filter.through = key.scheduledTime
         filter.limit = 1_000
         let found = try await runs(filter).sorted { $0.fence < $1.fence }
         let step = FlowStep(rebuiltFrom: found, isWaiting: false, under: JobFlow())
@@ -32,8 +32,8 @@ extension LeaseStore {
         guard !step.shards.failed.isEmpty else { return nil }
         var filter = RunFilter()
         filter.job = key.job
-        filter.from = key.instant
-        filter.through = key.instant
+        filter.from = key.scheduledTime
+        filter.through = key.scheduledTime
         filter.states = [step.state]
         // A newer failure may belong to a shard whose retry succeeded.
         return try await runs(filter).first { step.shards.failed.contains($0.key.shard.index) }

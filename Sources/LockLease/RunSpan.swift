@@ -18,7 +18,7 @@ package struct RunSpan: Equatable, Sendable {
         parent =
             switch run.cause {
             case .retry(let former), .nodeLoss(let former): former
-            case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .part,
+            case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .shard,
                 .timer:
                 run.values.origin?.run
             }
@@ -44,7 +44,7 @@ extension TraceContext {
     /// The hashed string must not change, because past runs are looked up in collectors by these
     /// ids.
     fileprivate init(of run: RunID, _ key: RunKey, _ cause: Cause, first: UID?) {
-        let text = "\(first ?? key.job)/\(key.instant.unixMilliseconds)/\(cause.timer?.text ?? "")"
+        let text = "\(first ?? key.job)/\(key.scheduledTime.unixMilliseconds)/\(cause.timer?.text ?? "")"
         self.init(of: run, in: Hashing.digest(Array(text.utf8)))
     }
 }

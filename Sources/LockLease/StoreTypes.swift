@@ -275,7 +275,7 @@ package struct Grant: Equatable, Sendable {
     package let run: RunID
     package let key: RunKey
     package let cause: Cause
-    package let fence: Fence
+    package let fence: FencingToken
     /// The digest of the only job definition that may be run.
     package let digest: Digest
     /// Parameters and results, by ``InputName``.
@@ -285,7 +285,7 @@ package struct Grant: Equatable, Sendable {
     /// For a follower, the first job of its chain.
     package var firstJob: UID?
 
-    package init(run: RunID, key: RunKey, cause: Cause, fence: Fence, digest: Digest) {
+    package init(run: RunID, key: RunKey, cause: Cause, fence: FencingToken, digest: Digest) {
         self.run = run
         self.key = key
         self.cause = cause
@@ -302,7 +302,7 @@ package struct Completion: Equatable, Sendable {
     package static let interpreterResult = "rota_interpreter"
 
     package let run: RunID
-    package let fence: Fence
+    package let fence: FencingToken
     package var state: RunState
     package let exit: ExitStatus?
     package let ending: RunEnding
@@ -321,7 +321,7 @@ package struct Completion: Equatable, Sendable {
 
     package init(
         run: RunID,
-        fence: Fence,
+        fence: FencingToken,
         state: RunState,
         exit: ExitStatus?,
         ending: RunEnding,

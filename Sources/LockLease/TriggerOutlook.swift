@@ -41,7 +41,7 @@ private struct StartQueue: Hashable {
         kind =
             switch cause {
             case .manual: .manual
-            case .part(let node): .shards(on: node)
+            case .shard(let node): .shards(on: node)
             case .backfill where job.gate.flow != nil: .backfillOfFlow
             case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after,
                 .timer:
@@ -91,7 +91,7 @@ extension StoreModel {
 
     package func triggerOutlook(perJob limit: Int, at now: Instant) -> TriggerOutlook {
         var waiting: [UID: Int] = [:]
-        for start in pending.values where !start.trigger.cause.isPart {
+        for start in pending.values where !start.trigger.cause.isShard {
             waiting[start.trigger.key.job, default: 0] += 1
         }
         return TriggerOutlook(

@@ -122,7 +122,7 @@ package struct ProgressReader: Equatable, Sendable {
         }
         let name = String(decoding: line[start.count..<sign], as: UTF8.self)
         guard ResultName.isValid(name) else {
-            return drop(name.cut(to: ResultName.byteLimit).plain, .name)
+            return drop(name.truncated(to: ResultName.byteLimit).sanitized, .name)
         }
         drop(name, line.count - sign - 1 > ProgressLine.textLimit ? .length : .encoding)
     }

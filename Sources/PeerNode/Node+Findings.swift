@@ -59,7 +59,7 @@ extension NodeContext {
     /// Warns for one day after `log-limit` has removed logs.
     private func checkLogLimit() -> [CheckResult] {
         let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
-        guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
+        guard let text = ifAvailable({ try TextFileDecoder.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
             time.duration(to: SystemClock.wall) < .seconds(86_400)
         else { return [] }
@@ -156,7 +156,7 @@ extension NodeContext {
 
     private func checkCgroups() -> CheckResult {
         func text(at path: String) -> String? {
-            ifSuccessful { try SavedText.oneLine(FileStore.read(path)) }
+            ifSuccessful { try TextFileDecoder.oneLine(FileStore.read(path)) }
         }
         let fix = Reasons.checks.useUnits()
         if CheckResult.isInImage {

@@ -45,7 +45,7 @@ extension NodeContext: NotifierHost {
             await RunMessages(self).mailOutput(
                 of: report.run,
                 job,
-                hasFailed: !report.state.wentWell
+                hasFailed: !report.state.isSuccessful
             )
             mailings.outputs.subtract(1, ordering: .relaxed)
         }

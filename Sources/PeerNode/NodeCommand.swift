@@ -141,7 +141,7 @@ package enum NodeCommand {
         let path = invocation.text("otlp-headers-file")
         let lines = try path.map { path in
             try MemberError.blaming("otlp-headers-file") {
-                try SavedText.read(try FileStore.read(path, limit: 16_384))
+                try TextFileDecoder.read(try FileStore.read(path, limit: 16_384))
             }
         }
         return try Collector(endpoint: endpoint, headerLines: lines ?? "", from: path)

@@ -281,7 +281,7 @@ extension NodeContext {
             !$0.tags.isEmpty
         }.map { Candidate($0) }
         for (uid, job) in onAllNodes {
-            let requirements = Eligibility.Terms(of: job.spec, in: job.name.tenant)
+            let requirements = Eligibility.Requirements(of: job.spec, in: job.name.tenant)
             jobs[uid]?.unreachableNodes = Eligibility(of: requirements, among: nodes).selected
         }
     }

@@ -71,7 +71,7 @@ import Vocabulary
 
     @Test func `refers only to schemas that it has`() {
         let prefix = "#/components/schemas/"
-        let named = document.allTexts.filter { $0.hasPrefix(prefix) }
+        let named = document.allStrings.filter { $0.hasPrefix(prefix) }
             .map { String($0.dropFirst(prefix.count)) }
         #expect(Set(named) == Set((document["components"]?["schemas"]?.object ?? [:]).keys))
         #expect(Set(named).isSuperset(of: ["ParcelPage", "ParcelLabel", "Problem", "JobSpec"]))
@@ -96,7 +96,7 @@ import Vocabulary
         let problem = Problem(
             .quota,
             .relaying("Too many."),
-            faults: [Problem.Fault(pointer: "#/name", Reasons.faults.fieldMissing(nil))],
+            errors: [Problem.Fault(pointer: "#/name", Reasons.validation.fieldMissing(nil))],
             extra: ["limit": 3, "unlisted": 1_004]
         )
         let expected: Value = [

@@ -33,9 +33,9 @@ import Vocabulary
         let problem = try #require(throws: Problem.self) { try ParcelView(checking: wrong) }
         #expect(problem.kind == .fieldInvalid)
         #expect(
-            problem.faults.map(\.pointer) == ["#/name", "#/size", "#/label/txt", "#/weights/1"]
+            problem.errors.map(\.pointer) == ["#/name", "#/size", "#/label/txt", "#/weights/1"]
         )
-        #expect(problem.faults[1].detail == #"this is "huge"; write one of small, large"#)
+        #expect(problem.errors[1].detail == #"this is "huge"; write one of small, large"#)
     }
 
     @Test func `of a later release keeps its unknown words, and passes on its unknown fields`() {

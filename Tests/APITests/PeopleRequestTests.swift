@@ -36,7 +36,7 @@ import Vocabulary
     )
     func `is refused at the field that is wrong`(patch: Value) throws {
         let problem = try #require(throws: Problem.self) { try changed(by: patch) }
-        #expect(problem.faults.map(\.pointer) == patch.object?.keys.map { "#/\($0)" })
+        #expect(problem.errors.map(\.pointer) == patch.object?.keys.map { "#/\($0)" })
     }
 
     /// A tenant's admin may do that much to a user who has rights elsewhere.
@@ -73,7 +73,7 @@ import Vocabulary
     @Test func `has the request's tenant checked like one that is written`() throws {
         let request = try TokenRequest(checking: ["name": "w", "role": "worker", "app": "a"])
         let problem = try #require(throws: Problem.self) { try request.scope(in: "*", at: noon) }
-        #expect(problem.faults.map(\.pointer) == ["#/app"])
+        #expect(problem.errors.map(\.pointer) == ["#/app"])
     }
 }
 

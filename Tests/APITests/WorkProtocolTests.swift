@@ -37,13 +37,13 @@ import Workers
     @Test func `has the fields of a report that a node reads`() throws {
         let report = try WorkReport(try #require(ReportRequest.example), tenant: "acme")
         let item = try #require(report.items.first)
-        #expect(report.isLeaving && item.state == .failed && item.fence == Fence(42))
+        #expect(report.isLeaving && item.state == .failed && item.fence == FencingToken(42))
         #expect(item.why == "the ledger is locked" && item.retry == .seconds(60))
     }
 
     @Test func `has every field that a report is answered with`() throws {
         let worker = try poll().worker
-        var lease = WorkerLease(app: worker.app, fence: Fence(42), at: start)
+        var lease = WorkerLease(app: worker.app, fence: FencingToken(42), at: start)
         var answer = WorkAnswer()
         let begun = lease.hear(try item(.started), from: worker, at: start)
         #expect(begun.output == Array("::progress 40 pages\n".utf8))

@@ -42,9 +42,9 @@ struct AlertChecker {
             if consequence == .attempt { retried.insert(run.id) }
             if run.kill?.author == KillOrder.replaceAuthor { replaced.insert(run.name.name) }
             guard !retried.contains(run.id), let time = run.finishedAt else { continue }
-            if RunState.troubles.contains(run.state) {
+            if RunState.failures.contains(run.state) {
                 fail(run, at: time)
-            } else if case .finished(let state) = consequence, state.wentWell {
+            } else if case .finished(let state) = consequence, state.isSuccessful {
                 succeed(run, at: time)
             }
         }
@@ -62,7 +62,7 @@ struct AlertChecker {
     private mutating func succeed(_ run: RunRecord, at time: Instant) {
         for topic in [run.topic(.failed), run.topic(.lost)] {
             guard var spell = spells[topic]?.last, spell.until == nil, run.fence > spell.run.fence,
-                !run.cause.isPart || run.key.instant >= spell.run.key.instant
+                !run.cause.isShard || run.key.scheduledTime >= spell.run.key.scheduledTime
             else { continue }
             spell.until = time
             spells[topic] = (spells[topic]?.dropLast() ?? []) + [spell]

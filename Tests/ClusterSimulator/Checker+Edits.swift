@@ -13,7 +13,7 @@ extension Checker {
     func checkLaw(_ account: Account) {
         guard evidence.rollbacks == 0 else { return }
         for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
-            let instant = run.key.instant
+            let instant = run.key.scheduledTime
             guard let edit = law(at: world.time(of: instant), account.edits), let job = edit.job
             else { continue }
             guard !isPaused(job, at: instant) else {

@@ -11,7 +11,7 @@ extension Checker {
         var states: [RunState] = []
         var at: Int64 = 0
 
-        func meets(_ wanted: WantedEnd) -> Bool {
+        func meets(_ wanted: RequiredOutcome) -> Bool {
             switch wanted {
             case .succeeded: !states.isEmpty && states.allSatisfy { $0 == .succeeded }
             case .failed: states.contains { $0 != .succeeded && $0 != .killed }
@@ -32,11 +32,11 @@ extension Checker {
         {
             report("F2", trigger.name.name, end, "\(trigger.key) still waits")
         }
-        for instant in Set((rows[first.uid] ?? []).map(\.key.instant)).sorted() {
+        for instant in Set((rows[first.uid] ?? []).map(\.key.scheduledTime)).sorted() {
             var ends: [String: End] = [:]
             for name in graph.order {
                 guard let (uid, job) = graph.members[name] else { continue }
-                let runs = (rows[uid] ?? []).filter { $0.key.instant == instant }
+                let runs = (rows[uid] ?? []).filter { $0.key.scheduledTime == instant }
                 let needs = job.spec.flow.after
                 let isMet = needs.allSatisfy { ends[$0]?.meets($1) == true }
                 let since = needs.keys.compactMap { ends[$0]?.at }.max() ?? 0
@@ -47,7 +47,7 @@ extension Checker {
                 }
                 guard graph.chainRoots[name] == "flow-0", needs.keys.allSatisfy({ ends[$0] != nil }),
                     !runs.contains(where: \.state.isOpen),
-                    !waiting.contains(where: { $0.key.job == uid && $0.key.instant == instant })
+                    !waiting.contains(where: { $0.key.job == uid && $0.key.scheduledTime == instant })
                 else { continue }
                 // A kill that takes a retry back makes a failure a kill, which no run shows.
                 let isOwed = isMet && !(world.setup.has(.kills) && needs.values.contains(.failed))
@@ -77,7 +77,7 @@ extension Checker {
                     $0.dropLast().contains { $0.state == .succeeded }
                 })
         {
-            report("F3", run.name.name, run.key.instant, "a part is missing, or has run twice")
+            report("F3", run.name.name, run.key.scheduledTime, "a part is missing, or has run twice")
         }
         return End(
             states: parts.values.compactMap(\.last?.state),

@@ -155,7 +155,7 @@ extension Checker {
             guard let spec = graph.members[start.name]?.job.spec, spec.isFollower else { continue }
             let before = spec.flow.after.keys.sorted().compactMap { graph.members[$0]?.uid }
             for older in before.flatMap({ byJob[$0] ?? [] })
-            where older.key.instant == start.key.instant && older.at < start.at
+            where older.key.scheduledTime == start.key.scheduledTime && older.at < start.at
                 && older.endedAt ?? .max > start.at
             {
                 judge(older, start)
@@ -183,8 +183,8 @@ extension Checker {
     private func couldForesee(_ successor: Evidence.Start, on node: Int, since: Int64) -> Bool {
         let key = successor.key
         let isAskedFor =
-            inspector.manual.contains(RunKey(job: key.job, instant: key.instant))
-            && world.time(of: key.instant) > since - 1_000
+            inspector.manual.contains(RunKey(job: key.job, scheduledTime: key.scheduledTime))
+            && world.time(of: key.scheduledTime) > since - 1_000
         let isEdited = inspector.edits[key.job]?.contains {
             $0.committedAt >= since && $0.committedAt <= successor.at
         }

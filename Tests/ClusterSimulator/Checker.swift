@@ -165,10 +165,10 @@ struct Checker {
         }
         var verdicts: [Instant: Int] = [:]
         for run in account.runs where run.key.attempt == 1 && !run.cause.isByHand {
-            verdicts[run.key.instant, default: 0] += 1
+            verdicts[run.key.scheduledTime, default: 0] += 1
         }
         for trigger in account.waiting where trigger.key.attempt == 1 && !trigger.cause.isByHand {
-            verdicts[trigger.key.instant, default: 0] += 1
+            verdicts[trigger.key.scheduledTime, default: 0] += 1
         }
         for target in targets where target.instant > created {
             let instant = target.instant
@@ -198,7 +198,7 @@ struct Checker {
                 guard evidence.rollbacks == 0 else { continue }
                 let before = RunKey(
                     job: run.key.job,
-                    instant: run.key.instant,
+                    scheduledTime: run.key.scheduledTime,
                     attempt: run.key.attempt - 1
                 )
                 let state = attempts[before]?.state
@@ -206,15 +206,15 @@ struct Checker {
                     report(
                         "I11",
                         account.name,
-                        run.key.instant,
+                        run.key.scheduledTime,
                         "\(run.key) follows \(state as Any)"
                     )
                 }
             } else if run.cause.isByHand {
                 guard !inspector.manual.contains(run.key) else { continue }
-                report("I11", account.name, run.key.instant, "nobody asked for \(run.key)")
-            } else if !due.contains(run.key.instant), evidence.rollbacks == 0 {
-                report("I11", account.name, run.key.instant, "\(run.key.instant) was never due")
+                report("I11", account.name, run.key.scheduledTime, "nobody asked for \(run.key)")
+            } else if !due.contains(run.key.scheduledTime), evidence.rollbacks == 0 {
+                report("I11", account.name, run.key.scheduledTime, "\(run.key.scheduledTime) was never due")
             }
         }
     }

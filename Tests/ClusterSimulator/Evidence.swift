@@ -22,7 +22,7 @@ final class Evidence {
         let key: RunKey
         let name: String
         let cause: Cause
-        let fence: Fence
+        let fence: FencingToken
         let node: Int
         let session: SessionID?
         let at: Int64

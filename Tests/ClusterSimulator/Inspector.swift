@@ -54,7 +54,7 @@ struct Inspector {
     private(set) var moves: [UID: [Move]] = [:]
     private(set) var manual: Set<RunKey> = []
     private var wonRequests: [RequestID: Int64] = [:]
-    private var fences: [UID: Fence] = [:]
+    private var fences: [UID: FencingToken] = [:]
     private var cursors: [UID: Instant] = [:]
     private var open: [UID: Int] = [:]
     private var live: [String: SessionID] = [:]
@@ -64,7 +64,7 @@ struct Inspector {
     private(set) var endedByOperator: Set<SessionID> = []
     private(set) var acceptedAt: [Int64] = []
 
-    func lastFence(of job: UID) -> Fence? { fences[job] }
+    func lastFence(of job: UID) -> FencingToken? { fences[job] }
     func revision(of job: UID) -> Revision? { edits[job]?.last?.revision }
 
     private func current(_ job: UID) -> Edit? { edits[job]?.last }
@@ -253,7 +253,7 @@ struct Inspector {
         if edit.job?.spec.flow.pool != nil, world.poolUse > World.poolLimit {
             report("F4", name, "its pool has \(world.poolUse) runs", world)
         }
-        if open[item.job, default: 0] > capacity, !grant.cause.isPart {
+        if open[item.job, default: 0] > capacity, !grant.cause.isShard {
             report("I9", name, "\(open[item.job, default: 0]) open runs of \(capacity)", world)
         }
         claimed[grant.run] = Claimed(record: record, digest: edit.digest, at: world.now)
@@ -268,7 +268,7 @@ struct Inspector {
     ) {
         world.evidence.finishes += 1
         for (completion, outcome) in zip(completions, outcomes) {
-            if outcome == .stale(.lost), completion.state.wentWell { checkLate(completion, world) }
+            if outcome == .stale(.lost), completion.state.isSuccessful { checkLate(completion, world) }
             guard case .recorded = outcome, let claim = claimed[completion.run] else { continue }
             let name = claim.record.name.name
             if completion.fence != claim.record.fence {
@@ -291,7 +291,7 @@ struct Inspector {
         guard let run = world.store.model.run(success.run), run.ending.reason != StoreHistory.reason
         else { return }
         let isRepeated = world.store.model.waiting.contains { $0.cause == .nodeLoss(of: run.id) }
-        guard isRepeated || run.ending.doubt != nil else { return }
+        guard isRepeated || run.ending.unconfirmedEnd != nil else { return }
         report("I23", run.name.name, "the late success of \(run.key) was thrown away", world)
     }
 
@@ -306,7 +306,7 @@ struct Inspector {
         let spec = edits[run.key.job]?.first { $0.revision == run.revision }?.job?.spec
         let wantsNoLateStart = spec?.storeLoss == .skip && run.cause == .schedule
         // Nobody else can run a shard that belongs to one node.
-        if completion.state == .lost, !hasBegun, run.cause != .part(on: run.node), !wantsNoLateStart
+        if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node), !wantsNoLateStart
         {
             report("I22", run.name.name, "\(run.key) never began, and was dropped", world)
         }
@@ -359,7 +359,7 @@ struct Inspector {
         }
         startsOfKeys[key] = start.run
         checkAttempts(start, claim, world)
-        if case .part(let owner?) = claim.record.cause, owner != node.name {
+        if case .shard(let owner?) = claim.record.cause, owner != node.name {
             report("F3", start.name, "the part of \(owner) runs on \(node.name)", world)
         }
         let body = world.evidence.bodies[start.run]
@@ -384,14 +384,14 @@ struct Inspector {
         _ claim: Claimed,
         _ world: World
     ) {
-        let whole = RunKey(job: start.key.job, instant: start.key.instant, shard: start.key.shard)
+        let whole = RunKey(job: start.key.job, scheduledTime: start.key.scheduledTime, shard: start.key.shard)
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,
             startsOfInstants[whole, default: 0] > 1, world.evidence.rollbacks == 0,
             world.repairing?.graph?.members[start.name] == nil
         else { return }
-        report("I4", start.name, "\(start.key.instant) was started more than once", world)
+        report("I4", start.name, "\(start.key.scheduledTime) was started more than once", world)
     }
 
     // MARK: A store that went back
@@ -409,7 +409,7 @@ struct Inspector {
             } else if claim.at > time {
                 claimed[run]?.isForgotten = !isSilent
                 if runsOfKeys[claim.record.key] == run { runsOfKeys[claim.record.key] = nil }
-                let key = RunKey(job: claim.record.key.job, instant: claim.record.key.instant)
+                let key = RunKey(job: claim.record.key.job, scheduledTime: claim.record.key.scheduledTime)
                 startsOfInstants[key] = nil
             }
         }

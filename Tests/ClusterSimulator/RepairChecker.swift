@@ -53,7 +53,7 @@ struct RepairChecker {
     }
 
     mutating func marked(_ record: RunRecord) {
-        let place = Place(job: record.name.name, instant: record.key.instant)
+        let place = Place(job: record.name.name, instant: record.key.scheduledTime)
         attempts[place, default: []].append(Attempt(record: record, at: world.now))
     }
 
@@ -65,7 +65,7 @@ struct RepairChecker {
 
     private func standing(_ place: Place) -> Standing? {
         guard let all = attempts[place], let newest = all.last else { return nil }
-        guard !newest.record.values.isMark else {
+        guard !newest.record.values.isMarkedOutcome else {
             return Standing(states: [newest.record.state], newest: newest, endedAt: newest.at)
         }
         let claims = all.compactMap { world.inspector.claimed[$0.record.id] }
@@ -80,7 +80,7 @@ struct RepairChecker {
     /// What runs in the chain, and what waits for a node.
     private func work(in graph: JobGraph) -> (open: [Place], waiting: [Trigger]) {
         let model = world.store.model
-        let open = model.openRuns.map { Place(job: $0.name.name, instant: $0.key.instant) }
+        let open = model.openRuns.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
         return (
             open.filter { graph.members[$0.job] != nil },
             model.waiting.filter { graph.members[$0.name.name] != nil }
@@ -91,18 +91,18 @@ struct RepairChecker {
 
     mutating func claimed(_ run: RunRecord, in graph: JobGraph, isSerial: Bool) {
         guard let job = graph.members[run.name.name]?.job else { return }
-        let place = Place(job: run.name.name, instant: run.key.instant)
+        let place = Place(job: run.name.name, instant: run.key.scheduledTime)
         guard attempts[place]?.contains(where: { $0.record.id == run.id }) != true else { return }
         let (open, waiting) = work(in: graph)
         if run.cause == .after {
-            let busy = open + waiting.map { Place(job: $0.name.name, instant: $0.key.instant) }
+            let busy = open + waiting.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
             for (need, end) in job.spec.flow.after.sorted(by: { $0.key < $1.key }) {
                 check(run, at: place, after: need, end, busy: Set(busy))
             }
         }
         let ofBackfill = run.cause.isBackfill ? backfills[place.instant] : nil
         let lastAhead = isSerial ? .endOfTime : ofBackfill ?? .startOfTime
-        let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.instant)
+        let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.scheduledTime)
         // What the same claim has granted after it comes next, and is checked then.
         let earlier = open.filter { open in
             attempts[open]?.contains { world.inspector.claimed[$0.record.id]?.state == .open }
@@ -128,7 +128,7 @@ struct RepairChecker {
         _ run: RunRecord,
         at place: Place,
         after need: String,
-        _ end: WantedEnd,
+        _ end: RequiredOutcome,
         busy: Set<Place>
     ) {
         let before = Place(job: need, instant: place.instant)
@@ -149,12 +149,12 @@ struct RepairChecker {
 
     func finish(_ graph: JobGraph) {
         let (open, waiting) = work(in: graph)
-        let busy = Set(open.map(\.instant) + waiting.map(\.key.instant))
+        let busy = Set(open.map(\.instant) + waiting.map(\.key.scheduledTime))
         if let trigger = waiting.first, open.isEmpty, world.now - lastClaim > .minutes(3),
             trigger.notBefore.duration(to: world.instant(world.now)) > .seconds(180),
             !world.setup.has(.narrow)
         {
-            let place = Place(job: trigger.name.name, instant: trigger.key.instant)
+            let place = Place(job: trigger.name.name, instant: trigger.key.scheduledTime)
             report("R5", place, "it still waits in an idle chain")
         }
         let instants = Set(attempts.keys.map(\.instant)).union(backfills.keys)

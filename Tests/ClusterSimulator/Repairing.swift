@@ -28,7 +28,7 @@ final class Repairing {
         isSerial = world.happens(50)
         checker = RepairChecker(world)
         unfilled = world.instant(-.hours(1))
-        let ties: [[Int: WantedEnd]] = [
+        let ties: [[Int: RequiredOutcome]] = [
             [:], [0: .succeeded], [1: .succeeded], [1: .succeeded],
             [2: .succeeded, 3: .succeeded], [4: .ended],
         ]
@@ -43,7 +43,7 @@ final class Repairing {
         keepBusy()
     }
 
-    private func spec(at place: Int, after needs: [Int: WantedEnd]) -> JobSpec {
+    private func spec(at place: Int, after needs: [Int: RequiredOutcome]) -> JobSpec {
         var habits = TaskHabits()
         habits.longest = world.pick([2_000, 20_000])
         habits.failsInPercent = world.pick([0, 10, 30])
@@ -91,8 +91,8 @@ final class Repairing {
         case 0...11: rerun(run, .failure)
         case 12...16: rerun(run, .always)
         case 17...22: if !isApproval(run) { mark(run) }
-        case 23...25: steer(.retry(first, run.key.instant, by: Self.author))
-        case 26: steer(.kill(first, run.key.instant, by: Self.author))
+        case 23...25: steer(.retry(first, run.key.scheduledTime, by: Self.author))
+        case 26: steer(.kill(first, run.key.scheduledTime, by: Self.author))
         case 27...28: backfill()
         case 29...30: pause(run.name.name)
         case 31...32: retie()
@@ -138,14 +138,14 @@ final class Repairing {
         if world.mutant == .retryIsNewInstant, run.name.name == Self.first {
             return world.master?.trigger(Self.first) ?? ()
         }
-        let order = FlowOrder.Rerun(run.key.job, run.key.instant, scope, by: Self.author)
+        let order = FlowOrder.Rerun(run.key.job, run.key.scheduledTime, scope, by: Self.author)
         steer(.rerun(order)) { [unowned self] _ in checker.ordered(run.name.name, order.scheduledTime) }
     }
 
     private func mark(_ run: RunRecord) {
         let id = RunID.make(at: world.storeClock, using: &world.chance)
         let state = world.happens(80) ? RunState.succeeded : .skipped
-        var order = FlowOrder.Mark(run.key.job, run.key.instant, as: state, id, by: Self.author)
+        var order = FlowOrder.Mark(run.key.job, run.key.scheduledTime, as: state, id, by: Self.author)
         order.results = [Self.stamp: id.text]
         steer(.mark(order)) { [unowned self] _ in
             if let record = world.store.model.run(id) { checker.marked(record) }

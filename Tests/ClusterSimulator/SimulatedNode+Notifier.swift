@@ -193,7 +193,7 @@ extension World {
         case .skipped(let uid, let name, let range):
             return .skipped(SkippedTimes(range, of: name, uid: uid, job: spec, at: time))
         case .ended(let run, var consequence):
-            if mutant == .retryGuessed, !run.cause.isPart { consequence = .unrecorded }
+            if mutant == .retryGuessed, !run.cause.isShard { consequence = .unrecorded }
             if mutant == .partForWhole, consequence == .shardsPending { consequence = .finished(run.state) }
             return .ended(RunEnd(run, consequence, job: spec))
         }

@@ -54,7 +54,7 @@ extension SimulatedNode {
         else { return }
         // Half a term between TERM and KILL, the margin, and the error of the clock.
         let soon = world.instant(world.now + world.setup.term / 2 + 3_000).unixMilliseconds
-        let isDueSoon = !cron.due(after: key.instant.unixMilliseconds, through: soon).isEmpty
+        let isDueSoon = !cron.due(after: key.scheduledTime.unixMilliseconds, through: soon).isEmpty
         let mayWait = waitingStarts.map { $0[key.job] != nil } ?? true
         let isLimited = spec.overlap != .allow(limit: nil) || spec.flow.isSerial
         if spec.nodeLoss != .lost || spec.flow.pool != nil || isLimited && (isDueSoon || mayWait) {

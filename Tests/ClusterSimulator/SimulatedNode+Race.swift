@@ -105,7 +105,7 @@ extension SimulatedNode {
                 tags: other.tags,
                 isDraining: other.isLeaving
             )
-            candidate.isClockOff = other.isClockOff
+            candidate.isClockSkewed = other.isClockOff
             candidate.zoneData = "2026a"
             candidate.running = other.dispatch.openCount
             candidate.slots = world.setup.slots
@@ -120,8 +120,8 @@ extension SimulatedNode {
     private func enter() {
         let candidates = members.map { member in
             var candidate = member
-            if member.name == name { candidate.isClockOff = isClockOff }
-            if clockWatch.isSplit { candidate.isClockOff = true }
+            if member.name == name { candidate.isClockSkewed = isClockOff }
+            if clockWatch.isSplit { candidate.isClockSkewed = true }
             return candidate
         }
         hear(.members(candidates))

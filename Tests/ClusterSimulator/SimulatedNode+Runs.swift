@@ -161,7 +161,7 @@ extension World {
             fails: judge?.isMeantToFail(order) ?? happens(habits.failsInPercent),
             isDeaf: happens(habits.deafInPercent)
         )
-        say("\(node.name) starts \(order.name.name) for \(order.grant.key.instant)")
+        say("\(node.name) starts \(order.name.name) for \(order.grant.key.scheduledTime)")
         evidence.started(order, task, self)
         return task
     }

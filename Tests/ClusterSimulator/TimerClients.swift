@@ -22,7 +22,7 @@ final class TimerClients {
     private var cancelled: Set<TimerKey> = []
     /// How often a task has begun for each round of each timer.
     private(set) var starts: [TimerKey: [String: Int]] = [:]
-    private var fences: [TimerKey: Fence] = [:]
+    private var fences: [TimerKey: FencingToken] = [:]
     private var claimTimes: [Int64] = []
 
     init(_ world: World) {
@@ -105,7 +105,7 @@ final class TimerClients {
 
     private func timer(_ key: TimerKey) -> TimerRecord? {
         let id = TimerID(key, of: uid)
-        return world.store.model.timers(.withHash(id.mark)).first { $0.id == id }
+        return world.store.model.timers(.withHash(id.keyHash)).first { $0.id == id }
     }
 
     // MARK: Checks
@@ -118,10 +118,10 @@ final class TimerClients {
     func claimed(_ grants: [Grant]) {
         for grant in grants {
             guard let key = grant.cause.timer else { continue }
-            if grant.fence <= fences[key] ?? Fence(0) {
+            if grant.fence <= fences[key] ?? FencingToken(0) {
                 report("T4", key, "its fence has not grown")
             }
-            if grant.key.instant > world.storeClock, !world.setup.has(.storeClock) {
+            if grant.key.scheduledTime > world.storeClock, !world.setup.has(.storeClock) {
                 report("T4", key, "it was claimed before its time")
             }
             fences[key] = grant.fence

@@ -56,7 +56,7 @@ extension World {
         if mutant == .partCountedTwice,
             let ended = completions.first.flatMap({ store.model.run($0.run) }),
             let other = store.model.openRuns.first(where: {
-                $0.cause.isPart && $0.key.job == ended.key.job
+                $0.cause.isShard && $0.key.job == ended.key.job
             })
         {
             store.model.forgeEnd(ofShard: other.key, at: storeClock)

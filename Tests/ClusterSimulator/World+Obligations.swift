@@ -59,7 +59,7 @@ extension World {
         }
         start.isJobRunning = open.contains { $0.key.job == uid }
         start.hasWaitingShards = store.model.waiting.contains {
-            $0.key.job == uid && $0.cause.isPart
+            $0.key.job == uid && $0.cause.isShard
         }
         return start
     }
@@ -77,7 +77,7 @@ extension World {
                 ),
                 let time = schedule.next(after: cursor), time <= cutoff
             else { return nil }
-            return DueStart(RunKey(job: member.uid, instant: time), nil, of: key, spec)
+            return DueStart(RunKey(job: member.uid, scheduledTime: time), nil, of: key, spec)
         }
     }
 }

@@ -226,7 +226,7 @@ extension World {
         guard !wanted.isEmpty else { return true }
         // What is closed has been pruned.
         return store.model.openRuns.contains {
-            $0.key.job == job && wanted.contains($0.key.instant)
+            $0.key.job == job && wanted.contains($0.key.scheduledTime)
         }
             || store.model.skips(of: job).contains { skip in
                 wanted.contains { skip.from < $0 && $0 <= skip.through }
@@ -268,12 +268,12 @@ extension World {
         let key = run.key
         let next = RunKey(
             job: key.job,
-            instant: key.instant,
+            scheduledTime: key.scheduledTime,
             shard: key.shard,
             attempt: key.attempt + 1
         )
         guard let waiting = store.model.waiting.first(where: { $0.key == next }),
-            waiting.cause == .nodeLoss(of: success) || waiting.cause.isPart
+            waiting.cause == .nodeLoss(of: success) || waiting.cause.isShard
         else { return }
         repairing.checker.lateSuccesses[success] = now
     }

@@ -54,7 +54,7 @@ import Vocabulary
         return Dictionary(grouping: followers, by: \.name.name).mapValues { runs in
             runs.map { run in
                 let source = run.values.inputs[result].flatMap { model.run(RunID($0)) }
-                return [run.key.instant, source?.key.instant ?? .epoch]
+                return [run.key.scheduledTime, source?.key.scheduledTime ?? .epoch]
             }
         }
     }

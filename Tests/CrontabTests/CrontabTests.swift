@@ -155,7 +155,7 @@ import Vocabulary
         for (line, layout) in Self.others {
             let plan = try plan(line, layout: layout)
             text += layout == .system ? "(with a user) " : ""
-            text += transcript(plan).showingTheInvisible.replacing("U+000A", with: "\n")
+            text += transcript(plan).escapingInvisibles.replacing("U+000A", with: "\n")
         }
         try expectGolden(text, named: "crontab-others.txt")
     }

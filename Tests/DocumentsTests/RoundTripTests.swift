@@ -52,7 +52,7 @@ import Vocabulary
     @Test(arguments: [("a: @b\r\n", "@b"), ("a: @b\tc", "@bU+0009c")])
     func `has no control characters`(text: String, shown: String) throws {
         let error = try #require(throws: DocumentError.self) { try YAML.parse(Array(text.utf8)) }
-        #expect(error.message == error.message.plain)
+        #expect(error.message == error.message.sanitized)
         #expect(error.message.hasSuffix("write \"\(shown)\""))
     }
 }

@@ -65,7 +65,7 @@ private struct Car: Document, Equatable {
             _ = try Car(checking: value, at: "#/car")
             return []
         } catch {
-            return error.faults.map { "\($0.pointer) \($0.detail)" }
+            return error.errors.map { "\($0.pointer) \($0.detail)" }
         }
     }
 
@@ -132,7 +132,7 @@ private struct Car: Document, Equatable {
             .object(Dictionary(uniqueKeysWithValues: names)),
             Place("#", in: reading)
         )
-        #expect(reading.errors.count == Problem.faultLimit + 1)
+        #expect(reading.errors.count == Problem.errorLimit + 1)
     }
 
     @Test func `takes from another release what is beyond today's bounds`() {

@@ -233,7 +233,7 @@ import Vocabulary
         let found = try await replica.definitions(of: uids)
         #expect(try found[uids[0]]?.get().spec == spec)
         #expect(try found[uids[0]]?.get().digest == history.batches[0].records[0].digest)
-        #expect(throws: DocumentFaults.self) { try found[uids[1]]?.get() }
+        #expect(throws: FieldErrors.self) { try found[uids[1]]?.get() }
         #expect(found[uids[2]] == nil && found[uids[3]] == nil)
     }
 }

@@ -43,10 +43,10 @@ import Vocabulary
         )
         #expect(try await bench.store.pulse().triggers == pulse + 1)
         let due = try await bench.due()
-        #expect(due.map(\.key.instant) == [-120, -60, 120, 180, 240].map(Bench.at))
+        #expect(due.map(\.key.scheduledTime) == [-120, -60, 120, 180, 240].map(Bench.at))
         #expect(due.allSatisfy { $0.cause == .backfill(by: "ann") && $0.key.attempt == 1 })
         let grant = try await bench.claim(session, bench.item(job, due[2])).grant()
-        #expect(grant.key.instant == Bench.at(120))
+        #expect(grant.key.scheduledTime == Bench.at(120))
         let run = try #require(await bench.store.run(grant.run))
         #expect(run.cause == .backfill(by: "ann"))
         // The cursor is not a backfill's business.
@@ -82,7 +82,7 @@ import Vocabulary
                 $0.cause == .backfill(by: "bob")
             }
         )
-        #expect(trigger.key.instant == Bench.at(60))
+        #expect(trigger.key.scheduledTime == Bench.at(60))
         #expect(trigger.key.attempt == 2)
         // It waits now, so once more is not once more.
         #expect(
@@ -201,7 +201,7 @@ import Vocabulary
         // One at a time, the oldest first.
         for seconds in [Int64(-180), -120, -60] {
             let due = try await bench.due()
-            #expect(due.map(\.key.instant) == [Bench.at(seconds)])
+            #expect(due.map(\.key.scheduledTime) == [Bench.at(seconds)])
             let grant = try await bench.claim(session, bench.item(resumed, due[0])).grant()
             #expect(try await bench.due().isEmpty)
             try await bench.finish(session, grant)
@@ -228,7 +228,7 @@ import Vocabulary
         #expect(verdicts == Array(repeating: .starts, count: BackfillOrder.limit))
         #expect(try await bench.store.identify().writes == before + 1)
         let waiting = try await bench.store.waitingTriggers(of: job.uid)
-        #expect(waiting.map(\.key.instant) == seconds.map(Bench.at))
+        #expect(waiting.map(\.key.scheduledTime) == seconds.map(Bench.at))
         #expect(waiting.map(\.id) == waiting.map(\.id).sorted())
     }
 }

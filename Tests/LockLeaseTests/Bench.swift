@@ -180,7 +180,7 @@ final class Bench: Sendable {
         _ session: SessionID,
         _ grant: Grant,
         as state: RunState = .succeeded,
-        fence: Fence? = nil,
+        fence: FencingToken? = nil,
         retryDelay: Duration = .zero
     ) async throws -> FinishOutcome {
         let completion = Completion(

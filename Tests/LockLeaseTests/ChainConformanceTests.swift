@@ -28,7 +28,7 @@ import Vocabulary
         try await flow.end(flow.take(), ["rows": "2", "other": "x"])
         let joined = try await flow.take()
         #expect(joined.map(\.inputs) == [["after.b.rows": "2"]])
-        #expect(joined.first?.key.instant == Bench.at(60))
+        #expect(joined.first?.key.scheduledTime == Bench.at(60))
         #expect(try await flow.skips("alarm") == [.after])
     }
 

@@ -9,8 +9,8 @@ import Vocabulary
         let session = try await bench.session()
         let job = try await bench.put(body: "{\"task\":1}")
         let grant = try await bench.run(session, job)
-        #expect(grant.key == RunKey(job: job.uid, instant: Bench.at(60)))
-        #expect(grant.fence == Fence(1))
+        #expect(grant.key == RunKey(job: job.uid, scheduledTime: Bench.at(60)))
+        #expect(grant.fence == FencingToken(1))
         #expect(grant.digest == job.digest)
         #expect(try await bench.store.cursors(of: [job.uid]) == [job.uid: Bench.at(60)])
         let run = try #require(await bench.store.run(grant.run))
@@ -136,7 +136,7 @@ import Vocabulary
         ]
         let id = bench.request()
         let first = try await bench.store.claim(session, id: id, items: items)
-        #expect(first[1].grants.map(\.fence) == [Fence(1), Fence(2)])
+        #expect(first[1].grants.map(\.fence) == [FencingToken(1), FencingToken(2)])
         #expect(first[2].grants.map(\.cause) == [.manual(by: "ann")])
         // Neither an edit nor a later claim changes the first answer.
         let edited = try await bench.put(body: "{}  ", gate: Bench.gate(.allow(limit: nil)))
@@ -178,7 +178,7 @@ import Vocabulary
         let manual = try await bench.claim(session, bench.item(job, bench.due()[0])).grant()
         let next = try await bench.claim(session, bench.item(job, from: 120, runs: [180])).grant()
         let fences = both.map(\.fence) + [retry.fence, manual.fence, next.fence]
-        #expect(fences == (1...5).map { Fence($0) })
+        #expect(fences == (1...5).map { FencingToken($0) })
     }
 
     @Test(arguments: BackEnd.allCases)

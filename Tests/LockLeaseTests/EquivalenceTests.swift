@@ -351,7 +351,7 @@ private struct Pair {
             let wrong = Int.random(in: 0..<10, using: &random) == 0
             return Completion(
                 run: grant.run,
-                fence: wrong ? Fence(0) : grant.fence,
+                fence: wrong ? FencingToken(0) : grant.fence,
                 state: states.randomElement(using: &random) ?? .failed,
                 exit: .signal(9),
                 ending: RunEnding(Reasons.endings.exited(3).adding(note: .relaying("because"))),

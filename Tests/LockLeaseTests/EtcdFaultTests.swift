@@ -127,7 +127,7 @@ import Vocabulary
         try await unknown { try await store.claim(session, id: id, items: items) }
         let first = try await store.claim(session, id: id, items: items)
         #expect(first.map(\.grants.count) == [1, 1])
-        #expect(first.flatMap(\.grants).map(\.fence) == [Fence(1), Fence(1)])
+        #expect(first.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(1)])
         #expect(try await store.claim(session, id: id, items: items) == first)
         #expect(try await direct.runs(RunFilter()).count == 2)
         // Another request has lost.
@@ -199,7 +199,7 @@ import Vocabulary
             id: RequestID("claim"),
             items: [item(job, at: 60)]
         )
-        #expect(try claimed[0].grant().fence == Fence(1))
+        #expect(try claimed[0].grant().fence == FencingToken(1))
         #expect(proxy.done == 1)
     }
 

@@ -110,7 +110,7 @@ import Vocabulary
             }
         }
         let second = try await flows.bench.other.claim(flows.session, id: id, items: items)
-        #expect(second.flatMap(\.grants).map(\.fence) == [Fence(1), Fence(2)])
+        #expect(second.flatMap(\.grants).map(\.fence) == [FencingToken(1), FencingToken(2)])
         #expect(try await flows.bench.other.claim(flows.session, id: id, items: items) == second)
     }
 

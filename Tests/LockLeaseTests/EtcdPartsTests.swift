@@ -185,10 +185,10 @@ import Vocabulary
         let run = StoredRun(
             record: RunRecord(
                 id: RunID("r"),
-                key: RunKey(job: UID("u"), instant: .epoch, attempt: 2),
+                key: RunKey(job: UID("u"), scheduledTime: .epoch, attempt: 2),
                 name: Bench.key("job"),
                 cause: .retry(of: RunID("q")),
-                fence: Fence(7),
+                fence: FencingToken(7),
                 revision: Revision(epoch: 1, sequence: 2),
                 node: NodeName("n"),
                 session: SessionID(3),

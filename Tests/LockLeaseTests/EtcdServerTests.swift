@@ -110,7 +110,7 @@ import Vocabulary
             return try await group.reduce(into: []) { $0 += $1 }
         }
         #expect(grants.count == count)
-        #expect(Set(grants.map(\.key.instant)).count == count)
+        #expect(Set(grants.map(\.key.scheduledTime)).count == count)
         #expect(Set(grants.map(\.fence)).count == count)
         var filter = RunFilter()
         filter.limit = 10_000

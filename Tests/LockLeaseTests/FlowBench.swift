@@ -132,7 +132,7 @@ struct FlowBench {
 
     /// Such as `b 60`: its job, and the seconds of its instant.
     func label(_ grant: Grant) -> String {
-        let seconds = Bench.at(0).duration(to: grant.key.instant).milliseconds / 1_000
+        let seconds = Bench.at(0).duration(to: grant.key.scheduledTime).milliseconds / 1_000
         return "\(grant.key.job.text.dropFirst("uid-".count)) \(seconds)"
     }
 

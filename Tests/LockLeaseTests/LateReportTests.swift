@@ -18,7 +18,7 @@ import Vocabulary
         for job in jobs { grants.append(try await bench.run(silent, job)) }
         try await bench.expire(silent)
         let lost = try await bench.store.takeOver(silent, by: heir, limit: 10)
-        #expect(lost.map(\.ending.doubt) == [.nodeSilent, .nodeSilent, .nodeSilent])
+        #expect(lost.map(\.ending.unconfirmedEnd) == [.nodeSilent, .nodeSilent, .nodeSilent])
         let third = try #require(try await bench.due().first { $0.name == jobs[2].key })
         let repetition = try await bench.claim(heir, bench.item(jobs[2], third)).grant()
 
@@ -28,7 +28,7 @@ import Vocabulary
                 #expect(try await bench.finish(silent, grant, as: state) == .stale(.lost))
             }
             let run = try #require(try await bench.other.run(grant.run))
-            #expect(run.state == .lost && run.ending.facts != nil && run.ending.doubt == nil)
+            #expect(run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil)
             #expect(run.ending.lateState == state)
             #expect(run.reason == "node a was lost; its node later reported: \(state.rawValue)")
         }

@@ -40,7 +40,7 @@ import Vocabulary
         for expected: Int64 in [120, 180] {
             try await bench.finish(session, grant)
             let due = try await bench.due()
-            #expect(due.map(\.key.instant) == [Bench.at(expected)])
+            #expect(due.map(\.key.scheduledTime) == [Bench.at(expected)])
             #expect(due.map(\.cause) == [.catchUp])
             grant = try await bench.claim(session, bench.item(job, due[0])).grant()
         }
@@ -82,7 +82,7 @@ import Vocabulary
         try await bench.finish(session, first)
         #expect(try await bench.store.pulse().triggers > waiting)
         let due = try await bench.due()
-        #expect(due.map(\.key.instant) == [Bench.at(120)])
+        #expect(due.map(\.key.scheduledTime) == [Bench.at(120)])
         #expect(due.map(\.cause) == [.queued])
         // Whoever waits goes first: a newer instant does not overtake it.
         bench.advance(to: 240)
@@ -103,7 +103,7 @@ import Vocabulary
         while true {
             try await bench.finish(session, grant)
             guard let next = try await bench.due().first else { break }
-            seen.append(next.key.instant)
+            seen.append(next.key.scheduledTime)
             grant = try await bench.claim(session, bench.item(job, next)).grant()
         }
         #expect(seen == [Bench.at(120), Bench.at(180), Bench.at(240)])
@@ -133,7 +133,7 @@ import Vocabulary
         #expect(ended == .recorded(retry: nil))
         let due = try await bench.due()
         #expect(due.map(\.cause) == [.replacement])
-        #expect(due.map(\.key.instant) == [Bench.at(180)])
+        #expect(due.map(\.key.scheduledTime) == [Bench.at(180)])
         #expect(try await bench.claim(session, bench.item(job, due[0])).grants.count == 1)
     }
 
@@ -144,7 +144,7 @@ import Vocabulary
         let job = try await bench.put(gate: Bench.gate(.replace))
         bench.advance(to: 600)
         let item = bench.item(job, runs: [60, 120, 180], cause: .catchUp)
-        #expect(try await bench.claim(session, item).grant().key.instant == Bench.at(180))
+        #expect(try await bench.claim(session, item).grant().key.scheduledTime == Bench.at(180))
         #expect(try await bench.skips(job).map(\.reason) == [.superseded, .superseded])
     }
 

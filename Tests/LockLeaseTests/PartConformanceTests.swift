@@ -68,7 +68,7 @@ import Vocabulary
         #expect(try await flow.due().count == 50)
         try await flow.end(flow.take(), as: .failed)
         let own = try await flow.take()
-        #expect(own.map(\.cause) == [.part(on: NodeName("n1"))])
+        #expect(own.map(\.cause) == [.shard(on: NodeName("n1"))])
         try await flow.end(own)
         try await flow.tick("a", minute: 2)
         #expect(try await flow.skips("a") == [.overlap])
@@ -127,6 +127,6 @@ import Vocabulary
         #expect(try await flow.skips("a").isEmpty)
         flow.snapshot.nodes = [NodeName("n1")]
         try await flow.take()
-        #expect(try await flow.take().map(\.cause) == [.part(on: NodeName("n1"))])
+        #expect(try await flow.take().map(\.cause) == [.shard(on: NodeName("n1"))])
     }
 }

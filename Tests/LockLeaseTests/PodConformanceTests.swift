@@ -11,7 +11,7 @@ import Vocabulary
 
     private func unwatched(_ flow: FlowBench) async throws -> [RunRecord] {
         var filter = RunFilter()
-        filter.session = .nobody
+        filter.session = .unowned
         filter.states = [.open]
         return try await flow.bench.other.runs(filter)
     }
@@ -30,7 +30,7 @@ import Vocabulary
         let closed = try await flow.bench.store.run(former.id)
         #expect(try await flow.bench.store.run(ids[1]) == nil)
         #expect(closed?.state == .returned && closed?.values.pod?.successor == run.id)
-        #expect(run.claimedAt == former.claimedAt && former.values.pod?.leftAt != nil)
+        #expect(run.claimedAt == former.claimedAt && former.values.pod?.unwatchedSince != nil)
         #expect(
             run.values.pod?.name == former.values.pod?.name
                 && run.values.pod?.site.namespace == "shop"

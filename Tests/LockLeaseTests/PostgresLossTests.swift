@@ -32,7 +32,7 @@ import Vocabulary
             _ = try await bench.store.identify()
             let before = try await bench.other.identify().writes
             let outcomes = try await bench.store.claim(session, id: id, items: items)
-            #expect(outcomes[0].grants.map(\.fence) == [Fence(Int64(round + 1))])
+            #expect(outcomes[0].grants.map(\.fence) == [FencingToken(Int64(round + 1))])
             // It changed nothing but that it was written: that is what a standby has to confirm.
             #expect(try await bench.other.identify().writes == before)
         }

@@ -174,7 +174,7 @@ import Vocabulary
         try set("")
         _ = try await bench.other.identify()
         let outcomes = try await bench.other.claim(session, id: RequestID("1"), items: [item])
-        #expect(outcomes[0].grants.map(\.fence) == [Fence(1)])
+        #expect(outcomes[0].grants.map(\.fence) == [FencingToken(1)])
         try await PostgresServer.run(["remove", folder])
     }
 

@@ -30,7 +30,7 @@ import Vocabulary
         #expect(Set(grants.map(\.key)).count == grants.count)
         for job in jobs {
             let ours = grants.filter { $0.key.job == job.uid }
-                .sorted { $0.key.instant < $1.key.instant }
+                .sorted { $0.key.scheduledTime < $1.key.scheduledTime }
             #expect(ours.map(\.fence.rawValue) == (1...Int64(instants)).map { $0 })
         }
         let winners = Set(try await stores[0].runs(RunFilter()).map(\.node))

@@ -21,7 +21,7 @@ import Vocabulary
         #expect(try await flow.rerun("a").attempt == 2)
         #expect(try await flow.rerun("a").blocker == .inProgress("a"))
         let again = try await flow.take()
-        #expect(again.map(\.key) == [RunKey(job: UID("uid-a"), instant: Bench.at(60), attempt: 2)])
+        #expect(again.map(\.key) == [RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60), attempt: 2)])
         try await flow.end(again)
         #expect(try await flow.rerun("a").blocker == .alreadySucceeded)
     }
@@ -43,7 +43,7 @@ import Vocabulary
         try await flow.end(flow.take(), ["rows": "2"])
         let again = try await flow.take()
         #expect(again.map(\.inputs) == [["after.b.rows": "2"]])
-        #expect(again.map(\.key.instant) == [Bench.at(60)])
+        #expect(again.map(\.key.scheduledTime) == [Bench.at(60)])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -78,7 +78,7 @@ import Vocabulary
         #expect(try await flow.mark("b", ["rows": "7"]).attempt == 2)
         #expect(try await flow.mark("b").blocker == .alreadySucceeded)
         #expect(try await flow.take().map(\.inputs) == [["after.b.rows": "7"]])
-        let record = try #require(try await flow.runs("b").first { $0.values.isMark })
+        let record = try #require(try await flow.runs("b").first { $0.values.isMarkedOutcome })
         #expect(record.state == .succeeded && record.cause == .manual(by: "ann"))
         #expect(record.values.results == ["rows": "7"] && record.fence > open[0].fence)
     }
@@ -167,7 +167,7 @@ import Vocabulary
             try await flow.end(parts.prefix(1), as: .failed)
             try await flow.end(parts.suffix(1))
         }
-        let key = RunKey(job: UID("uid-a"), instant: Bench.at(60))
+        let key = RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60))
         #expect(try await flow.bench.store.steps(of: [key]) == [nil])
         #expect(try await flow.bench.store.dividedStep(of: key)?.shards.failed == [1])
         _ = try await flow.rerun("a")

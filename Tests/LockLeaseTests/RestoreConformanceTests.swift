@@ -109,7 +109,7 @@ import Vocabulary
         let many = (0..<150).map { number in
             var run = runs[1]
             run.id = RunID("many-\(number)")
-            run.key = RunKey(job: UID("job-\(number)"), instant: Bench.at(60))
+            run.key = RunKey(job: UID("job-\(number)"), scheduledTime: Bench.at(60))
             return RunEvent.ended(run)
         }
         try await bench.store.restore(past: many)

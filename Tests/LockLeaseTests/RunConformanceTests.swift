@@ -38,12 +38,12 @@ import Vocabulary
         let bench = try Bench(backEnd)
         let session = try await bench.session()
         let grant = try await bench.run(session, bench.put())
-        #expect(try await bench.finish(session, grant, fence: Fence(7)) == .stale(.open))
+        #expect(try await bench.finish(session, grant, fence: FencingToken(7)) == .stale(.open))
         let stranger = Grant(
             run: RunID("run-nobody"),
             key: grant.key,
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             digest: .zero
         )
         #expect(try await bench.finish(session, stranger) == .noSuchRun)
@@ -67,7 +67,7 @@ import Vocabulary
             let retry = try #require(await bench.due().first)
             #expect(retry.cause == .retry(of: grant.run))
             #expect(retry.key.attempt == grant.key.attempt + 1)
-            #expect(retry.key.instant == Bench.at(60))
+            #expect(retry.key.scheduledTime == Bench.at(60))
             grant = try await bench.claim(session, bench.item(job, retry)).grant()
         }
         #expect(try await bench.finish(session, grant, as: .failed) == .recorded(retry: nil))

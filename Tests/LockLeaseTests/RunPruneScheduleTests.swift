@@ -68,10 +68,10 @@ import Vocabulary
         let runs = (1...count).map { second in
             var run = RunRecord(
                 id: RunID(bench.fresh("run-")),
-                key: RunKey(job: job.uid, instant: Bench.at(Int64(second))),
+                key: RunKey(job: job.uid, scheduledTime: Bench.at(Int64(second))),
                 name: job.key,
                 cause: .schedule,
-                fence: Fence(Int64(second)),
+                fence: FencingToken(Int64(second)),
                 revision: job.revision,
                 node: NodeName("a"),
                 session: SessionID(1),
@@ -89,7 +89,7 @@ import Vocabulary
         var filter = RunFilter()
         (filter.job, filter.limit) = (job, 10_000)
         return try await bench.store.runs(filter).map {
-            Int($0.key.instant.unixSeconds - Bench.start.unixSeconds)
+            Int($0.key.scheduledTime.unixSeconds - Bench.start.unixSeconds)
         }
     }
 

@@ -156,7 +156,7 @@ import Vocabulary
         let again = BackfillOrder(job: job.key, scheduledTimes: [Bench.at(60)], isRerun: true)
         _ = try await flow.bench.store.backfill(again, id: flow.bench.request(), author: "ann")
         let later = try await flow.bench.store.waitingTriggers(of: job.uid).filter {
-            $0.key.instant == Bench.at(60)
+            $0.key.scheduledTime == Bench.at(60)
         }
         try await flow.end(flow.claim(later.map { flow.bench.item(job, $0) }))
         #expect(try await drain(flow) == ["b 60", "c 60", "a -60", "b -60", "c -60"])
@@ -312,7 +312,7 @@ import Vocabulary
         try await flow.backfill("a", [-180, -120])
         try await flow.backfill("a", [-60])
         let record = try #require(try await flow.bench.other.backfills(in: "default").first)
-        #expect(record.starts.map(\.instant) == [-180, -120, -60].map(Bench.at) && record.isSerial)
+        #expect(record.starts.map(\.scheduledTime) == [-180, -120, -60].map(Bench.at) && record.isSerial)
         try await flow.end(flow.take())
         let outcome = try await flow.bench.other.steer(.cancelStarts(record.starts), posting: [])
         #expect(outcome.cancelledCount == 2)

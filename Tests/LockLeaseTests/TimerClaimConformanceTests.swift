@@ -34,7 +34,7 @@ import Vocabulary
             }
         }
         let first = try await claim()
-        #expect(first.grants.keys == keys.filter { lanes.has(timers.id($0).mark) }.sorted())
+        #expect(first.grants.keys == keys.filter { lanes.has(timers.id($0).keyHash) }.sorted())
         #expect(first.next == Bench.at(1) && !first.grants.isEmpty)
         timers.bench.advance(to: 1)
         let second = try await claim()
@@ -240,11 +240,11 @@ import Vocabulary
         )
         var listed: [TimerRecord] = []
         while case let page = try await timers.bench.other.timers(
-            .page(timers.uid, .waiting, after: listed.last?.place, limit: 300)
+            .page(timers.uid, .waiting, after: listed.last?.position, limit: 300)
         ), !page.isEmpty { listed += page }
         #expect(
             Set(listed.map(\.id)).count == 989
-                && listed.map(\.place) == listed.map(\.place).sorted()
+                && listed.map(\.position) == listed.map(\.position).sorted()
         )
         var all: [TimerID] = []
         let store = timers.bench.other

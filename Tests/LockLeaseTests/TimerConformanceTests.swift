@@ -30,7 +30,7 @@ import Vocabulary
         #expect(early.grants.isEmpty && early.next == Bench.at(5))
         timers.bench.advance(to: 5)
         let grant = try #require(try await timers.take().first)
-        #expect(grant.key.instant == Bench.at(5) && grant.cause == .timer(TimerKey("a/b é")))
+        #expect(grant.key.scheduledTime == Bench.at(5) && grant.cause == .timer(TimerKey("a/b é")))
         #expect(grant.inputs == ["payload": #"{"order":1}"#, "parameters.shop": "north"])
         #expect(try await timers.take().isEmpty)
         #expect(try await timers.end([grant]) == [.recorded(retry: nil)])
@@ -115,7 +115,7 @@ import Vocabulary
         #expect(try await timers.counts() == [.failed: 1])
         #expect(try await timers.change(.retry) == .retried)
         let third = try await timers.take()
-        #expect(third.map(\.key) == [RunKey(job: timers.uid, instant: Bench.at(0), attempt: 3)])
+        #expect(third.map(\.key) == [RunKey(job: timers.uid, scheduledTime: Bench.at(0), attempt: 3)])
         try await timers.end(third, as: .failed)
         #expect(try await timers.timer().state == .waiting)
     }

@@ -22,9 +22,9 @@ import Vocabulary
     @Test func `keeps its ids from release to release`() {
         let grant = Grant(
             run: RunID("run"),
-            key: RunKey(job: UID("job"), instant: Instant(unixSeconds: 60)),
+            key: RunKey(job: UID("job"), scheduledTime: Instant(unixSeconds: 60)),
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             digest: .zero
         )
         #expect(grant.trace.traceID == "6f4f8163b4b4e291605c600739e159e2")

@@ -15,7 +15,7 @@ import Vocabulary
         #expect(first.name == job.key)
         #expect(first.notBefore == Bench.start)
         // The bench starts on a whole second, which a schedule could name as well.
-        #expect(first.key.instant == Bench.start.advanced(by: .milliseconds(1)))
+        #expect(first.key.scheduledTime == Bench.start.advanced(by: .milliseconds(1)))
         #expect(try await bench.store.pulse().triggers == pulse + 1)
         #expect(try await bench.store.trigger(job.key, id: id, author: "ann") == first)
         #expect(try await bench.due() == [first])
@@ -35,7 +35,7 @@ import Vocabulary
                 id: bench.request(),
                 author: "ann"
             )
-            instants.insert(trigger.key.instant)
+            instants.insert(trigger.key.scheduledTime)
         }
         #expect(instants.count == 5)
     }

@@ -21,7 +21,7 @@ import Vocabulary
         )
         flow.snapshot.needsInputs = true
         var parameter = JobParameter()
-        parameter.standard = "all"
+        parameter.defaultValue = "all"
         let given = [InputName.parameter("day"): "monday"]
         let start = try await flow.bench.store.trigger(
             Bench.key("a"),
@@ -37,7 +37,7 @@ import Vocabulary
             seen += grants.map(\.inputs)
             try await flow.end(grants, as: state)
         }
-        let order = FlowOrder.Rerun(UID("uid-c"), start.key.instant, .failure, by: "ann")
+        let order = FlowOrder.Rerun(UID("uid-c"), start.key.scheduledTime, .failure, by: "ann")
         _ = try await flow.bench.other.steer(.rerun(order), posting: [])
         seen += try await flow.take().map(\.inputs)
         #expect(seen == [given, [:], given, given])
@@ -140,7 +140,7 @@ import Vocabulary
             inputs: [InputName.parameter("day"): "monday"],
             posting: []
         )
-        let instant = start.key.instant
+        let instant = start.key.scheduledTime
         let open = try await flow.take()
         _ = try await flow.bench.other.steer(.kill(UID("uid-a"), instant, by: "ann"), posting: [])
         try await flow.end(open, as: .killed)

@@ -53,11 +53,11 @@ import Vocabulary
             #"{"periods": ["2026-12-20T18:00..2026-12-20T06:00"]}"#,
         ] {
             transcript += text + "\n"
-            do throws(DocumentFaults) {
+            do throws(FieldErrors) {
                 let spec = try CalendarDocument.decodeSpec((try? value(text)) ?? .null)
                 Issue.record("accepted \(spec)")
             } catch {
-                transcript += error.faults.map { "    \($0)\n" }.joined() + "\n"
+                transcript += error.errors.map { "    \($0)\n" }.joined() + "\n"
             }
         }
         try expectGolden(transcript, named: "calendar-faults.txt")
@@ -71,15 +71,15 @@ import Vocabulary
             ]
         }
         #expect(throws: Never.self) { try CalendarDocument.decodeSpec(document(5_000)) }
-        let error = #expect(throws: DocumentFaults.self) {
+        let error = #expect(throws: FieldErrors.self) {
             try CalendarDocument.decodeSpec(document(5_001))
         }
-        #expect(error?.faults.map(\.pointer) == ["#/spec/exclude"])
+        #expect(error?.errors.map(\.pointer) == ["#/spec/exclude"])
     }
 
     @Test func `bytes that are no calendar are faults, never a trap`() throws {
         for text in ["", "[]", "{}", #"{"spec":{},"eras":[{}]}"#, #"{"spec":{},"more":1}"#] {
-            #expect(throws: DocumentFaults.self, "\(text)") {
+            #expect(throws: FieldErrors.self, "\(text)") {
                 try CalendarDocument.decodeBody(Array(text.utf8))
             }
         }
@@ -106,7 +106,7 @@ import Vocabulary
             transcript += text + "\n"
             var document = try value(text).object ?? [:]
             document["shell"] = "x"
-            do throws(DocumentFaults) {
+            do throws(FieldErrors) {
                 let spec = try JobDocument.decodeSpec(.object(document), zones: zones)
                 let faults = CalendarCheck.errors(
                     of: spec,
@@ -116,7 +116,7 @@ import Vocabulary
                 )
                 transcript += faults.map { "    \($0)\n" }.joined() + "\n"
             } catch {
-                transcript += error.faults.map { "    \($0)\n" }.joined() + "\n"
+                transcript += error.errors.map { "    \($0)\n" }.joined() + "\n"
             }
         }
         try expectGolden(transcript, named: "calendar-use.txt")

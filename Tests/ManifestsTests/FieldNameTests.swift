@@ -64,11 +64,11 @@ import Vocabulary
     )
     func `is suggested for what other schedulers call it`(spec: Value, name: String) {
         let problem = #expect(throws: Problem.self) { try JobSpec(checking: spec) }
-        #expect(problem?.faults.first?.detail.hasSuffix("did you mean \(name)?") == true)
+        #expect(problem?.errors.first?.detail.hasSuffix("did you mean \(name)?") == true)
     }
 
     @Test func `is suggested among a tenant's defaults too`() {
         let problem = #expect(throws: Problem.self) { try TenantSpec(["defaults": ["tz": "UTC"]]) }
-        #expect(problem?.faults.first?.detail.hasSuffix("did you mean time_zone?") == true)
+        #expect(problem?.errors.first?.detail.hasSuffix("did you mean time_zone?") == true)
     }
 }

@@ -22,10 +22,10 @@ import Vocabulary
 
     @Test(arguments: ["notify", "alerts"])
     func `leads to policies if it is about alerts`(name: String) {
-        let faults = #expect(throws: DocumentFaults.self) {
+        let faults = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(.object(["shell": "true", name: "slack"]), zones: zones)
         }
-        #expect(faults?.faults.first?.detail.contains("rota policy add") == true)
+        #expect(faults?.errors.first?.detail.contains("rota policy add") == true)
     }
 
     @Test func `is not warned of if the tenant gives it to all jobs`() throws {
@@ -45,10 +45,10 @@ import Vocabulary
         ] as [(Value, String)]
     )
     func `is refused with the right place`(spec: Value, advice: String) {
-        let faults = #expect(throws: DocumentFaults.self) {
+        let faults = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(spec.with(["shell": "true"]), zones: zones)
         }
-        #expect(faults?.faults.first?.detail.contains(advice) == true)
+        #expect(faults?.errors.first?.detail.contains(advice) == true)
     }
 
     @Test(

@@ -140,7 +140,7 @@ func value(_ json: String) throws -> Value {
             #"{"spec":{"shell":"x"},"pause":{}}"#, #"{"spec":{"shell":"x"},"secret":1}"#,
             #"{"spec":{"shell":"x"},"eras":[{"until":"yesterday"}]}"#,
         ] {
-            #expect(throws: DocumentFaults.self, "\(text)") {
+            #expect(throws: FieldErrors.self, "\(text)") {
                 try JobDocument.decodeBody(Array(text.utf8))
             }
         }
@@ -162,11 +162,11 @@ func value(_ json: String) throws -> Value {
         var transcript = ""
         for text in Self.faulty {
             transcript += "\(text.split(separator: "\n").joined(separator: " "))\n"
-            do throws(DocumentFaults) {
+            do throws(FieldErrors) {
                 let spec = try JobDocument.decodeSpec((try? value(text)) ?? .null, zones: zones)
                 Issue.record("accepted \(spec)")
             } catch {
-                transcript += error.faults.map { "    \($0)\n" }.joined() + "\n"
+                transcript += error.errors.map { "    \($0)\n" }.joined() + "\n"
             }
         }
         try expectGolden(transcript, named: "faults.txt")
@@ -220,11 +220,11 @@ func value(_ json: String) throws -> Value {
 
     @Test func `a schedule that cannot be read is shown where`() throws {
         for (text, start) in [("0 25x * * *", 2), ("CRON_TZ=UTC  0 25x * * *", 15)] {
-            let error = #expect(throws: DocumentFaults.self) {
+            let error = #expect(throws: FieldErrors.self) {
                 try JobDocument.decodeSpec(["shell": "x", "schedule": .string(text)], zones: zones)
             }
-            let fault = try #require(error?.faults.first)
-            #expect(error?.faults.count == 1 && fault.pointer == "#/spec/schedule")
+            let fault = try #require(error?.errors.first)
+            #expect(error?.errors.count == 1 && fault.pointer == "#/spec/schedule")
             #expect(fault.span.map { (start..<start + 3).contains($0.lowerBound) } == true)
             #expect(!fault.detail.isEmpty)
         }
@@ -236,10 +236,10 @@ func value(_ json: String) throws -> Value {
             (["shell": "x", "time_zone": "Europe/Berln"], "time_zone"),
             (["shell": "x", "schedule": "CRON_TZ=Europe/Berln 0 0 * * *"], "schedule"),
         ] as [(Value, String)] {
-            let error = #expect(throws: DocumentFaults.self) {
+            let error = #expect(throws: FieldErrors.self) {
                 try JobDocument.decodeSpec(document, zones: zones)
             }
-            #expect(error?.faults.map(\.pointer) == ["#/spec/\(pointer)"])
+            #expect(error?.errors.map(\.pointer) == ["#/spec/\(pointer)"])
             #expect(error?.description.contains("Europe/Berln") == true)
         }
     }
@@ -251,7 +251,7 @@ func value(_ json: String) throws -> Value {
             "shell": ["command": .string(long), "environment": .object(many)],
             "labels": .array((0...64).map { .string("l\($0)") }),
         ]
-        let error = #expect(throws: DocumentFaults.self) {
+        let error = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(document, zones: zones)
         }
         #expect(

@@ -26,7 +26,7 @@ import Vocabulary
     {
         let task = ShellTask(command: text)
         let spec = JobSpec(task: .shell(task))
-        #expect(task.asStarted.executable == program)
+        #expect(task.effective.executable == program)
         #expect((spec.ignoredFields() + spec.shellWarnings).map(\.code).joined() == note)
     }
 }

@@ -65,7 +65,7 @@ import Vocabulary
                     taken.insert(path)
                     refusals[path] = nil
                 } catch {
-                    refusals[path] = error.faults.map(\.detail).joined(separator: "; ")
+                    refusals[path] = error.errors.map(\.detail).joined(separator: "; ")
                 }
             }
         }

@@ -79,7 +79,7 @@ final class SchemaChecker {
         case "not": return !fits(value, argument)
         case "anyOf": return argument.array?.contains { fits(value, $0) } == true
         case "required":
-            return value.object == nil || argument.allTexts.allSatisfy { value[$0] != nil }
+            return value.object == nil || argument.allStrings.allSatisfy { value[$0] != nil }
         case "pattern": return value.string.map { matches($0, argument.string ?? "") } ?? true
         case "minimum": return value.integer ?? bound >= bound
         case "maximum": return value.integer ?? bound <= bound

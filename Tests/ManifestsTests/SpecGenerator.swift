@@ -107,7 +107,7 @@ struct SpecGenerator {
         }
         // Else hardly any task that names a secret would be right.
         if let secrets = fields.first(where: { $0.name == "secrets" }), happens(80),
-            Value.object(members).allTexts.contains("{{secret.TOKEN}}")
+            Value.object(members).allStrings.contains("{{secret.TOKEN}}")
         {
             members[secrets.name] = secrets.example
         }

@@ -79,10 +79,10 @@ import Vocabulary
         )
         let name = String(repeating: "p", count: 10_000)
         let spec: Value = ["shell": "true", "parameters": .object([name: .object(strangers)])]
-        let refusal = #expect(throws: DocumentFaults.self) {
+        let refusal = #expect(throws: FieldErrors.self) {
             try JobDocument.decodeSpec(spec, zones: zones)
         }
-        #expect(refusal?.faults.count == Problem.faultLimit + 1)
+        #expect(refusal?.errors.count == Problem.errorLimit + 1)
     }
 
     @Test func `gives schedulers, of a job, just the fields that its table says`() throws {

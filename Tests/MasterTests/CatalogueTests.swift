@@ -23,17 +23,17 @@ import Workers
 
 @Suite struct `The catalogues of reasons` {
     private static let catalogues: [any Catalogue] = [
-        Refusals.apps, Refusals.callers, Refusals.compat, Refusals.crontabs, Refusals.edits,
-        Refusals.feeds, Refusals.general, Refusals.hosts, Refusals.logs, Refusals.manifests,
-        Refusals.messages, Refusals.nodes, Refusals.objects, Refusals.people, Refusals.queries,
-        Refusals.requests, Refusals.restores, Refusals.routes, Refusals.search, Refusals.signIn,
-        Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.windows, Refusals.workers,
-        Refusals.renames,
+        Problems.apps, Problems.callers, Problems.compat, Problems.crontabs, Problems.edits,
+        Problems.feeds, Problems.general, Problems.hosts, Problems.logs, Problems.manifests,
+        Problems.messages, Problems.nodes, Problems.objects, Problems.people, Problems.queries,
+        Problems.requests, Problems.restores, Problems.routes, Problems.search, Problems.signIn,
+        Problems.starts, Problems.tenants, Problems.timers, Problems.windows, Problems.workers,
+        Problems.renames,
         Reasons.checks, Reasons.notifier, Reasons.due,
-        Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
+        Reasons.endings, Reasons.validation, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.overdue,
         Reasons.jobs, Reasons.store,
-        Reasons.messages, Reasons.obstacles, Reasons.notifierFailures, Reasons.remedies, Reasons.requests,
+        Reasons.messages, Reasons.ineligibility, Reasons.notifierFailures, Reasons.remedies, Reasons.requests,
         Reasons.results,
         Reasons.scheduleErrors, Reasons.schedules,
         Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.health,
@@ -83,7 +83,7 @@ import Workers
                     values[name] = samples[type.typeName] ?? .string("some \(name)")
                 }
                 let written = declaration.reason(with: values)
-                #expect(reader.reason(saying: written.text) == written)
+                #expect(reader.reason(parsing: written.text) == written)
             }
         }
     }

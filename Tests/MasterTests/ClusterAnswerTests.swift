@@ -85,7 +85,7 @@ extension Value {
     fileprivate func outline(at path: String = "") -> [String] {
         if let first = array?.first { return first.outline(at: path + "[]") }
         guard let members = object, !members.isEmpty else {
-            return ["\(path.dropFirst()): \(kindInWords)"]
+            return ["\(path.dropFirst()): \(kindDescription)"]
         }
         return members.sorted { $0.key < $1.key }.flatMap { $1.outline(at: "\(path).\($0)") }
     }

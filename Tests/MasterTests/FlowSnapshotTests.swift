@@ -28,7 +28,7 @@ import Vocabulary
             _ = try await node.take()
             let grid = try await desk.get("jobs/mail/grid")
             #expect(grid.column("states").dropFirst().first == ["not-run", "failed", "running"])
-            for (index, instant) in (grid["instants"]?.allTexts ?? []).enumerated() {
+            for (index, instant) in (grid["instants"]?.allStrings ?? []).enumerated() {
                 let graph = try await desk.get("jobs/load/graph?at=\(instant)")
                 #expect(graph.column("name") == grid.column("name"))
                 #expect(graph.column("state") == grid.column("states").map { $0.array?[index] })

@@ -101,7 +101,7 @@ import Vocabulary
     func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
         let desk = try await desk(importing: "--cluster prod")
         let run = try #require(try await desk.yard.store.run(leavePod(desk).1.run))
-        let now = try #require(run.values.pod?.leftAt).advanced(by: .seconds(seconds))
+        let now = try #require(run.values.pod?.unwatchedSince).advanced(by: .seconds(seconds))
         var alerts = AlertMachine([])
         alerts.record(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
         #expect(alerts.incidents.count == count)

@@ -9,10 +9,10 @@ private func day(_ number: Int) -> Instant { Instant(unixSeconds: Int64(20_000 +
 private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunRecord {
     RunRecord(
         id: RunID("R\(number)"),
-        key: RunKey(job: UID("a"), instant: day(number)),
+        key: RunKey(job: UID("a"), scheduledTime: day(number)),
         name: ObjectKey(tenant: "acme", kind: .job, name: "a"),
         cause: .schedule,
-        fence: Fence(1),
+        fence: FencingToken(1),
         revision: .zero,
         node: NodeName("n1"),
         session: SessionID(1),
@@ -59,7 +59,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
 
     @Test func `are usually the median of the last good runs`() {
         var mark = run(.succeeded, on: 50, seconds: 0)
-        mark.values.isMark = true
+        mark.values.isMarkedOutcome = true
         let others = [mark, run(.failed, on: 51)]
         #expect(DurationHistory(runs: others).usual == nil)
         let good = (1...30).map { run(.succeeded, on: $0, seconds: $0) }

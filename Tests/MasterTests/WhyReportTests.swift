@@ -41,9 +41,9 @@ import Vocabulary
                     .init(node: NodeName("n3"), ineligibility: nil),
                     .init(
                         node: NodeName("n4"),
-                        ineligibility: Reasons.obstacles.nodeNotSelected("gpu=1")
+                        ineligibility: Reasons.ineligibility.nodeNotSelected("gpu=1")
                     ),
-                    .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeFailed()),
+                    .init(node: NodeName("n1"), ineligibility: Reasons.ineligibility.nodeFailed()),
                 ],
                 ranking: ["n1", "n2", "n3", "n4"].map(NodeName.init)
             )
@@ -61,10 +61,10 @@ import Vocabulary
     ) -> RunRecord {
         RunRecord(
             id: RunID("01R\(attempt)"),
-            key: RunKey(job: job, instant: at(10), attempt: attempt),
+            key: RunKey(job: job, scheduledTime: at(10), attempt: attempt),
             name: ObjectKey(tenant: "default", kind: .job, name: "etl/orders"),
             cause: cause,
-            fence: Fence(1),
+            fence: FencingToken(1),
             revision: Revision(epoch: 1, sequence: 1),
             node: NodeName(node),
             session: SessionID(1),
@@ -82,7 +82,7 @@ import Vocabulary
     private func trigger(_ cause: Cause, attempt: Int = 1, from start: Instant? = nil) -> Trigger {
         Trigger(
             id: TriggerID(1),
-            key: RunKey(job: job, instant: at(10), attempt: attempt),
+            key: RunKey(job: job, scheduledTime: at(10), attempt: attempt),
             name: ObjectKey(tenant: "default", kind: .job, name: "etl/orders"),
             cause: cause,
             notBefore: start ?? at(21)
@@ -118,7 +118,7 @@ import Vocabulary
         var stuck = facts { $0.waiting = [trigger(.retry(of: RunID("01R1")), attempt: 2)] }
         #expect(!WhyReport(stuck).lines.contains("place     no node may run it"))
         stuck.placement = Placement([
-            .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeDraining())
+            .init(node: NodeName("n1"), ineligibility: Reasons.ineligibility.nodeDraining())
         ])
         // The start's own instant, an earlier one, and one to come.
         for minute: Int64 in [10, 5, 30] {
@@ -218,7 +218,7 @@ import Vocabulary
                 {
                     $0.now = at(5)
                     $0.placement = Placement([
-                        .init(node: NodeName("n1"), ineligibility: Reasons.obstacles.nodeDraining())
+                        .init(node: NodeName("n1"), ineligibility: Reasons.ineligibility.nodeDraining())
                     ])
                 }
             ),

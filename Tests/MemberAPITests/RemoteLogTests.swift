@@ -93,10 +93,10 @@ import Vocabulary
         )
         let run = RunRecord(
             id: RunID("R"),
-            key: RunKey(job: UID("a"), instant: .epoch),
+            key: RunKey(job: UID("a"), scheduledTime: .epoch),
             name: ObjectKey(tenant: "default", kind: .job, name: "a"),
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             revision: .zero,
             node: NodeName("n1"),
             session: SessionID(1),

@@ -24,10 +24,10 @@ private func rules(policies: Int, text: Int) -> MessageRules {
 private func failure(of job: String, in tenant: String, second: Int) -> RunRecord {
     RunRecord(
         id: RunID("R\(second)"),
-        key: RunKey(job: UID(job), instant: start, shard: .whole, attempt: 1),
+        key: RunKey(job: UID(job), scheduledTime: start, shard: .whole, attempt: 1),
         name: ObjectKey(tenant: tenant, kind: .job, name: job),
         cause: .schedule,
-        fence: Fence(Int64(second)),
+        fence: FencingToken(Int64(second)),
         revision: .zero,
         node: NodeName("n1"),
         session: SessionID(1),

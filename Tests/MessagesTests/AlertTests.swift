@@ -30,10 +30,10 @@ private func run(
 ) -> RunRecord {
     RunRecord(
         id: RunID("R\(second)"),
-        key: RunKey(job: UID(name), instant: start, shard: shard, attempt: attempt),
+        key: RunKey(job: UID(name), scheduledTime: start, shard: shard, attempt: attempt),
         name: ObjectKey(tenant: "acme", kind: .job, name: name),
         cause: .schedule,
-        fence: Fence(Int64(second)),
+        fence: FencingToken(Int64(second)),
         revision: .zero,
         node: NodeName("n1"),
         session: SessionID(1),
@@ -225,7 +225,7 @@ extension AlertMachine {
     @Test func `are counted for the past as they would have been sent`() {
         let runs = [run(.failed, 0), run(.succeeded, 5), run(.failed, 100), run(.failed, 200)].map {
             var run = $0
-            run.key = RunKey(job: run.key.job, instant: run.finishedAt ?? start)
+            run.key = RunKey(job: run.key.job, scheduledTime: run.finishedAt ?? start)
             return run
         }
         let past = PolicySimulation(

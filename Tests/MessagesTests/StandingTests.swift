@@ -23,12 +23,12 @@ import Vocabulary
                 id: RunID("R\(fence)"),
                 key: RunKey(
                     job: uid,
-                    instant: start.advanced(by: .seconds(instant ?? fence)),
+                    scheduledTime: start.advanced(by: .seconds(instant ?? fence)),
                     shard: part.map { Shard(index: $0, of: 2) } ?? .whole
                 ),
                 name: name,
-                cause: part == nil ? .schedule : .part(on: nil),
-                fence: Fence(Int64(fence)),
+                cause: part == nil ? .schedule : .shard(on: nil),
+                fence: FencingToken(Int64(fence)),
                 revision: .zero,
                 node: NodeName("n1"),
                 session: SessionID(1),
@@ -259,7 +259,7 @@ import Vocabulary
         var first = story.run(.failed, fence: 1, instant: 0, part: 1)
         var second = story.run(.succeeded, fence: 2, instant: 0, part: 1)
         var other = story.run(.failed, fence: 3, instant: 0, part: 2)
-        second.key = RunKey(job: story.uid, instant: start, shard: first.key.shard, attempt: 2)
+        second.key = RunKey(job: story.uid, scheduledTime: start, shard: first.key.shard, attempt: 2)
         first.finishedAt = start
         other.finishedAt = start
         second.finishedAt = start.advanced(by: .seconds(9))

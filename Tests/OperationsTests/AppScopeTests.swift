@@ -302,7 +302,7 @@ import Vocabulary
                 )
             }.isEmpty
         }
-        for role in Role.ofTokens {
+        for role in Role.tokenRoles {
             #expect(await mayWork(role, app: "billing") == (role != .reader))
             #expect(await mayWork(role, app: "hr") == false)
             #expect(await mayWork(role, app: nil) == (role >= .editor))

@@ -38,7 +38,7 @@ import Vocabulary
     @Test func `are answered with their warnings`() async throws {
         let spec: Value = ["timers": [:], "jitter": "1m", "worker": ["payload": "{{jbo}}"]]
         let result = try await declare(["close": spec])["results"]?.array?.first
-        let warnings = result?["warnings"]?.allTexts ?? []
+        let warnings = result?["warnings"]?.allStrings ?? []
         #expect(warnings.contains { $0.contains("{{jbo}} stands for nothing") })
         #expect(warnings.contains { $0.contains("jitter does not apply") })
     }

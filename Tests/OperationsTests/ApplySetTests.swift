@@ -113,8 +113,8 @@ extension ManifestKind {
         let problem = await #expect(throws: Problem.self) {
             try await apply([job("b"), job("a")], SetAssignment("shop"))
         }
-        #expect(problem?.faults.map(\.pointer) == ["#/items/1/name"])
-        #expect(problem?.faults.first?.detail.hasPrefix("it is in the set bank;") == true)
+        #expect(problem?.errors.map(\.pointer) == ["#/items/1/name"])
+        #expect(problem?.errors.first?.detail.hasPrefix("it is in the set bank;") == true)
         #expect(await set(of: .job, "b") == "gone")
         let steps = try await apply([job("a")], SetAssignment("shop", takesOver: true))
         #expect(steps.map(\.diff) == [["set: bank → shop"]])
@@ -125,7 +125,7 @@ extension ManifestKind {
         let problem = await #expect(throws: Problem.self) {
             try await apply([marked], SetAssignment("shop"))
         }
-        #expect(problem?.faults.map(\.pointer) == ["#/items/0/set"])
+        #expect(problem?.errors.map(\.pointer) == ["#/items/0/set"])
         await #expect(throws: Problem.self) { try await apply([job("a").with(["set": "A b"])]) }
         try await apply([marked])
         #expect(await set(of: .job, "a") == "bank")

@@ -22,7 +22,7 @@ import Vocabulary
             )
             return ""
         } catch {
-            return error.faults.map { "\($0.pointer): \($0.detail)" }.joined(separator: "\n")
+            return error.errors.map { "\($0.pointer): \($0.detail)" }.joined(separator: "\n")
         }
     }
 

@@ -14,7 +14,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await apply("https://{{to}}.chat.example/say")
         }
-        #expect(problem?.faults.map(\.pointer) == ["#/items/0/spec/url"])
-        #expect(problem?.faults.first?.detail.hasPrefix("a message would choose the host") == true)
+        #expect(problem?.errors.map(\.pointer) == ["#/items/0/spec/url"])
+        #expect(problem?.errors.first?.detail.hasPrefix("a message would choose the host") == true)
     }
 }

@@ -60,7 +60,7 @@ import Vocabulary
     @Test func `counts manifests that are wrong, and stops reading them`() async throws {
         try await make("a", bytes: 1 << 20)
         let wrong = manifest("a", ["timeout": "soon"])
-        #expect(await refusal(Array(repeating: wrong, count: 15))?.faults.count == 15)
+        #expect(await refusal(Array(repeating: wrong, count: 15))?.errors.count == 15)
         #expect(await refusal(Array(repeating: wrong, count: 17))?.kind == .tooLarge)
         // What follows the hundred and first fault is not read, and so is not too large.
         let many = (0..<101).map { manifest("j\($0)", ["timeout": "soon"]) }

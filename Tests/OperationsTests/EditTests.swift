@@ -66,7 +66,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await workshop.operations.add("b", ["shel": "true"], as: .editor, .dryRun)
         }
-        #expect(problem?.faults.first?.pointer == "#/spec/shel")
+        #expect(problem?.errors.first?.pointer == "#/spec/shel")
     }
 
     @Test func `of what is not there say so, or make it`() async throws {
@@ -115,6 +115,6 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await workshop.operations.pause("a", until: Workshop.start, as: .editor)
         }
-        #expect(problem?.faults.first?.pointer == "#/until")
+        #expect(problem?.errors.first?.pointer == "#/until")
     }
 }

@@ -117,8 +117,8 @@ import Vocabulary
         var hook = hook(.github)
         var spec = spec
         spec.flow.parameters = ["n": JobParameter()]
-        hook.parameters = ["n": try #require(HookPart("/commits/0/a~1b"))]
-        hook.only = [try #require(HookPart("/ref")): "refs/heads/main"]
+        hook.parameters = ["n": try #require(HookSelector("/commits/0/a~1b"))]
+        hook.only = [try #require(HookSelector("/ref")): "refs/heads/main"]
         #expect(try setting(hook, spec)?.data.parameters == ["n": "7"])
         #expect(try setting(hook, spec, body: #"{"ref":"other"}"#) == nil)
         #expect(try setting(hook, spec, headers: [("X-GitHub-Event", "ping")]) == nil)
@@ -132,7 +132,7 @@ import Vocabulary
         var hook = hook(.github)
         var spec = spec
         spec.flow.parameters = ["all": JobParameter()]
-        hook.parameters = ["all": try #require(HookPart("/commits/0"))]
+        hook.parameters = ["all": try #require(HookSelector("/commits/0"))]
         #expect(try setting(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
     }
 

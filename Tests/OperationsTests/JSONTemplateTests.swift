@@ -118,7 +118,7 @@ import Vocabulary
     @Test(arguments: ["{{json.parameters.other}}", "{{json.after.other.x}}", "{{json.secret.S}}"])
     func `is refused if it escapes what the job does not have`(body: String) async {
         let problem = await #expect(throws: Problem.self) { try await warnings(posting(body)) }
-        #expect(problem?.faults.first?.detail.contains("is asked for and not here") == true)
+        #expect(problem?.errors.first?.detail.contains("is asked for and not here") == true)
     }
 
     @Test func `waits with json names for the last member of release 0.2.0`() async throws {

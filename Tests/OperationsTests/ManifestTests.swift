@@ -39,7 +39,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await workshop.operations.apply(manifests, as: .editor)
         }
-        let pointers = problem?.faults.map(\.pointer)
+        let pointers = problem?.errors.map(\.pointer)
         #expect(pointers == ["#/items/1/spec/scedule", "#/items/2/name"])
         #expect(await workshop.store.snapshot(after: nil, limit: 10).records.isEmpty)
     }

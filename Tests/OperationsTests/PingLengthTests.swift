@@ -16,9 +16,9 @@ import Vocabulary
         var state = PingState(nil)
         _ = state.record(.start, id: "a", body: "", at: .epoch)
         let down = state.record(.silence("down"), id: "", body: "", at: Instant(unixSeconds: 3_600))
-        #expect(down?[PingTask.lengthInput] == nil && state.started == nil)
+        #expect(down?[PingTask.durationInput] == nil && state.started == nil)
         state = PingState(state.value)
         let inputs = state.record(.exit(0), id: id, body: "", at: Instant(unixSeconds: end))
-        #expect(inputs?[PingTask.lengthInput] == length)
+        #expect(inputs?[PingTask.durationInput] == length)
     }
 }

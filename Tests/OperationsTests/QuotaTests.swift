@@ -260,7 +260,7 @@ extension Workshop {
         let first = try #require(await workshop.store.waitingTriggers(of: job.uid).first)
         try await workshop.finish(workshop.claim(first), as: .succeeded)
         _ = try await operations.start("tick", as: admin)
-        let options = BackfillOptions(from: first.key.instant, to: first.key.instant)
+        let options = BackfillOptions(from: first.key.scheduledTime, to: first.key.scheduledTime)
         #expect(
             try await operations.backfill("tick", options, as: admin).items.map(\.verdict) == [
                 .hasRun

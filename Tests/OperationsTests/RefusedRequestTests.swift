@@ -11,7 +11,7 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func refuse(_ source: RefusedRequests.Source, for subject: String) {
-        operations.recordRefusal(Refusals.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
+        operations.recordRefusal(Problems.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
     }
 
     @Test func `are listed for any number of jobs`() async throws {

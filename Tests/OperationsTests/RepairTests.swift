@@ -82,7 +82,7 @@ import Vocabulary
         _ = try await operations.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
         try await operations.enforceDrainDeadlines()
         let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
-        #expect(again.key.instant == asked.key.instant)
+        #expect(again.key.scheduledTime == asked.key.scheduledTime)
         let answered = try await operations.decideApproval(asked.run, approving: true, reason: "", as: ada)
         #expect(answered.id == again.run && answered.state == .succeeded)
     }

@@ -129,6 +129,6 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await workshop.operations.backfill("a", options, as: .editor)
         }
-        #expect(problem?.faults.first?.pointer == pointer)
+        #expect(problem?.errors.first?.pointer == pointer)
     }
 }

@@ -92,7 +92,7 @@ extension Workshop {
         let problem = await #expect(throws: Problem.self) {
             try await workshop.secret("db", ["value": value])
         }
-        #expect(problem?.faults.map(\.pointer) == ["#/items/0/spec/value"])
+        #expect(problem?.errors.map(\.pointer) == ["#/items/0/spec/value"])
         #expect(!String(reflecting: problem).contains("4711"))
     }
 
@@ -237,14 +237,14 @@ extension Workshop {
             "kind": "channel", "name": "a", "spec": ["type": "pagerduty", "secret": text],
         ]
         let job: Value = ["name": "a", "spec": ["shell": "true", "secrets": ["DB": text]]]
-        let pointers = await problem(of: channel, job)?.faults.map(\.pointer)
+        let pointers = await problem(of: channel, job)?.errors.map(\.pointer)
         #expect(pointers == ["#/items/0/spec/secret", "#/items/1/spec/secrets/DB"])
     }
 
     @Test func `as its address sends no sealed value there`() async throws {
         try await workshop.secret("db", ["value": "https://chat.example.org/t"])
         let spec: Value = ["type": "feishu", "url": "secret:db", "secret": "hunter2"]
-        let faults = await problem(of: ["kind": "channel", "name": "a", "spec": spec])?.faults
+        let faults = await problem(of: ["kind": "channel", "name": "a", "spec": spec])?.errors
         #expect(faults?.map(\.pointer) == ["#/items/0/spec/secret"])
     }
 }

@@ -132,7 +132,7 @@ extension Workshop {
     @Test(arguments: ["url", "secret"])
     func `is refused for one that is no text, which is not quoted`(field: String) async {
         let number = manifest("channel", "ops", sealed.with(plain).with([field: 20_261_226]))
-        let faults = await workshop.problem(of: [number])?.faults
+        let faults = await workshop.problem(of: [number])?.errors
         #expect(faults?.map(\.detail) == ["this is no text; write it in quotes"])
     }
 
@@ -146,14 +146,14 @@ extension Workshop {
 
     @Test func `is refused with only some of them`() async throws {
         let half = manifest("channel", "ops", sealed.with(["secret": "s3"]))
-        #expect(await workshop.problem(of: [half])?.faults.map(\.pointer) == ["#/items/0/spec/url"])
+        #expect(await workshop.problem(of: [half])?.errors.map(\.pointer) == ["#/items/0/spec/url"])
     }
 
     @Test func `does not replace one that works`() async throws {
         let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
         _ = try await workshop.operations.apply([manifest("channel", "ops", files)], as: .editor)
         let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
-        #expect(problem?.faults.first?.detail.contains("stays only in its own cluster") == true)
+        #expect(problem?.errors.first?.detail.contains("stays only in its own cluster") == true)
         #expect(try await opened() != nil)
     }
 }

@@ -52,7 +52,7 @@ extension Workshop {
     fileprivate func catchUp() async throws -> [String] {
         try await operations.catchUpWindows()
         return await waiting().map {
-            "\($0.name.name) \(Self.start.duration(to: $0.key.instant).milliseconds / 3_600_000)"
+            "\($0.name.name) \(Self.start.duration(to: $0.key.scheduledTime).milliseconds / 3_600_000)"
         }
     }
 }

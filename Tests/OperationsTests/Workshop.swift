@@ -95,7 +95,7 @@ final class Workshop: Sendable {
 
     /// The starts that wait, oldest instant first.
     func waiting() async -> [Trigger] {
-        await store.waitingTriggers(in: nil, limit: 100).sorted { $0.key.instant < $1.key.instant }
+        await store.waitingTriggers(in: nil, limit: 100).sorted { $0.key.scheduledTime < $1.key.scheduledTime }
     }
 
     /// Has a node run the first start that waits, to the end `state`.

@@ -28,7 +28,7 @@ import Vocabulary
     }
 
     @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
-        pod.leftAt = Instant(unixSeconds: 100)
+        pod.unwatchedSince = Instant(unixSeconds: 100)
         #expect(takings(in: 100..<120, isDraining: true) == [115])
         #expect(!adoptionPolicy.shouldHandOver(of: run, in: "prod"))
         #expect(adoptionPolicy.shouldHandOver(of: RunID("r3"), in: "prod"))

@@ -118,7 +118,7 @@ final class RunnerLinkTests: Sendable {
             at: .epoch
         )
         let channel = try #require(Channel(["type": "slack", "url": "secret:a"]))
-        let delivery = Delivery(message, by: channel, secrets: OpenedSecrets(["a": "nowhere"]))
+        let delivery = Delivery(message, by: channel, secrets: DecryptedSecrets(["a": "nowhere"]))
         #expect(await link.deliver(delivery).outcome == .later)
         await runner.end()
     }
@@ -127,7 +127,7 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         var order = RunOrder.shell("true")
-        order.secrets = OpenedSecrets(["a": String(repeating: "x", count: 1 << 20 + 1)])
+        order.secrets = DecryptedSecrets(["a": String(repeating: "x", count: 1 << 20 + 1)])
         await link.start(order)
         try await requireEventually { !reports.isEmpty }
         #expect(reports.first?.reason.hasPrefix("its secrets have 1048577 bytes") == true)

@@ -21,10 +21,10 @@ private final class Surroundings: Sendable {
             guard id != RunID("damaged") else { throw StoreError.corrupt("a run") }
             return RunRecord(
                 id: id,
-                key: RunKey(job: UID("u"), instant: .epoch),
+                key: RunKey(job: UID("u"), scheduledTime: .epoch),
                 name: ObjectKey(tenant: "acme", kind: .job, name: "sync"),
                 cause: .schedule,
-                fence: Fence(1),
+                fence: FencingToken(1),
                 revision: .zero,
                 node: NodeName("n1"),
                 session: SessionID(1),

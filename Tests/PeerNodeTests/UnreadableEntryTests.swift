@@ -25,8 +25,8 @@ import Vocabulary
     }
 
     @Test func `is found among steps and run quotas`() async throws {
-        let run = RunKey(job: UID("a"), instant: .epoch)
-        let keys = [FlowStep.key(run.job, run.instant), RunQuota.key("acme")]
+        let run = RunKey(job: UID("a"), scheduledTime: .epoch)
+        let keys = [FlowStep.key(run.job, run.scheduledTime), RunQuota.key("acme")]
         try await store.post(keys.map { .put($0, [1]) })
         try await store.post([RunQuota(running: 1, starts: nil).write(for: "mill")])
         #expect(try await store.steps(of: [run]) == [nil])

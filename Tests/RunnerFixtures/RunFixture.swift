@@ -172,7 +172,7 @@ extension RunOrder {
         change(&spec)
         let key = RunKey(
             job: UID("00112233445566778899aabbccddeeff"),
-            instant: Instant(unixSeconds: 1_800_000_000),
+            scheduledTime: Instant(unixSeconds: 1_800_000_000),
             shard: shard,
             attempt: 2
         )
@@ -180,7 +180,7 @@ extension RunOrder {
             run: RunID("01RUN\(getpid())X\(number)"),
             key: key,
             cause: .schedule,
-            fence: Fence(fence),
+            fence: FencingToken(fence),
             digest: .zero
         )
         return Self(

@@ -103,7 +103,7 @@ import Vocabulary
         task.method = "DELETE"
         func run(_ id: String, default standard: String? = nil) async throws -> RunReport {
             var parameter = JobParameter()
-            parameter.standard = standard
+            parameter.defaultValue = standard
             var order = RunOrder.http(task) { $0.flow.parameters["id"] = parameter }
             order.grant.inputs["parameters.id"] = id
             return try await world.run(order)

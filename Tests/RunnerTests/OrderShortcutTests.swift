@@ -33,7 +33,7 @@ import Vocabulary
     func `is in the journal without what it hides`(hasSecret: Bool, hasExecutors: Bool) throws {
         let folder = try TestFolder()
         var sent = order
-        if hasSecret { sent.secrets = OpenedSecrets(["key": "sesame"]) }
+        if hasSecret { sent.secrets = DecryptedSecrets(["key": "sesame"]) }
         if hasExecutors { sent.grant.inputs[ExecutorTask.executorsInput] = "sesame" }
         let journal = try RunJournal(dataFolder: folder.path(""))
         journal.prepare(

@@ -18,13 +18,13 @@ import Vocabulary
     func `is ended in time for its successor`(successor: Int, grace: Int, clockStep: Int, end: Int)
     {
         func elapsed(_ seconds: Int) -> MonotonicInstant { .init(sinceBoot: .seconds(seconds)) }
-        let key = RunKey(job: UID("j"), instant: start)
+        let key = RunKey(job: UID("j"), scheduledTime: start)
         var order = RunOrder(
             grant: Grant(
                 run: RunID("r"),
                 key: key,
                 cause: .schedule,
-                fence: Fence(1),
+                fence: FencingToken(1),
                 digest: .zero
             ),
             name: ObjectKey(tenant: "t", kind: .job, name: "j"),

@@ -59,7 +59,7 @@ import Vocabulary
             .shutdown(grace: .zero),
             at: MonotonicInstant(sinceBoot: .zero)
         )
-        #expect("\(actions)".contains(Reasons.endings.podNotBegun().text) != isOpened)
+        #expect("\(actions)".contains(Reasons.endings.nodeLeftBeforePod().text) != isOpened)
         #expect(machine.hasNoPod != isOpened)
     }
 
@@ -83,7 +83,7 @@ import Vocabulary
     }
 
     @Test func `carries the terms by which it is judged`() throws {
-        var task = PodTask(anyOf: PodSite.standardName)
+        var task = PodTask(anyOf: PodSite.defaultName)
         task.successCodes = [3]
         task.startWithin = .seconds(7_200)
         #expect(

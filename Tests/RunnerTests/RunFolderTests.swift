@@ -119,7 +119,7 @@ import Vocabulary
             run: retry.grant.run,
             key: RunKey(
                 job: key.job,
-                instant: key.instant,
+                scheduledTime: key.scheduledTime,
                 shard: key.shard,
                 attempt: key.attempt + 1
             ),

@@ -28,7 +28,7 @@ import Vocabulary
             order.grant,
             .failed,
             .code(3),
-            RunEnding(Reasons.endings.exited(3), doubt: .survivedKill)
+            RunEnding(Reasons.endings.exited(3), unconfirmedEnd: .survivedKill)
         )
     }
 
@@ -80,14 +80,14 @@ import Vocabulary
 
     @Test func `the values of secrets go to the runner, and no further`() throws {
         var order = RunOrder.shell("exit 3")
-        order.secrets = OpenedSecrets(["db": "zebra\n\u{1}é"])
+        order.secrets = DecryptedSecrets(["db": "zebra\n\u{1}é"])
         #expect(RunnerRequest(line: RunnerRequest.start(order).line) == .start(order))
         try RunJournal(dataFolder: folder).recordIntent(order)
         let kept = try RunJournal(dataFolder: folder).entries.map(\.order?.secrets)
-        #expect(kept == [OpenedSecrets()])
+        #expect(kept == [DecryptedSecrets()])
         #expect(!("\(order)" + String(reflecting: order)).contains("zebra"))
         let told = RunnerEvent.known(order).line
-        order.secrets = OpenedSecrets()
+        order.secrets = DecryptedSecrets()
         #expect(told == RunnerEvent.known(order).line)
     }
 

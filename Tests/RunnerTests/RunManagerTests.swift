@@ -28,7 +28,7 @@ struct RunManagerTests {
                 == RunReport(
                     run: order.grant.run,
                     key: order.grant.key,
-                    fence: Fence(41),
+                    fence: FencingToken(41),
                     state: .failed,
                     exit: .code(3),
                     ending: RunEnding(Reasons.endings.exited(3))

@@ -24,7 +24,7 @@ import Vocabulary
     private let run = RunID("R")
     private let key = RunKey(
         job: UID("J"),
-        instant: Instant(unixSeconds: 1),
+        scheduledTime: Instant(unixSeconds: 1),
         shard: Shard(index: 3, of: 4),
         attempt: 2
     )
@@ -61,7 +61,7 @@ import Vocabulary
 
     @Test func `of an order has its secrets beside it, not in it`() throws {
         var order = try #require(RunOrder(try parsed(Self.order)))
-        #expect(order.grant.key == key && order.grant.run == run && order.grant.fence == Fence(41))
+        #expect(order.grant.key == key && order.grant.run == run && order.grant.fence == FencingToken(41))
         #expect(order.name == ObjectKey(tenant: "shop", kind: .job, name: "etl"))
         #expect(order.node == NodeName("n1") && order.session == SessionID(9))
         #expect(order.grant.cause.detail == "ada" && order.grant.inputs == ["a": "b"])
@@ -70,7 +70,7 @@ import Vocabulary
             #"{"order":\#(Self.order),"word":"known"}"#,
             needs: "order word"
         )
-        order.secrets = OpenedSecrets(["db": "x"])
+        order.secrets = DecryptedSecrets(["db": "x"])
         let start = #"{"order":\#(Self.order),"secrets":{"db":"eA=="},"word":"start"}"#
         try pin(.start(order), start, needs: "order word")
         let needed = "attempt body cause digest fence instant job name node run session shard"
@@ -82,7 +82,7 @@ import Vocabulary
     @Test func `of a report is of a run that has ended`() throws {
         let value = try parsed(Self.report)
         let report = try #require(RunReport(value))
-        #expect(report.key == key && report.run == run && report.fence == Fence(41))
+        #expect(report.key == key && report.run == run && report.fence == FencingToken(41))
         #expect(report.exit == .code(3) && report.retry == .milliseconds(5))
         #expect(report.reason == "why" && report.results == ["a": "b"])
         let line = #"{"report":\#(Self.report),"word":"report"}"#

@@ -146,7 +146,7 @@ import Vocabulary
             var order = RunOrder.order(task) {
                 $0.secrets = ["KEY": .stored("a"), "PW": .stored("b")]
             }
-            order.secrets = OpenedSecrets(["a": #"zebra\crossing"#, "b": "hunter2"])
+            order.secrets = DecryptedSecrets(["a": #"zebra\crossing"#, "b": "hunter2"])
             return order
         }
         #expect(try await world.run(orders[0]).state == .succeeded)
@@ -160,7 +160,7 @@ import Vocabulary
         var query = task("SELECT CAST(? AS BLOB) AS given")
         query.parameters = ["{{secret.KEY}}"]
         var order = RunOrder.order(.sql(query)) { $0.secrets = ["KEY": .stored("a")] }
-        order.secrets = OpenedSecrets(["a": "hunter2"])
+        order.secrets = DecryptedSecrets(["a": "hunter2"])
         #expect(try await world.run(order).state == .succeeded)
         #expect(try await world.log(of: order).contains(#"out \x***"#))
     }

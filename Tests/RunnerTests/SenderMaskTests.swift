@@ -61,7 +61,7 @@ import Vocabulary
         let sent = Delivery(
             message,
             by: try #require(Channel(spec)),
-            secrets: OpenedSecrets(secrets)
+            secrets: DecryptedSecrets(secrets)
         )
         let delivery = try #require(Delivery(sent.value))
         defer { withExtendedLifetime(world) {} }

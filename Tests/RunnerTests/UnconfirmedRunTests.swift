@@ -166,5 +166,5 @@ import Workers
 private let killedByLi = Reasons.endings.killed("li")
 
 private func doubted(_ reason: Reason, _ doubt: UnconfirmedEnd) -> RunEnding {
-    RunEnding(reason, doubt: doubt).adding(note: doubt.note)
+    RunEnding(reason, unconfirmedEnd: doubt).adding(note: doubt.note)
 }

@@ -71,7 +71,7 @@ import Workers
         var order = RunOrder.order(.worker(task))
         order.localTime = LocalTime(.epoch, offsetSeconds: -12_600, zone: "America/St_Johns")
         order.spec.fillsNames = true
-        #expect(order.offer?["payload"] == .string(filled) && order.spec.hasLaterNames)
+        #expect(order.offer?["payload"] == .string(filled) && order.spec.hasNewerNames)
         #expect(order.offer?["local_time"] == "1969-12-31T20:30:00-03:30")
     }
 
@@ -80,7 +80,7 @@ import Workers
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(text)
         let order = RunOrder.order(.worker(task))
-        #expect(order.offer?["payload"] == .string(text) && !order.spec.hasLaterNames)
+        #expect(order.offer?["payload"] == .string(text) && !order.spec.hasNewerNames)
     }
 
     @Test func `goes back if nobody has started it, and cannot be started then`() async throws {

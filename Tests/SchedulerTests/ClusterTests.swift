@@ -97,7 +97,7 @@ import Vocabulary
             var filter = RunFilter()
             filter.job = uid
             filter.limit = 10_000
-            let runs = Set(await cluster.store.runs(filter).map(\.key.instant))
+            let runs = Set(await cluster.store.runs(filter).map(\.key.scheduledTime))
             let skips = await cluster.store.skips(
                 of: uid,
                 from: entry.createdAt,

@@ -75,7 +75,7 @@ import Vocabulary
 
     @Test func `keeps out whose clock is off and whose list is old, while others are left`() {
         let doubtful = members {
-            $0[0].isClockOff = true
+            $0[0].isClockSkewed = true
             $0[0].clockOffset = .milliseconds(-2_100)
             $0[1].isStale = true
         }
@@ -87,7 +87,7 @@ import Vocabulary
         )
         let only = spec { $0.selector.nodes = [names[0]] }
         #expect(lines(doubtful, only).first == "a: in")
-        let all = members { for index in $0.indices { $0[index].isClockOff = true } }
+        let all = members { for index in $0.indices { $0[index].isClockSkewed = true } }
         #expect(lines(all, spec()) == ["a: in", "b: in", "c: in", "d: in"])
         // A good clock with an old list is better than the other way round.
         let either = spec { $0.selector.nodes = [names[0], names[1]] }
@@ -95,7 +95,7 @@ import Vocabulary
     }
 
     @Test func `keeps out whose runner is silent, also if nobody is left`() {
-        let silent = members { $0[0].isRunnerSilent = true }
+        let silent = members { $0[0].isRunnerUnresponsive = true }
         let only = spec { $0.selector.nodes = [names[0]] }
         #expect(lines(silent, only).first == "a: its runner does not answer")
     }
@@ -138,7 +138,7 @@ import Vocabulary
         #expect(lines(members(), pinned)[2] == "c: in")
         #expect(lines(away, pinned).allSatisfy { $0.hasSuffix("the route names c") })
         let doubtful = members {
-            $0[2].isClockOff = true
+            $0[2].isClockSkewed = true
             $0[2].isStale = true
         }
         #expect(lines(doubtful, pinned)[2] == "c: in")
@@ -192,9 +192,9 @@ import Vocabulary
 
     @Test func `selects a node for a shard of its own despite its faults, unless it is drained`() {
         let nodes = members {
-            $0[0].isClockOff = true
+            $0[0].isClockSkewed = true
             $0[1].isStale = true
-            $0[2].isRunnerSilent = true
+            $0[2].isRunnerUnresponsive = true
             $0[3].isDraining = true
         }
         #expect(Eligibility(of: .init(of: spec()), among: nodes).selected == names.dropLast())

@@ -177,7 +177,7 @@ struct Fleet {
         store.triggers.append(
             Trigger(
                 id: TriggerID(number),
-                key: RunKey(job: uid, instant: storeNow.advanced(by: .microseconds(1_500))),
+                key: RunKey(job: uid, scheduledTime: storeNow.advanced(by: .microseconds(1_500))),
                 name: name,
                 cause: .manual(by: "somebody"),
                 notBefore: storeNow
@@ -422,7 +422,7 @@ struct Fleet {
     private mutating func start(_ grant: Grant, on index: Int) {
         starts[grant.key, default: 0] += 1
         if !runIDs.insert(grant.run).inserted { violations.append("\(grant.run) started twice") }
-        lateness.append(now - (grant.key.instant.unixMilliseconds - Self.begin))
+        lateness.append(now - (grant.key.scheduledTime.unixMilliseconds - Self.begin))
         nodes[index].open += 1
         if nodes[index].open > Self.slots { violations.append("node \(index) is overfull") }
         send(to: index, within: 900, .finished)

@@ -71,7 +71,7 @@ import Vocabulary
         for other in 0..<3 where other != first { fleet.handle(.settled([lie]), on: other) }
         fleet.crash(first, in: 0, for: 1_000_000)
         fleet.run(until: 806_000)
-        let run = RunKey(job: UID("rare"), instant: Fleet.instant(800_000))
+        let run = RunKey(job: UID("rare"), scheduledTime: Fleet.instant(800_000))
         #expect(fleet.starts[run] == 1)
     }
 

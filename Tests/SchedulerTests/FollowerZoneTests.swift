@@ -11,12 +11,12 @@ import Vocabulary
         spec.flow.after = ["job": .succeeded]
         var node = Transcript.node()
         _ = node.at(1, .put([Transcript.entry { $0.spec = first }]))
-        let key = RunKey(job: UID("follower"), instant: Transcript.origin)
+        let key = RunKey(job: UID("follower"), scheduledTime: Transcript.origin)
         var grant = Grant(
             run: RunID("r"),
             key: key,
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             digest: .zero
         )
         grant.firstJob = UID("job")

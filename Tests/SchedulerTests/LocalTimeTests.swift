@@ -23,12 +23,12 @@ import Vocabulary
         _ = node.at(1, .put([Transcript.entry { $0.spec = spec }]))
         let next = node.machine.nextStart(of: uid, after: Transcript.origin, at: Transcript.origin)
         let instant = try #require(next).advanced(by: .milliseconds(millisecondsOff))
-        let key = RunKey(job: followerZone == nil ? uid : UID("follower"), instant: instant)
+        let key = RunKey(job: followerZone == nil ? uid : UID("follower"), scheduledTime: instant)
         var grant = Grant(
             run: RunID("r"),
             key: key,
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             digest: .zero
         )
         if let followerZone {

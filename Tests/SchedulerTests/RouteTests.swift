@@ -37,12 +37,12 @@ import Vocabulary
     // MARK: Doubts
 
     @Test func `with a clock that is off leaves the race, and the next goes first`() {
-        let off: (inout [NodeName: Candidate]) -> Void = { $0[ranked[0]]?.isClockOff = true }
+        let off: (inout [NodeName: Candidate]) -> Void = { $0[ranked[0]]?.isClockSkewed = true }
         var first = node(0, entry(), off)
         #expect(first.at(10, .deadlineReached) == "wake 20")
         var second = node(1, entry(), off)
         #expect(claims(second.at(10, .deadlineReached)))
-        var alone = node(0, entry()) { for name in names { $0[name]?.isClockOff = true } }
+        var alone = node(0, entry()) { for name in names { $0[name]?.isClockSkewed = true } }
         #expect(claims(alone.at(10, .deadlineReached)))
     }
 
@@ -145,14 +145,14 @@ import Vocabulary
     @Test func `goes first for a job that last ran here, and not for one that ran elsewhere`() {
         let sticky = entry { $0.route = .sticky }
         var second = node(1, sticky)
-        _ = second.at(2, .ran([LastNode(job: uid, node: ranked[1], fence: Fence(5))]))
+        _ = second.at(2, .ran([LastNode(job: uid, node: ranked[1], fence: FencingToken(5))]))
         #expect(claims(second.at(10, .deadlineReached)))
         let line = second.at(10.02, won: "c1")
         #expect(line.contains("start job 10"), "\(line)")
         var first = node(0, sticky)
-        _ = first.at(2, .ran([LastNode(job: uid, node: ranked[1], fence: Fence(5))]))
+        _ = first.at(2, .ran([LastNode(job: uid, node: ranked[1], fence: FencingToken(5))]))
         // An older word changes nothing.
-        _ = first.at(3, .ran([LastNode(job: uid, node: ranked[0], fence: Fence(4))]))
+        _ = first.at(3, .ran([LastNode(job: uid, node: ranked[0], fence: FencingToken(4))]))
         #expect(first.at(10, .deadlineReached).hasPrefix("wake 10."))
         // Where it ran is gone: the first of the others, once it is known.
         _ = first.at(10.05, .members(ranked.filter { $0 != ranked[1] }.map { Candidate(name: $0) }))
@@ -169,9 +169,9 @@ import Vocabulary
                 .won([
                     Grant(
                         run: RunID("r"),
-                        key: RunKey(job: uid, instant: time(10)),
+                        key: RunKey(job: uid, scheduledTime: time(10)),
                         cause: .schedule,
-                        fence: Fence(9),
+                        fence: FencingToken(9),
                         digest: .zero
                     )
                 ])
@@ -251,7 +251,7 @@ import Vocabulary
         #expect(apart.machine.status.stagger == .milliseconds(400))
         let wild = node(1, entry()) {
             $0[ranked[0]]?.clockOffset = .seconds(900)
-            $0[ranked[0]]?.isClockOff = true
+            $0[ranked[0]]?.isClockSkewed = true
         }
         #expect(wild.machine.status.stagger == .milliseconds(250))
     }

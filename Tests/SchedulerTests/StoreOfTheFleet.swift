@@ -117,7 +117,7 @@ struct StoreOfTheFleet {
             }
             let trigger = triggers.remove(at: index)
             triggerRuns[id, default: 0] += 1
-            return .won([grant(run, item.job, trigger.key.instant, trigger.cause)])
+            return .won([grant(run, item.job, trigger.key.scheduledTime, trigger.cause)])
         }
     }
 
@@ -130,9 +130,9 @@ struct StoreOfTheFleet {
         fence += 1
         return Grant(
             run: run,
-            key: RunKey(job: job, instant: instant),
+            key: RunKey(job: job, scheduledTime: instant),
             cause: cause,
-            fence: Fence(fence),
+            fence: FencingToken(fence),
             digest: .zero
         )
     }

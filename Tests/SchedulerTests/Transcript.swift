@@ -66,9 +66,9 @@ struct Transcript {
         return runs.enumerated().map { index, run in
             Grant(
                 run: run.0,
-                key: RunKey(job: item.job, instant: run.1),
+                key: RunKey(job: item.job, scheduledTime: run.1),
                 cause: run.2,
-                fence: Fence(number + Int64(index)),
+                fence: FencingToken(number + Int64(index)),
                 digest: .zero
             )
         }
@@ -84,7 +84,7 @@ struct Transcript {
             plans[name] = (id, items)
             return "claim \(name): " + items.map { describe($0) }.joined(separator: ", ")
         case .start(let grant):
-            return "start \(grant.key.job) \(time(grant.key.instant))"
+            return "start \(grant.key.job) \(time(grant.key.scheduledTime))"
         case .readCursors(let uids):
             return "read " + uids.map(\.text).joined(separator: " ")
         case .settle(let notes):

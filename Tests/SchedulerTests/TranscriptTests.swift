@@ -275,7 +275,7 @@ import Vocabulary
         _ = node.at(1, .put([entry(every: 1_000)]))
         let trigger = Trigger(
             id: TriggerID(7),
-            key: RunKey(job: uid, instant: time(5.001)),
+            key: RunKey(job: uid, scheduledTime: time(5.001)),
             name: ObjectKey(tenant: "t", kind: .job, name: "job"),
             cause: .manual(by: "somebody"),
             notBefore: time(5)
@@ -292,7 +292,7 @@ import Vocabulary
         _ = node.at(1, .put([entry(every: 1_000)]))
         let trigger = Trigger(
             id: TriggerID(7),
-            key: RunKey(job: uid, instant: time(5.001)),
+            key: RunKey(job: uid, scheduledTime: time(5.001)),
             name: ObjectKey(tenant: "t", kind: .job, name: "job"),
             cause: .manual(by: "somebody"),
             notBefore: time(5)

@@ -17,7 +17,7 @@ func job(every period: Int, _ change: (inout Job) -> Void = { _ in }) -> Job {
 
 func timeline(of job: Job) throws -> Timeline {
     Timeline(
-        periods: try job.stretches.map { stretch in
+        periods: try job.periods.map { stretch in
             Timeline.Period(
                 schedule: try stretch.schedule.map { try Schedule(parsing: $0, in: zones) },
                 isPaused: stretch.isPaused,

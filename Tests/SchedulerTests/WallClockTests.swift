@@ -86,7 +86,7 @@ import Vocabulary
         var second = Transcript.node(1, of: 2)
         _ = second.at(1, .put([Transcript.entry()]))
         var doubtful = Candidate(name: ranked[1])
-        doubtful.isClockOff = true
+        doubtful.isClockSkewed = true
         second.step = .seconds(3_600)
         _ = second.at(2, .members([Candidate(name: ranked[0]), doubtful]))
         _ = second.at(3, .deadlineReached)
@@ -102,7 +102,7 @@ import Vocabulary
         var second = Transcript.node(1, of: 2)
         _ = second.at(1, .put([Transcript.entry()]))
         var doubtful = Candidate(name: ranked[1])
-        doubtful.isClockOff = true
+        doubtful.isClockSkewed = true
         second.step = .seconds(3_600)
         _ = second.at(2, .members([Candidate(name: ranked[0]), doubtful]))
         #expect(second.at(3, .deadlineReached).hasPrefix("wake 3610"))

@@ -73,7 +73,7 @@ import Vocabulary
     @Test func `are told in lines that the audit log keeps whole`() {
         let groups = (0..<300).map { "\($0)" + String(repeating: "x", count: 1_000) }
         let details = claims(["groups": .of(groups), "odd\u{1B}[2J": 1]).details
-        #expect(details.count < 50 && details.allSatisfy { $0.count <= 500 && $0 == $0.plain })
+        #expect(details.count < 50 && details.allSatisfy { $0.count <= 500 && $0 == $0.sanitized })
         #expect(details.last == "groups: and 100 more")
     }
 }

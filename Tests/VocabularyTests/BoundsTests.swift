@@ -102,21 +102,21 @@ import Vocabulary
 @Suite struct `A refusal` {
     @Test func `tells a hundred faults, and that there are more`() {
         let faults = (0..<500).map { Problem.Fault(pointer: "#/a/\($0)", .relaying("wrong")) }
-        let problem = Problem(.fieldInvalid, .relaying("Wrong."), faults: faults).moved(
+        let problem = Problem(.fieldInvalid, .relaying("Wrong."), errors: faults).rebased(
             from: "#/a",
             to: "#/b"
         )
-        #expect(problem.faults.count == 101 && problem.faults[99].pointer == "#/b/99")
-        #expect(problem.faults.last?.detail == "there are more than 100 faults; mend these first")
+        #expect(problem.errors.count == 101 && problem.errors[99].pointer == "#/b/99")
+        #expect(problem.errors.last?.detail == "there are more than 100 faults; mend these first")
         #expect(
-            Problem(.fieldInvalid, .relaying(""), faults: Array(faults[..<100])).faults.count == 100
+            Problem(.fieldInvalid, .relaying(""), errors: Array(faults[..<100])).errors.count == 100
         )
     }
 
     @Test func `quotes only the beginning of what is long`() {
         let long = String(repeating: "ä", count: 50_000)
         let fault = Problem.Fault(pointer: long, .relaying(long))
-        let problem = Problem(.fieldInvalid, .relaying(long), hint: long, faults: [fault])
+        let problem = Problem(.fieldInvalid, .relaying(long), hint: long, errors: [fault])
         for text in [problem.detail, problem.hint, fault.pointer, fault.detail] {
             #expect(text.utf8.count <= 4_096 && text.hasSuffix("ä…"))
         }

@@ -18,8 +18,8 @@ import Vocabulary
         let braces = try ConnectionString("pwd={a;b}}c};uid=")
         #expect(braces.pairs.map(\.value) == ["a;b}c", ""])
         #expect(try ConnectionString("shop").source == "shop")
-        #expect(try ConnectionString("DSN=shop;uid=u;PWD=p").isSourceAlone)
-        #expect(try !ConnectionString("DSN=shop;Database=/etc/x").isSourceAlone)
+        #expect(try ConnectionString("DSN=shop;uid=u;PWD=p").isDataSourceOnly)
+        #expect(try !ConnectionString("DSN=shop;Database=/etc/x").isDataSourceOnly)
     }
 
     @Test(arguments: [

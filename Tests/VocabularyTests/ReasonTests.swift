@@ -45,7 +45,7 @@ import Vocabulary
     }
 
     @Test func `of a refusal has the values of its hint, too`() {
-        let problem = Refusals.general.noSuchObject("job", "reprot", nil, "report")
+        let problem = Problems.general.noSuchObject("job", "reprot", nil, "report")
         #expect(problem.kind == .notFound)
         #expect(problem.detail == "There is no job reprot.")
         #expect(problem.hint == "Did you mean report?  rota job show report")
@@ -54,11 +54,11 @@ import Vocabulary
 
     @Test func `bounds texts, lists and inner reasons among its values`() throws {
         let long = String(repeating: "x", count: 100_000)
-        let refusal = Refusal<String, [String], Reason>("long", .badRequest, "{text}{list}{why}")
+        let refusal = ProblemType<String, [String], Reason>("long", .badRequest, "{text}{list}{why}")
         let problem = refusal(long, Array(repeating: "", count: 100_000), .relaying(long))
         #expect(problem.detail.utf8.count == Problem.textBytes)
         let values = Value.object(problem.reason.values)
-        #expect(values.allTexts.map(\.utf8.count).max() == Problem.textBytes)
+        #expect(values.allStrings.map(\.utf8.count).max() == Problem.textBytes)
         #expect(values["list"]?.array?.count == Problem.textBytes)
     }
 
@@ -74,7 +74,7 @@ import Vocabulary
         ("node web1 was lost twice", "relayed"), ("odd; exit 3", "relayed"), ("", "relayed"),
     ])
     func `is found in a stored sentence`(text: String, code: String) {
-        let reason = StoredSentences(of: Reasons.endings).reason(saying: text)
+        let reason = StoredSentences(of: Reasons.endings).reason(parsing: text)
         #expect(reason.code == code)
         #expect(reason.text == text)
     }
@@ -86,7 +86,7 @@ import Vocabulary
             endings.killed("ada"),
             endings.termIgnored(.seconds(10))
         )
-        #expect(StoredSentences(of: endings).reason(saying: text) == both)
+        #expect(StoredSentences(of: endings).reason(parsing: text) == both)
     }
 
     @Test func `is told from each of several notes`() {
@@ -97,10 +97,10 @@ import Vocabulary
             endings.survivedKill()
         )
         let all = Reasons.general.withNote(endings.killed("ada"), notes)
-        #expect(sentences.reason(saying: all.text) == all)
-        #expect(sentences.reason(saying: "one; two") == .relaying("one; two"))
+        #expect(sentences.reason(parsing: all.text) == all)
+        #expect(sentences.reason(parsing: "one; two") == .relaying("one; two"))
         let endless = String(repeating: "killed by ada; ", count: 70)
-        let depth = sequence(first: Value.object(sentences.reason(saying: endless).values)) {
+        let depth = sequence(first: Value.object(sentences.reason(parsing: endless).values)) {
             $0["note"]?["values"]
         }
         #expect(Array(depth).count == 5)

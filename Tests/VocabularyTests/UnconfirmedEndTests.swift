@@ -13,10 +13,10 @@ import Vocabulary
     {
         let run = RunRecord(
             id: RunID("A"),
-            key: RunKey(job: UID("u"), instant: .epoch),
+            key: RunKey(job: UID("u"), scheduledTime: .epoch),
             name: ObjectKey(tenant: "acme", kind: .job, name: "a"),
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             revision: .zero,
             node: NodeName("n1"),
             session: SessionID(1),
@@ -76,7 +76,7 @@ import Vocabulary
     ])
     func `does not depend on its wording once the facts are recorded`(text: String) {
         for recorded in UnconfirmedEnd.allCases + [nil] {
-            let ending = RunEnding(.relaying(text), doubt: recorded)
+            let ending = RunEnding(.relaying(text), unconfirmedEnd: recorded)
             #expect(doubt(.lost, ending, shell) == recorded)
             #expect(doubt(.lost, ending.replacingText(with: "***"), shell) == recorded)
             #expect(ending.reason?.code == "relayed")

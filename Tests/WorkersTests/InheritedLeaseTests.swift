@@ -31,13 +31,13 @@ import Workers
     }
 
     @Test func `without a word it lasts beyond the longest lease, and is lost, not returned`() {
-        let lease = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(1_000))
+        let lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(1_000))
         #expect(lease.deadline == time(21_500))
         #expect(lease.expiry.state == .lost)
     }
 
     @Test func `only the worker that had begun can end it`() throws {
-        var lease = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(0))
+        var lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         lease.cancel(because: "gone", grace: .zero)
         #expect(try say("started", as: "late", to: &lease, at: 1).answer == WorkAnswer.refusal)
         #expect(try say("running", to: &lease, at: 2).answer["cancel"] == "gone")
@@ -46,7 +46,7 @@ import Workers
     }
 
     @Test func `a failure counts unless the handler was told to stop before it`() throws {
-        var untold = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(0))
+        var untold = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         untold.cancel(because: "gone", grace: .zero)
         var told = untold
         _ = try say("running", to: &told, at: 1)
@@ -56,7 +56,7 @@ import Workers
 
     @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
     {
-        var lease = WorkerLease(app: app, fence: Fence(1), at: time(0))
+        var lease = WorkerLease(app: app, fence: FencingToken(1), at: time(0))
         #expect(try say("started", to: &lease, at: 1_000).answer == ["go": true])
         lease.revoke()
         #expect(try say("running", to: &lease, at: 3_000).answer == WorkAnswer.refusal)

@@ -10,7 +10,7 @@ import Workers
         task.build = build
         machine.add(
             RunID(run),
-            try #require(WorkerNeed(of: .worker(task), in: "acme")),
+            try #require(WorkerRequirement(of: .worker(task), in: "acme")),
             .string(run),
             at: at(0)
         )
@@ -32,7 +32,7 @@ import Workers
 
     @Test mutating func `wait for the next poll if an answer is full`() throws {
         let task = WorkerTask(app: "billing", handler: "close")
-        let need = try #require(WorkerNeed(of: .worker(task), in: "acme"))
+        let need = try #require(WorkerRequirement(of: .worker(task), in: "acme"))
         let large: Value = ["payload_text": .string(String(repeating: "x", count: 8 << 20))]
         machine.add(RunID("A"), need, large, at: at(0))
         try add("B")

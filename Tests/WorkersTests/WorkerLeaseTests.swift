@@ -3,7 +3,7 @@ import Vocabulary
 import Workers
 
 @Suite struct `The lease of a run in a worker` {
-    private var lease = WorkerLease(app: billing, fence: Fence(42), at: at(0))
+    private var lease = WorkerLease(app: billing, fence: FencingToken(42), at: at(0))
 
     @discardableResult
     private mutating func hear(_ report: WorkReport, _ seconds: Double = 1) -> WorkerLease.Outcome {
@@ -72,6 +72,6 @@ import Workers
     )
     func `is never told of a malformed report`(fault: [String: Value]) {
         let problem = #expect(throws: Problem.self) { try report("a", "failed", fault) }
-        #expect(problem?.faults.first?.pointer == "#/runs/0/" + fault.keys.joined())
+        #expect(problem?.errors.first?.pointer == "#/runs/0/" + fault.keys.joined())
     }
 }

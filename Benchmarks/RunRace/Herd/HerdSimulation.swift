@@ -182,13 +182,13 @@ struct HerdSimulation {
 
     private mutating func start(_ run: PlannedRun, of job: UID, on index: Int) -> Grant {
         fence += 1
-        let key = RunKey(job: job, instant: run.scheduledTime)
+        let key = RunKey(job: job, scheduledTime: run.scheduledTime)
         if started.insert(key).inserted { starts += 1 } else { doubles += 1 }
         let due = Self.begin.duration(to: run.scheduledTime).milliseconds
         worstLateness = max(worstLateness, now - due)
         if now >= outage.upperBound, resumed[job] == nil { resumed[job] = now }
         send(to: index, in: 10...400, .ended)
-        return Grant(run: run.run, key: key, cause: run.cause, fence: Fence(fence), digest: .zero)
+        return Grant(run: run.run, key: key, cause: run.cause, fence: FencingToken(fence), digest: .zero)
     }
 
     private mutating func read(_ uids: [UID], by index: Int) {

@@ -49,7 +49,7 @@ extension Race {
                 open += 1
                 continue
             }
-            let key = "\(record.name.name) \(record.key.instant)"
+            let key = "\(record.name.name) \(record.key.scheduledTime)"
             guard let stamp = starts[key]?.first else { continue }
             unrecorded.remove(key)
             delays.append(

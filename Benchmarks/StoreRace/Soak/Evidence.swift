@@ -25,7 +25,7 @@ enum Evidence: Equatable {
         var job: UID
         var instant: Instant
         var attempt: Int
-        var fence: Fence
+        var fence: FencingToken
         var revision: Revision
         var sentAt: Int64
         var node: String
@@ -65,7 +65,7 @@ enum Evidence: Equatable {
                     job: UID(words[2]),
                     instant: Instant(unixMilliseconds: instant),
                     attempt: attempt,
-                    fence: Fence(fence),
+                    fence: FencingToken(fence),
                     revision: revision,
                     sentAt: sentAt,
                     node: words[8]

@@ -126,7 +126,7 @@ extension Racer {
                 Evidence.Start(
                     run: grant.run,
                     job: grant.key.job,
-                    instant: grant.key.instant,
+                    instant: grant.key.scheduledTime,
                     attempt: grant.key.attempt,
                     fence: grant.fence,
                     revision: revision,

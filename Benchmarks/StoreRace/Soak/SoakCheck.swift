@@ -123,7 +123,7 @@ struct SoakCheck {
             switch run.cause {
             case .manual, .backfill: return true
             case .retry(let before), .nodeLoss(let before): next = before
-            case .schedule, .catchUp, .queued, .replacement, .after, .part, .timer: return false
+            case .schedule, .catchUp, .queued, .replacement, .after, .shard, .timer: return false
             }
         }
         return false
@@ -137,7 +137,7 @@ struct SoakCheck {
                 continue
             }
             if run.fence != start.fence || run.node.text != start.node
-                || run.key.instant != start.instant || run.key.job != start.job
+                || run.key.scheduledTime != start.instant || run.key.job != start.job
             {
                 fault("run \(start.run) was started as something else than was claimed")
             }
@@ -179,10 +179,10 @@ struct SoakCheck {
             var verdicts: [Int64: Int] = [:]
             for run in contents.runs
             where run.key.job == job.uid && run.key.attempt == 1 && !isByHand(run.id) {
-                verdicts[run.key.instant.unixMilliseconds, default: 0] += 1
+                verdicts[run.key.scheduledTime.unixMilliseconds, default: 0] += 1
             }
             for trigger in contents.waiting[job.uid] ?? [] where trigger.key.attempt == 1 {
-                verdicts[trigger.key.instant.unixMilliseconds, default: 0] += 1
+                verdicts[trigger.key.scheduledTime.unixMilliseconds, default: 0] += 1
             }
             let start = job.createdAt.unixMilliseconds
             for skip in contents.skips[job.uid] ?? [] {
@@ -222,11 +222,11 @@ struct SoakCheck {
     private mutating func checkTriggers() {
         let claimed = Set(
             contents.runs.filter { isByHand($0.id) }
-                .map { "\($0.key.job) \($0.key.instant)" }
+                .map { "\($0.key.job) \($0.key.scheduledTime)" }
         )
         for trigger in triggers {
             let isWaiting = contents.waiting[trigger.job]?.contains {
-                $0.key.instant == trigger.instant
+                $0.key.scheduledTime == trigger.instant
             }
             if !claimed.contains("\(trigger.job) \(trigger.instant)"), isWaiting != true {
                 report.lost += 1

@@ -65,7 +65,7 @@ final class SoakEditor {
         let key = ObjectKey(tenant: RaceJobs.tenant, kind: .job, name: plan.name)
         return {
             let trigger = try await store.trigger(key, id: id, author: "editor")
-            evidence.write(.trigger(trigger.key.job, trigger.key.instant))
+            evidence.write(.trigger(trigger.key.job, trigger.key.scheduledTime))
         }
     }
 

@@ -198,7 +198,7 @@ extension Option {
         switch kind {
         case .flag: return nil
         case .duration:
-            return DurationText.parseTyped(value) == nil
+            return DurationText.parseArgument(value) == nil
                 ? "a duration such as 90s, 15m or 1h30m" : nil
         case .number(let range):
             if let number = Int(value), range.contains(number) { return nil }

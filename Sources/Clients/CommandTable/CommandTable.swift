@@ -103,7 +103,7 @@ package struct CommandTable: Equatable, Sendable {
         // In `rota run JOB`, the noun `run` is meant as the verb of another noun.
         let asVerb = paths.first { $0.count == 2 && [$0[1]] == path }
         return word.nearest(among: known)
-            ?? asVerb.map { name(of: $0 + [word.showingTheInvisible]) }
+            ?? asVerb.map { name(of: $0 + [word.escapingInvisibles]) }
     }
 
     /// Whether `path` has subcommands.
@@ -151,7 +151,7 @@ package struct Invocation: Equatable, Sendable {
     }
     package func number(_ name: String) -> Int? { text(name).flatMap { Int($0) } }
     package func duration(_ name: String) -> Duration? {
-        text(name).flatMap { DurationText.parseTyped($0) }
+        text(name).flatMap { DurationText.parseArgument($0) }
     }
 
     /// The argument called `name`, or `nil` if it is optional and was left out.

@@ -22,7 +22,7 @@ extension SettingsFile {
     ///
     /// Replaces the line that sets `name` or, failing that, its commented-out example.
     package static func setting(_ name: String, to value: String, in text: String) -> String {
-        var lines = SavedText.lines(in: text)
+        var lines = TextFileDecoder.lines(in: text)
         if lines.last == "" { lines.removeLast() }
         let line: Substring = value.contains("#") ? "\(name) = \"\(value)\"" : "\(name) = \(value)"
         let index = [name, "#" + name].lazy.compactMap { [lines] name in

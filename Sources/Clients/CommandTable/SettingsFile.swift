@@ -27,7 +27,7 @@ package struct SettingsFile: Equatable, Sendable {
     package init(_ text: String, path: String, options: [Option]) throws(SettingsError) {
         self.path = path
         var errors: [String] = []
-        for (number, line) in zip(1..., SavedText.lines(in: text).map(\.trimmed))
+        for (number, line) in zip(1..., TextFileDecoder.lines(in: text).map(\.trimmed))
         where !line.isEmpty && line.first != "#" {
             guard let (name, value) = Self.split(line) else {
                 // Do not quote the line: it may contain a password.

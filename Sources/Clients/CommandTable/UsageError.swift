@@ -50,7 +50,7 @@ extension UsageError: CustomStringConvertible {
                 + (nearest.map(Self.didYouMean)
                     ?? ". Write one of \(known.joined(separator: ", "))")
         case .unknownOption(let option, let nearest):
-            "there is no option \(option.showingTheInvisible)" + Self.didYouMean(nearest)
+            "there is no option \(option.escapingInvisibles)" + Self.didYouMean(nearest)
         case .valueMissing(let option, let value):
             "--\(option) needs a value: --\(option) \(value)"
         case .valueUnexpected(let option, let value):

@@ -90,7 +90,7 @@ package enum InitCommand {
             Store:\u{20}
             """
         Terminal.write(Array(question.utf8), to: .errors)
-        let answer = String(try SavedText.read(try Terminal.read(limit: 4_096)).trimmed)
+        let answer = String(try TextFileDecoder.read(try Terminal.read(limit: 4_096)).trimmed)
         return answer.isEmpty ? nil : answer
     }
 

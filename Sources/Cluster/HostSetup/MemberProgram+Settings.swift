@@ -148,7 +148,7 @@ extension MemberProgram {
     static func text(at path: String) throws -> String {
         let bytes = try FileStore.read(path, limit: SettingsFile.byteLimit)
         do {
-            return try SavedText.read(bytes)
+            return try TextFileDecoder.read(bytes)
         } catch {
             throw MemberError("\(path): \(error)")
         }

@@ -20,7 +20,7 @@ package struct EntryPage: Sendable {
     /// The uids that do not have the standard form.
     package var others: [UID] = []
     /// The outlines that the entries use and the caller does not have yet, or their parse errors.
-    package var outlines: [Int64: Result<JobOutline, DocumentFaults>] = [:]
+    package var outlines: [Int64: Result<JobOutline, FieldErrors>] = [:]
     /// The start of the next page, or `nil` if this is the last.
     package var next: Int64?
     /// The number of live objects, which is an upper bound on the number of jobs.
@@ -39,7 +39,7 @@ package struct JobDefinition: Equatable, Sendable {
     /// With `shards: nodes`, the eligible nodes that hold a session but are unreachable by gossip.
     package var unreachableNodes: [NodeName] = []
     /// The values of the tenant secrets that the job references, where available.
-    package var secrets = OpenedSecrets()
+    package var secrets = DecryptedSecrets()
     /// The creation times of the first jobs of this job's preconditions, keyed by uid.
     package var upstreamCreatedAt: [UID: Instant] = [:]
 
@@ -111,16 +111,16 @@ extension Replica {
     /// - Complexity: One lookup per job, on the reader's thread.
     package nonisolated func definitions(
         of uids: [UID]
-    ) async throws(ReplicaError) -> [UID: Result<JobDefinition, DocumentFaults>] {
+    ) async throws(ReplicaError) -> [UID: Result<JobDefinition, FieldErrors>] {
         try await reading { connection throws(SQLiteError) in
-            var found: [UID: Result<JobDefinition, DocumentFaults>] = [:]
+            var found: [UID: Result<JobDefinition, FieldErrors>] = [:]
             for uid in uids where found[uid] == nil {
                 let records = try connection.records(
                     where: "uid=? AND deleted=0",
                     [.text(uid.text)]
                 )
                 guard let record = records.first else { continue }
-                found[uid] = Result { () throws(DocumentFaults) in
+                found[uid] = Result { () throws(FieldErrors) in
                     let job = try JobDocument.decodeBody(record.body)
                     var definition = JobDefinition(
                         name: record.key,
@@ -132,9 +132,9 @@ extension Replica {
                     return definition
                 }
                 guard var definition = ifValid({ try found[uid]?.get() }),
-                    !definition.links.firsts.isEmpty
+                    !definition.links.chainRoots.isEmpty
                 else { continue }
-                for first in Set(definition.links.firsts.values) {
+                for first in Set(definition.links.chainRoots.values) {
                     let firsts = try connection.records(
                         where: "uid=? AND deleted=0",
                         [.text(first.text)]
@@ -151,11 +151,11 @@ extension Replica {
 extension Connection {
     fileprivate func readOutline(
         _ number: Int64
-    ) throws(SQLiteError) -> Result<JobOutline, DocumentFaults>? {
+    ) throws(SQLiteError) -> Result<JobOutline, FieldErrors>? {
         let sql = "SELECT body FROM outline WHERE number=?"
         guard
             let body = try prepare(sql).first({ $0.put(number) }, row: { $0.blob(0) })
         else { return nil }
-        return Result { () throws(DocumentFaults) in try OutlineCodec.read(body) }
+        return Result { () throws(FieldErrors) in try OutlineCodec.read(body) }
     }
 }

@@ -104,11 +104,11 @@ package struct Principal: Equatable, Sendable {
         switch access {
         case .role(let needed) where role < needed,
             .roleOrApp(let needed) where role < needed && role != .worker:
-            throw .needs(needed, ofCluster: false, name, is: role, in: tenant)
+            throw .roleRequired(needed, ofCluster: false, name, is: role, in: tenant)
         case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
-            throw .needs(needed, ofCluster: true, name, is: role, in: tenant)
+            throw .roleRequired(needed, ofCluster: true, name, is: role, in: tenant)
         case .cluster where !isMember:
-            throw Refusals.callers.membersOnly(name, role.word)
+            throw Problems.callers.membersOnly(name, role.word)
         case .open, .signedIn, .role, .roleOrApp, .clusterRole, .cluster, .worker: break
         }
     }

@@ -32,14 +32,14 @@ package final class Authorizer: Sendable {
     package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
         guard let header = request.header("authorization") else { return .anonymous }
         guard header.lowercased().hasPrefix("bearer ") else {
-            throw Refusals.callers.notBearer()
+            throw Problems.callers.notBearer()
         }
         let text = String(header.dropFirst("bearer ".count))
         if keys.isMemberToken(text) {
             return Principal(name: "member", tenant: "*", role: .admin, isMember: true)
         }
         guard let token = AccessToken(text) else {
-            throw Refusals.callers.tokenMalformed()
+            throw Problems.callers.tokenMalformed()
         }
         return try await principal(ofToken: token.digest.description, from: request.peer)
     }
@@ -54,13 +54,13 @@ package final class Authorizer: Sendable {
             found = try await replica.record(TokenScope.key(of: digest))
         } catch {
             // A distinct error, or the token's open responses would end as if it had been revoked.
-            throw Refusals.callers.tokensUnreadable()
+            throw Problems.callers.tokensUnreadable()
         }
         guard let record = found, let scope = TokenScope(record) else {
-            throw Refusals.callers.tokenUnknown()
+            throw Problems.callers.tokenUnknown()
         }
         if let end = scope.expires, end <= SystemClock.wall {
-            throw Refusals.callers.tokenExpired(end)
+            throw Problems.callers.tokenExpired(end)
         }
         recordUse(of: digest, from: address)
         var principal = Principal(name: scope.name, tenant: scope.tenant, role: scope.role)

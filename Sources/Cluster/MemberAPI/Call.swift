@@ -62,7 +62,7 @@ package struct Call: Sendable {
     ) throws(Problem) -> Int {
         guard let text = request.parameter(name) else { return fallback }
         guard let number = Int(text), range.contains(number) else {
-            throw Refusals.queries.notANumber(name, text, range.lowerBound, range.upperBound)
+            throw Problems.queries.notANumber(name, text, range.lowerBound, range.upperBound)
         }
         return number
     }
@@ -80,10 +80,10 @@ package struct Call: Sendable {
         do throws(DocumentError) {
             value = try JSON.parse(bytes, verbatim: verbatim)
         } catch {
-            throw Refusals.requests.bodyNotJSON("\(error.hidingSecrets(in: bytes))")
+            throw Problems.requests.bodyNotJSON("\(error.hidingSecrets(in: bytes))")
         }
         guard value.object != nil else {
-            throw Refusals.requests.bodyNotMapping(value.kindInWords)
+            throw Problems.requests.bodyNotMapping(value.kindDescription)
         }
         return value
     }

@@ -2,52 +2,52 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let callers = CallerProblems()
 }
 
 /// The refusals of tokens, and of callers who have used up their share.
 package final class CallerProblems: Catalogue {
-    package let membersOnly = Refusal<String, String>(
+    package let membersOnly = ProblemType<String, String>(
         "members-only",
         .notAllowed,
         "{caller} is {role}; this needs a member of the cluster."
     )
-    package let tokenMissing = PlainRefusal(
+    package let tokenMissing = PlainProblemType(
         "token-missing",
         .notSignedIn,
         "Send a token: Authorization: Bearer rota_….",
         hint: "rota context add NAME --url URL --token-file FILE"
     )
-    package let notBearer = PlainRefusal(
+    package let notBearer = PlainProblemType(
         "not-bearer",
         .notSignedIn,
         "The Authorization header is not of the form Bearer TOKEN."
     )
-    package let tokenMalformed = PlainRefusal(
+    package let tokenMalformed = PlainProblemType(
         "token-malformed",
         .notSignedIn,
         "That is no token: one begins with rota_ and ends in a checksum.",
         hint: "rota context show"
     )
-    package let tokensUnreadable = PlainRefusal(
+    package let tokensUnreadable = PlainProblemType(
         "tokens-unreadable",
         .unavailable,
         "This member cannot read its list of tokens just now."
     )
-    package let tokenUnknown = PlainRefusal(
+    package let tokenUnknown = PlainProblemType(
         "token-unknown",
         .notSignedIn,
         "The token is not known here; it was revoked, or belongs to another cluster.",
         hint: "rota context show"
     )
-    package let tokenExpired = Refusal<Instant>(
+    package let tokenExpired = ProblemType<Instant>(
         "token-expired",
         .notSignedIn,
         "The token ran out at {end}.",
         hint: "Ask an admin: rota token create"
     )
-    package let rightsEnded = PlainRefusal(
+    package let rightsEnded = PlainProblemType(
         "rights-ended",
         .notSignedIn,
         """
@@ -55,13 +55,13 @@ package final class CallerProblems: Catalogue {
         asked for may have been made.
         """
     )
-    package let tokenForApp = Refusal<String>(
+    package let tokenForApp = ProblemType<String>(
         "token-for-app",
         .notAllowed,
         "This token is for the app {app}: it reaches the jobs {app}/… and their runs.",
         hint: "Name one of them; such a token cannot list, apply, or plan windows"
     )
-    package let quotaExceeded = Refusal<Reason, Int, Reason>(
+    package let quotaExceeded = ProblemType<Reason, Int, Reason>(
         "share-used-up",
         .rateLimited,
         "{who} has {count} {use} at this member, which is its share.",

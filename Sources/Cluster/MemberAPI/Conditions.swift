@@ -32,7 +32,7 @@ package struct Conditions: Equatable, Sendable {
         match = text.flatMap { Self.tags($0) }
         noneMatch = list("if-none-match").map { Self.tags($0) ?? .versions([]) }
         if let text, match == nil {
-            throw Refusals.requests.ifMatchInvalid("\(text.prefix(80))")
+            throw Problems.requests.ifMatchInvalid("\(text.prefix(80))")
         }
     }
 

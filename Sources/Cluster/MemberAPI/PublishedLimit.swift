@@ -63,7 +63,7 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("page", PageLimits.items),
         Self("page_bytes", PageLimits.bytes),
         Self("unpaged_jobs_bytes", Limits.unpagedJobsBytes),
-        Self("faults", Problem.faultLimit),
+        Self("faults", Problem.errorLimit),
         Self("fault_bytes", Problem.textBytes),
     ]
 

@@ -85,10 +85,10 @@ extension Payload {
             try self.init(checking: document)
         } catch {
             // Name the field in the message, since not every client shows JSON pointers.
-            let field = error.faults.first.map { $0.pointer.dropFirst(2) } ?? ""
+            let field = error.errors.first.map { $0.pointer.dropFirst(2) } ?? ""
             let reason =
-                field.isEmpty ? error.reason : Reasons.faults.atField(String(field), error.reason)
-            throw Problem(error.kind, reason, hint: error.hint, faults: error.faults)
+                field.isEmpty ? error.reason : Reasons.validation.atField(String(field), error.reason)
+            throw Problem(error.kind, reason, hint: error.hint, errors: error.errors)
         }
     }
 }

@@ -80,7 +80,7 @@ extension Route {
         let document = try read(request)
         for (name, reason) in body.unsupported.sorted(by: { $0.key < $1.key })
         where document[name] != nil {
-            throw Refusals.requests.fieldNotHere(name, reason).at("#/\(name)", .relaying(reason))
+            throw Problems.requests.fieldNotHere(name, reason).at("#/\(name)", .relaying(reason))
         }
         try document.rejectUnknownMembers(members)
         return document
@@ -94,15 +94,15 @@ extension Route {
                 throw unknown(name)
             }
             guard !value.utf8.contains(0) else {
-                throw Refusals.requests.parameterHasNUL(name)
+                throw Problems.requests.parameterHasNUL(name)
             }
             let isFirst = seen.insert(name).inserted
             guard isFirst || parameter.form == .list else {
-                throw Refusals.requests.parameterRepeated(name)
+                throw Problems.requests.parameterRepeated(name)
             }
             guard parameter.form != .toggle || QueryBoolean.parse(value) != nil else {
-                let shown = String(value.prefix(40)).plain
-                throw Refusals.queries.notABoolean(name, shown)
+                let shown = String(value.prefix(40)).sanitized
+                throw Problems.queries.notABoolean(name, shown)
             }
         }
     }
@@ -112,17 +112,17 @@ extension Route {
         guard !pattern.contains("{name}"), let text = request.header("if-match"), text != "*" else {
             return
         }
-        throw Refusals.requests.ifMatchNotHere(method, pattern)
+        throw Problems.requests.ifMatchNotHere(method, pattern)
     }
 
     private func unknown(_ name: String) -> Problem {
-        let shown = String(name.prefix(40)).plain
+        let shown = String(name.prefix(40)).sanitized
         if name == Parameter.dryRun.name, method != "GET" {
-            return Refusals.requests.noDryRun(method, pattern, name)
+            return Problems.requests.noDryRun(method, pattern, name)
         }
         let names = (parameters.map(\.name).filter { $0 != "tenant" } + ["tenant"]).sorted()
         let known = KnownNames(names, like: JobSpec.format.shape.allFields)
-        return Refusals.requests.noSuchParameter(
+        return Problems.requests.noSuchParameter(
             shown,
             known.nearest(to: name),
             method,
@@ -144,10 +144,10 @@ extension Route {
         do throws(DocumentError) {
             documents = try YAML.parse(request.body, texts: .ofManifests)
         } catch {
-            throw Refusals.requests.bodyNotYAML("\(error.hidingSecrets(in: request.body))")
+            throw Problems.requests.bodyNotYAML("\(error.hidingSecrets(in: request.body))")
         }
         guard documents.count == 1, documents[0].object != nil else {
-            throw Refusals.requests.bodyNotOneMapping()
+            throw Problems.requests.bodyNotOneMapping()
         }
         return documents[0]
     }
@@ -163,6 +163,6 @@ extension Route {
         guard !unspecified.contains(type), !type.hasSuffix("/json"), !type.hasSuffix("+json") else {
             return
         }
-        throw Refusals.requests.mediaTypeWrong(String(type.prefix(80)).plain)
+        throw Problems.requests.mediaTypeWrong(String(type.prefix(80)).sanitized)
     }
 }

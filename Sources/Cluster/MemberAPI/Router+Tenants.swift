@@ -62,7 +62,7 @@ extension Router {
         }
         let options = call.request.header(Self.newTenantHeader)
         guard options == nil || options == "refuse" else {
-            throw Refusals.requests.newTenantHeaderInvalid(Self.newTenantHeader)
+            throw Problems.requests.newTenantHeaderInvalid(Self.newTenantHeader)
         }
         let tenants = NewTenants(options == nil || call.isDryRun ? .allowed : .refused)
         var response = try await tenants.observe { () async throws(Problem) in
@@ -91,6 +91,6 @@ extension Router {
             mayReplayList && since.list < removal.revision
                 || since.nextCommits.map({ $0 < removal.events }) == true
         else { return }
-        throw Refusals.feeds.revisionBeforeTenant("\(since)", call.tenant)
+        throw Problems.feeds.revisionBeforeTenant("\(since)", call.tenant)
     }
 }

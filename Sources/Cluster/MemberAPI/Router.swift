@@ -91,9 +91,9 @@ package struct Router: Sendable {
         guard try await identify(request) != .anonymous else { throw Self.notSignedIn }
         guard others.isEmpty else { return Self.wrongMethod(request, others) }
         if request.path.hasPrefix("/v1/work:") {
-            throw Refusals.requests.workersAskNodes()
+            throw Problems.requests.workersAskNodes()
         }
-        throw Refusals.requests.noSuchRoute(request.path)
+        throw Problems.requests.noSuchRoute(request.path)
     }
 
     private func call(
@@ -148,7 +148,7 @@ package struct Router: Sendable {
         guard route.pattern.hasPrefix("/v1/jobs/{name}"),
             TokenScope.app(app, mayAccess: captures["name"] ?? "")
         else {
-            throw Refusals.callers.tokenForApp(app)
+            throw Problems.callers.tokenForApp(app)
         }
     }
 
@@ -162,17 +162,17 @@ package struct Router: Sendable {
         }
         if tenant == "*" {
             if route.listsAllTenants { return }
-            throw Refusals.requests.oneTenantOnly()
+            throw Problems.requests.oneTenantOnly()
         }
         // An older release accepted any name; what it left can still be read and removed.
         guard await hasTenant(tenant) else {
-            throw Refusals.requests.tenantNameInvalid(String(tenant.prefix(140)).plain)
+            throw Problems.requests.tenantNameInvalid(String(tenant.prefix(140)).sanitized)
         }
     }
 
     private static func wrongMethod(_ request: HTTPRequest, _ others: Set<String>) -> HTTPResponse {
         let methods = others.sorted()
-        let problem = Refusals.requests.methodNotHere(request.method, request.path, methods)
+        let problem = Problems.requests.methodNotHere(request.method, request.path, methods)
         // RFC 9110, 15.5.6 and 9.3.2: a path that allows GET also allows HEAD.
         let allowed = ((others.contains("GET") ? ["HEAD"] : []) + methods).sorted()
         var response = problem.response
@@ -180,5 +180,5 @@ package struct Router: Sendable {
         return response
     }
 
-    private static let notSignedIn = Refusals.callers.tokenMissing()
+    private static let notSignedIn = Problems.callers.tokenMissing()
 }

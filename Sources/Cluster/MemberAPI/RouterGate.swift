@@ -18,7 +18,7 @@ package final class RouterGate: Sendable {
 
     package func respond(_ request: HTTPRequest) async -> HTTPResponse {
         guard let router = router.withLock({ $0 }) else {
-            return Refusals.requests.starting().response
+            return Problems.requests.starting().response
         }
         return await router.respond(request)
     }

@@ -76,11 +76,11 @@ enum WrittenNumbers {
     ///
     /// - Complexity: O(bytes of the body) if a fault is about a value, else O(faults).
     static func restoringSpelling(in problem: Problem, as body: [UInt8]) -> Problem {
-        guard problem.faults.contains(where: { $0.detail.contains(valuePrefix) }),
+        guard problem.errors.contains(where: { $0.detail.contains(valuePrefix) }),
             let read = JSON.parseIfValid(body), let written = Self.read(body)
         else { return problem }
         var reason = problem.reason
-        let errors = problem.faults.map { fieldError in
+        let errors = problem.errors.map { fieldError in
             guard case .number(let number)? = read.value(at: fieldError.pointer),
                 let text = written.value(at: fieldError.pointer)?.string
             else { return fieldError }
@@ -96,7 +96,7 @@ enum WrittenNumbers {
             problem.kind,
             reason,
             hint: problem.hint,
-            faults: errors,
+            errors: errors,
             extra: problem.extra
         )
     }

@@ -52,7 +52,7 @@ extension RunOrder {
                 run: RunID(run),
                 key: key,
                 cause: cause,
-                fence: Fence(fence),
+                fence: FencingToken(fence),
                 digest: digest
             ),
             name: ObjectKey(tenant: tenant, kind: .job, name: name),
@@ -87,8 +87,8 @@ extension RunReport {
             members[.dropped] = .object(dropped.mapValues { .string($0.rawValue) })
         }
         members[.reason] = .string(reason)
-        members[.coded] = ending.facts?.reason.asValue
-        members[.doubt] = ending.facts?.doubt.map { .string($0.rawValue) }
+        members[.coded] = ending.details?.reason.asValue
+        members[.doubt] = ending.details?.unconfirmedEnd.map { .string($0.rawValue) }
         if isSilent { members[.silent] = true }
         if hasNoPod { members[.noPod] = true }
         members[.retry] = retry.map { .integer($0.milliseconds) }
@@ -103,12 +103,12 @@ extension RunReport {
         else { return nil }
         let unconfirmed = members[.doubt]?.string.map { UnconfirmedEnd(rawValue: $0) ?? .nodeSilent }
         let ending = members[.coded].flatMap(Reason.init(decoding:)).map {
-            RunEnding($0, doubt: unconfirmed)
+            RunEnding($0, unconfirmedEnd: unconfirmed)
         }
         self.init(
             run: RunID(run),
             key: key,
-            fence: Fence(fence),
+            fence: FencingToken(fence),
             state: state,
             exit: members[.exit]?.string.flatMap(ExitStatus.init),
             ending: ending ?? RunEnding(legacyText: members.text(.reason))
@@ -131,7 +131,7 @@ extension RunKey {
     /// The key's fields, which are inlined into those of an order or a report.
     fileprivate var value: Value {
         let members: KeyedMapping<Key> = [
-            .job: .string(job.text), .instant: .integer(instant.unixMilliseconds),
+            .job: .string(job.text), .instant: .integer(scheduledTime.unixMilliseconds),
             .shard: .integer(Int64(shard.index)), .shards: .integer(Int64(shard.count)),
             .attempt: .integer(Int64(attempt)),
         ]
@@ -146,7 +146,7 @@ extension RunKey {
         else { return nil }
         self.init(
             job: UID(job),
-            instant: Instant(unixMilliseconds: instant),
+            scheduledTime: Instant(unixMilliseconds: instant),
             shard: Shard(index: Int(index), of: Int(count)),
             attempt: Int(attempt)
         )

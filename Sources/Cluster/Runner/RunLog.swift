@@ -166,7 +166,7 @@ struct RunLog {
         while case let batch = rest.collector.takeBatch(), !batch.isEmpty { rest.read(batch) }
         var dropped = rest.progress.dropped
         let all = rest.facts.results.filter { dropped[$0.key] == nil }
-        let passed = all.travelling
+        let passed = all.forwardedResults
         for name in all.keys where passed[name] == nil { dropped[name] = .total }
         return (passed, dropped)
     }

@@ -143,7 +143,7 @@ package struct RunMachine: Equatable, Sendable {
         hasNoPod = !rules.isAdopted && !isGateOpened
         let whole =
             hasNoPod
-            ? Reasons.endings.podNotBegun().adding(note: cause)
+            ? Reasons.endings.nodeLeftBeforePod().adding(note: cause)
             : cause.adding(note: Reasons.endings.podUnwatched())
         return [.note(whole.text), .finish(.returned, nil, RunEnding(whole))]
     }
@@ -342,7 +342,7 @@ package struct RunMachine: Equatable, Sendable {
         let unconfirmed = survivedKill ? .survivedKill : remoteUnconfirmedEnd ?? silence
         // Masters of earlier releases look for this line in the log of a lost run.
         let logLines = remoteUnconfirmedEnd?.note.map { [Action.note($0.text)] } ?? []
-        return logLines + [.finish(state, status, RunEnding(whole, doubt: unconfirmed))]
+        return logLines + [.finish(state, status, RunEnding(whole, unconfirmedEnd: unconfirmed))]
     }
 }
 
@@ -381,7 +381,7 @@ extension RunMachine {
     private var verdict: (RunState, Reason?) {
         // A run is not lost with its node if it never began, or if its handler completed it.
         if case .reported(let reported, let why) = ending,
-            reported == .returned || reported.wentWell && !isKilledOrTimedOut,
+            reported == .returned || reported.isSuccessful && !isKilledOrTimedOut,
             stop.map(state) == .lost
         {
             return (reported, why)

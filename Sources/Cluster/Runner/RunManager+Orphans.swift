@@ -14,7 +14,7 @@ extension RunManager {
     /// The last log line of a run that a previous runner process started.
     static func orphanNote(for ending: RunEnding) -> String {
         "the runner was started again; "
-            + (ending.doubt?.note?.text ?? "what was left of this run has been ended")
+            + (ending.unconfirmedEnd?.note?.text ?? "what was left of this run has been ended")
     }
 
     /// Recovers the runs of a previous runner process.
@@ -39,7 +39,7 @@ extension RunManager {
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
             keep(report, of: order)
-            let unconfirmedEnd = report.ending.doubt?.note.map { "; \($0)" } ?? ""
+            let unconfirmedEnd = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             endLog(
                 leftOpenBy: order,
                 closingWith: "the runner was ended before it had written all of this log" + unconfirmedEnd
@@ -86,7 +86,7 @@ extension RunManager {
         let reason =
             isOfThisBoot ? Reasons.endings.runnerEnded() : Reasons.endings.machineRestarted()
         let unconfirmedEnd = hasSurvivors ? .survivedKill : Self.unconfirmedEnd(ofOrphan: order.spec.task)
-        let ending = RunEnding(reason, doubt: unconfirmedEnd).adding(note: unconfirmedEnd?.note)
+        let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd).adding(note: unconfirmedEnd?.note)
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
         endLog(leftOpenBy: order, closingWith: Self.orphanNote(for: ending))
     }

@@ -412,7 +412,7 @@ package actor RunManager {
         )
         var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
-        report.isSilent = state.wentWell && logs[run]?.isHeldBack == true
+        report.isSilent = state.isSuccessful && logs[run]?.isHeldBack == true
         if report.isSilent { logs[run] = nil }
         if let results = logs[run]?.results(at: SystemClock.wall) {
             report.results = results.travelling
@@ -424,7 +424,7 @@ package actor RunManager {
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if entry.lease?.isInherited == true {
-            addNote(state.wentWell ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
+            addNote(state.isSuccessful ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }
         endLog(of: run)
         conclude(report, of: entry.order)

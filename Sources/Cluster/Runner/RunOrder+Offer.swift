@@ -10,7 +10,7 @@ extension RunOrder {
     var idempotencyKey: String {
         let key = grant.key
         let parts = [
-            "\(key.job)/\(key.instant)", key.shard == .whole ? nil : "\(key.shard)",
+            "\(key.job)/\(key.scheduledTime)", key.shard == .whole ? nil : "\(key.shard)",
             grant.cause.timer.map { "timer/" + TaskTemplate.escapedForURL($0.text) },
             grant.inputs[InputName.round],
         ]
@@ -31,7 +31,7 @@ extension RunOrder {
                 ?? ifValid({ try filling(task.payload, with: values) })
         else { return nil }
         let key = grant.key
-        let scheduledTime = key.instant.description
+        let scheduledTime = key.scheduledTime.description
         var offer: [String: Value] = [
             "run": .string(grant.run.text), "fence": .integer(grant.fence.rawValue),
             "job": .string(name.name), "handler": .string(task.handler),
@@ -48,7 +48,7 @@ extension RunOrder {
         offer["time_zone"] = localTime.map { .string($0.zone) }
         offer["traceparent"] = .string(grant.trace.traceparent)
         offer["timer"] = grant.cause.timer.map { .string($0.text) }
-        if task.exitsIfDeaf { offer["deaf"] = "exit" }
+        if task.exitsIfUnresponsive { offer["deaf"] = "exit" }
         return .object(offer)
     }
 

@@ -14,7 +14,7 @@ package struct RunOrder: Equatable, Sendable {
     /// The session that claimed the run, under which its end is reported.
     package let session: SessionID
     /// The values of the tenant secrets that the job uses; omitted from its JSON and the journal.
-    package var secrets = OpenedSecrets()
+    package var secrets = DecryptedSecrets()
     /// The name of the Pod that an earlier run has created for this one.
     package var adoptedPod: String?
     /// The earliest time at which a run that must not overlap with this one could begin elsewhere.
@@ -50,7 +50,7 @@ extension RunOrder {
 package struct RunReport: Equatable, Sendable {
     package let run: RunID
     package let key: RunKey
-    package let fence: Fence
+    package let fence: FencingToken
     /// Never ``RunState/open``.
     package let state: RunState
     package let exit: ExitStatus?
@@ -69,7 +69,7 @@ package struct RunReport: Equatable, Sendable {
     package init(
         run: RunID,
         key: RunKey,
-        fence: Fence,
+        fence: FencingToken,
         state: RunState,
         exit: ExitStatus?,
         ending: RunEnding

@@ -163,7 +163,7 @@ extension RunnerRequest {
         case .distrust: return .trust(nil)
         case .start:
             guard var order = line[.order].flatMap(RunOrder.init) else { return nil }
-            order.secrets = OpenedSecrets(in: line.value)
+            order.secrets = DecryptedSecrets(in: line.value)
             return .start(order)
         case .kill: return line[.order].flatMap(KillOrder.init).map { .kill($0) }
         case .recorded: return line.run.map { .recorded($0) }

@@ -85,7 +85,7 @@ struct SpanCompiler {
     /// Acquires a shared schedule for every period; the spans' owner must release them.
     mutating func compile(with library: inout ScheduleLibrary) {
         var start = Instant.startOfTime
-        for period in outline.job.stretches {
+        for period in outline.job.periods {
             if let text = period.schedule, let use = period.rules.calendar {
                 compile(text, period, use, after: start, with: &library)
             } else {
@@ -100,7 +100,7 @@ struct SpanCompiler {
 
     private mutating func compile(
         _ text: String,
-        _ period: JobStretch,
+        _ period: JobPeriod,
         _ use: CalendarUse,
         after start: Instant,
         with library: inout ScheduleLibrary
@@ -141,7 +141,7 @@ struct SpanCompiler {
 
     private mutating func acquireSchedule(
         _ text: String,
-        _ period: JobStretch,
+        _ period: JobPeriod,
         _ calendar: (key: ScheduleLibrary.RuleKey, rule: () -> CalendarRule)?,
         _ library: inout ScheduleLibrary
     ) -> ScheduleLibrary.Index? {
@@ -161,7 +161,7 @@ struct SpanCompiler {
 
     private mutating func append(
         _ schedule: ScheduleLibrary.Index?,
-        _ period: JobStretch,
+        _ period: JobPeriod,
         through: Instant
     ) {
         spans.append(

@@ -62,7 +62,7 @@ struct JobPlan: Sendable {
     var hasTimes: Bool
     var lastEraEnd: Instant?
     var uncertainThrough: Instant?
-    var worker: WorkerNeed?
+    var worker: WorkerRequirement?
     /// The calendar versions that scheduled times are computed from, which claims include.
     var calendars: [CalendarVersion]
     /// The number of jobs that use this plan.
@@ -140,7 +140,7 @@ struct PlanLibrary: Sendable {
             kept: kept,
             spans: [],
             hasTimes: false,
-            worker: WorkerNeed(of: outline.job.spec.task, in: outline.tenant),
+            worker: WorkerRequirement(of: outline.job.spec.task, in: outline.tenant),
             calendars: [],
             users: 1
         )

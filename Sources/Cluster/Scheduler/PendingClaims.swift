@@ -47,7 +47,7 @@ struct ClaimRequest: Sendable {
     var runs: Int
     let sentAt: Moment
     /// The number of the request's runs that need each kind of worker.
-    var workers: [WorkerNeed: Int] = [:]
+    var workers: [WorkerRequirement: Int] = [:]
     /// Set while the outcome is unknown and the request waits to be sent again.
     var isUnknown = false
     /// Whether an earlier attempt may have committed, regardless of a retry's outcome.
@@ -80,7 +80,7 @@ struct PendingClaims: Sendable {
         requests.reduce(0) { $0 + ($1.lane == tenant ? $1.runs : 0) }
     }
 
-    var workers: [WorkerNeed: Int] {
+    var workers: [WorkerRequirement: Int] {
         requests.reduce([:]) { $0.merging($1.workers, uniquingKeysWith: +) }
     }
 
@@ -137,7 +137,7 @@ struct PendingClaims: Sendable {
         of tenant: String,
         from id: RequestID,
         to target: RequestID,
-        needing workers: [UID: WorkerNeed]
+        needing workers: [UID: WorkerRequirement]
     ) -> Bool {
         guard let sentAt = requests.first(where: { $0.id == id })?.sentAt else { return false }
         let moved = withdraw(jobs, from: id)

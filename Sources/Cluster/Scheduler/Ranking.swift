@@ -8,7 +8,7 @@ struct Ranking: Sendable {
     typealias Audience = Int
 
     private struct Key: Hashable, Sendable {
-        let terms: Eligibility.Terms
+        let terms: Eligibility.Requirements
         let route: RoutePolicy
     }
 
@@ -39,7 +39,7 @@ struct Ranking: Sendable {
 
     init(me: NodeName) {
         self.me = me
-        let key = Key(terms: .anybody, route: .spread)
+        let key = Key(terms: .anyNode, route: .spread)
         indexes = [key: Self.everybody]
         caches = [Cache(key: key, referenceCount: 1)]
     }
@@ -67,20 +67,20 @@ struct Ranking: Sendable {
     }
 
     /// Whether this node takes runs of every tenant.
-    var servesAll: Bool { candidates.first { $0.name == me }?.served ?? .all == .all }
+    var servesAll: Bool { candidates.first { $0.name == me }?.servedTenants ?? .all == .all }
 
-    var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerSilent } }
+    var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerUnresponsive } }
 
     /// The largest difference between the clocks of the competing nodes, including this one.
     var clockSpread: Duration {
-        let others = candidates.filter { !$0.isClockOff && $0.name != me }
+        let others = candidates.filter { !$0.isClockSkewed && $0.name != me }
         let offsets = others.compactMap(\.clockOffset)
         return max(.zero, offsets.max() ?? .zero) - min(.zero, offsets.min() ?? .zero)
     }
 
     /// Retains and returns the audience of jobs like `spec`; balance it with ``release(_:)``.
     mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
-        let key = Key(terms: Eligibility.Terms(of: spec, in: tenant), route: spec.route)
+        let key = Key(terms: Eligibility.Requirements(of: spec, in: tenant), route: spec.route)
         if let index = indexes[key] {
             caches[index]?.referenceCount += 1
             return index
@@ -195,8 +195,8 @@ extension Candidate {
     }
 }
 
-extension Eligibility.Terms {
+extension Eligibility.Requirements {
     fileprivate var isWithoutSelector: Bool {
-        tags.isEmpty && nodes.isEmpty && only == nil && app == nil
+        tags.isEmpty && nodes.isEmpty && pinnedNode == nil && app == nil
     }
 }

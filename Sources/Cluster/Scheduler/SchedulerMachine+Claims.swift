@@ -143,12 +143,12 @@ extension SchedulerMachine {
         )
     }
 
-    func worker(of slot: JobSlot) -> WorkerNeed? {
+    func worker(of slot: JobSlot) -> WorkerRequirement? {
         jobs.plan(of: slot).flatMap { plans[$0].worker }
     }
 
     /// How many more runs `batch` may have of a job that needs `worker`.
-    private func capacity(in batch: ClaimBatch, for worker: WorkerNeed?) -> Int {
+    private func capacity(in batch: ClaimBatch, for worker: WorkerRequirement?) -> Int {
         guard let worker else { return batch.capacity }
         let reserved = pendingClaims.workers.merging(batch.workers, uniquingKeysWith: +)
         return min(batch.capacity, workerWaits.capacity(for: worker, besides: reserved))
@@ -167,7 +167,7 @@ extension SchedulerMachine {
         _ item: ReadyItem,
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
-        for worker: WorkerNeed?
+        for worker: WorkerRequirement?
     ) {
         if let worker { workerWaits.hold(item, for: worker) } else { starved.insert(item) }
         if ranking.count(audience) > 1 {
@@ -203,7 +203,7 @@ extension SchedulerMachine {
         guard batch.capacity > 0 else { return starved.insert(item) }
         var worker = worker(of: slot)
         // Another node's shard is claimed only to abandon it, so it needs no worker.
-        if case .part(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
+        if case .shard(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
         if let worker, capacity(in: batch, for: worker) == 0 {
             return workerWaits.hold(item, for: worker)
         }
@@ -537,7 +537,7 @@ private struct ClaimBatch {
     private(set) var items: [ClaimItem] = []
     private var subjects: [ClaimRequest.Subject] = []
     private var runs = 0
-    private(set) var workers: [WorkerNeed: Int] = [:]
+    private(set) var workers: [WorkerRequirement: Int] = [:]
 
     init(capacity: Int, sentAt: Moment) {
         self.capacity = capacity
@@ -548,7 +548,7 @@ private struct ClaimBatch {
         _ item: ClaimItem,
         about subject: ClaimRequest.Subject,
         runs: Int,
-        for worker: WorkerNeed?
+        for worker: WorkerRequirement?
     ) {
         if let worker { workers[worker, default: 0] += runs }
         items.append(item)

@@ -305,7 +305,7 @@ extension SchedulerMachine {
 
     private mutating func handleDue(_ entry: TriggerTable.Entry, at now: Moment) {
         let id = entry.trigger.id
-        if case .part(let owner?) = entry.trigger.cause,
+        if case .shard(let owner?) = entry.trigger.cause,
             let slot = jobs.slot(of: entry.trigger.key.job), let plan = jobs.plan(of: slot)
         {
             return handleDue(entry, of: owner, plan, at: now)

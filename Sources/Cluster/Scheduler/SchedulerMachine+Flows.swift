@@ -26,10 +26,10 @@ extension SchedulerMachine {
         let scheduledTimes =
             switch item.subject {
             case .scheduledTimes(_, _, let runs, _): runs.map(\.scheduledTime)
-            case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.instant] } ?? []
+            case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.scheduledTime] } ?? []
             }
         let own =
-            spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : periods(of: item.job)
+            spec.flow.parameters.isEmpty && links.chainRoots.isEmpty ? [] : periods(of: item.job)
         snapshot.parameters = spec.flow.parameters
         for time in scheduledTimes where !own.isEmpty {
             let delay = own.first { time <= $0.through }?.schedule?.delay(at: time) ?? .zero
@@ -39,7 +39,7 @@ extension SchedulerMachine {
             }
             if delay > .zero { snapshot.jitter[time] = delay }
         }
-        for first in Set(links.firsts.values) {
+        for first in Set(links.chainRoots.values) {
             let timeline = Timeline(periods: periods(of: first), lastEraEnd: nil)
             for time in scheduledTimes {
                 let due = time.advanced(by: .zero - (snapshot.jitter[time] ?? .zero))
@@ -56,7 +56,7 @@ extension SchedulerMachine {
     ///
     /// A follower has the time of its chain's first job, and its zone too unless it has its own.
     package func localTime(of grant: Grant, _ spec: JobSpec) -> LocalTime? {
-        var time = grant.key.instant
+        var time = grant.key.scheduledTime
         let first = spec.isFollower ? grant.firstJob : nil
         let schedule = periods(of: first ?? grant.key.job).first { time <= $0.through }?
             .schedule

@@ -283,7 +283,7 @@ extension SchedulerMachine {
         context.last = lastNodes[slot]?.node
         context.ordinal = trigger.id.rawValue
         let rank = rank(slot, audience, context)
-        guard trigger.cause.isPart, context.route != .roundRobin else { return rank }
+        guard trigger.cause.isShard, context.route != .roundRobin else { return rank }
         // Spread the shards of one scheduled time over the nodes.
         return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(audience)) }
     }

@@ -41,7 +41,7 @@ extension SchedulerMachine {
         joining other: RequestID?
     ) -> RequestID? {
         let target = other ?? RequestID(Self.randomID(using: &random))
-        var workers: [UID: WorkerNeed] = [:]
+        var workers: [UID: WorkerRequirement] = [:]
         for uid in uids {
             guard let slot = jobs.slot(of: uid) else { continue }
             workers[uid] = worker(of: slot)

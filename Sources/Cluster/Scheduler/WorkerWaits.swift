@@ -6,9 +6,9 @@ internal import Vocabulary
 struct WorkerWaits: Sendable {
     private var slots: [AppName: [WorkerSlots]] = [:]
     /// The runs won since the free slots were last reported.
-    private var won: [WorkerNeed: Int] = [:]
+    private var won: [WorkerRequirement: Int] = [:]
     /// The waiting items by the worker they need; no heap is empty.
-    private var waiting: [WorkerNeed: BinaryHeap<ReadyItem>] = [:]
+    private var waiting: [WorkerRequirement: BinaryHeap<ReadyItem>] = [:]
 
     var isEmpty: Bool { waiting.isEmpty }
 
@@ -16,14 +16,14 @@ struct WorkerWaits: Sendable {
         (slots, won) = (Dictionary(grouping: all, by: \.app), [:])
     }
 
-    mutating func count(won runs: Int, of need: WorkerNeed) { won[need, default: 0] += runs }
+    mutating func count(won runs: Int, of need: WorkerRequirement) { won[need, default: 0] += runs }
 
-    mutating func hold(_ item: ReadyItem, for need: WorkerNeed) {
+    mutating func hold(_ item: ReadyItem, for need: WorkerRequirement) {
         waiting[need, default: BinaryHeap()].insert(item)
     }
 
     /// How many runs may be claimed, besides those that claims under way have `reserved`.
-    func capacity(for need: WorkerNeed, besides reserved: [WorkerNeed: Int]) -> Int {
+    func capacity(for need: WorkerRequirement, besides reserved: [WorkerRequirement: Int]) -> Int {
         let able = slots[need.app]?.filter { $0.serves(need) } ?? []
         let competing = [won, reserved].joined().filter { other in
             able.contains { $0.serves(other.key) }
@@ -32,7 +32,7 @@ struct WorkerWaits: Sendable {
     }
 
     /// Removes and returns the items that now have a free slot, oldest first.
-    mutating func release(besides reserved: [WorkerNeed: Int]) -> [ReadyItem] {
+    mutating func release(besides reserved: [WorkerRequirement: Int]) -> [ReadyItem] {
         var released: [ReadyItem] = []
         for need in waiting.keys {
             for _ in 0..<capacity(for: need, besides: reserved) {

@@ -45,7 +45,7 @@ package struct AgendaTable {
         item.job = name
         item.timeZone = schedule.zoneName
         var start = span.lowerBound
-        for period in job.stretches where start <= period.through && start < span.upperBound {
+        for period in job.periods where start <= period.through && start < span.upperBound {
             let end =
                 period.through < span.upperBound
                 ? period.through.advanced(by: Self.tick) : span.upperBound

@@ -15,7 +15,7 @@ package struct JobFilter: Sendable {
     package init(_ text: String?) throws(Problem) {
         self.text = (text ?? "").lowercased()
         guard self.text.utf8.count <= Self.limit else {
-            throw Refusals.search.searchTooLong(self.text.utf8.count, Self.limit)
+            throw Problems.search.searchTooLong(self.text.utf8.count, Self.limit)
         }
         needle = Needle(self.text.utf8)
     }

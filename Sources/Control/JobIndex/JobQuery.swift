@@ -25,7 +25,7 @@ package struct JobQuery: Sendable {
     /// Parses `text`, in which quotation marks protect spaces and colons.
     package init(_ text: String, at now: Instant) throws(Problem) {
         guard text.utf8.count <= 500 else {
-            throw Refusals.search.filterTooLong(text.utf8.count)
+            throw Problems.search.filterTooLong(text.utf8.count)
         }
         var isQuoted = false
         let words = text.lowercased().split { character in
@@ -121,6 +121,6 @@ package struct JobQuery: Sendable {
     }
 
     private static func invalidTerm(_ term: String, _ forms: [String], or last: String) -> Problem {
-        Refusals.search.filterInvalid(term.showingTheInvisible, forms, last)
+        Problems.search.filterInvalid(term.escapingInvisibles, forms, last)
     }
 }

@@ -24,12 +24,12 @@ package struct JobSelection {
     package init(sort: String, cursor: String?, limit: Int) throws(Problem) {
         isDescending = sort.hasPrefix("-")
         guard let order = JobOrder(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
-            throw Refusals.search.sortInvalid(sort.showingTheInvisible)
+            throw Problems.search.sortInvalid(sort.escapingInvisibles)
         }
         (self.order, self.sort, self.limit) = (order, sort, limit)
         guard let parts = cursor?.split(separator: ":", maxSplits: 3) else { return }
         guard parts.count == 4, parts[0] == sort, let time = Int64(parts[1]) else {
-            throw Refusals.search.cursorOfOtherOrder()
+            throw Problems.search.cursorOfOtherOrder()
         }
         after = Place(
             time: time,

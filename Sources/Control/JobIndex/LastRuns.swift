@@ -66,7 +66,7 @@ package actor LastRuns {
     private func applyEvents() async throws(StoreError) {
         while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
             for case .ended(let run, _) in batches.flatMap(\.events) {
-                if run.cause.isPart {
+                if run.cause.isShard {
                     runs.removeValue(forKey: run.key.job)
                 } else if let known = runs[run.key.job], known?.newest ?? run.id <= run.id {
                     runs[run.key.job] = Run(run, newest: run.id)

@@ -66,7 +66,7 @@ package actor UpcomingJobs {
                 until: SystemClock.monotonic.advanced(by: .seconds(10))
             )
         else {
-            throw Refusals.search.stillReadingList()
+            throw Problems.search.stillReadingList()
         }
         return summaries.filter { isWanted($0.key) }.map(\.value)
     }

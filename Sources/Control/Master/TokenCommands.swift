@@ -29,7 +29,7 @@ enum TokenCommands {
                     "role",
                     "ROLE",
                     "reader, operator, editor, admin or worker (reader)",
-                    from: .choices(Role.ofTokens.map(\.word))
+                    from: .choices(Role.tokenRoles.map(\.word))
                 ),
                 .text("app", "APP", "The one app that it is for; a worker needs this"),
             ],
@@ -132,7 +132,7 @@ enum TokenCommands {
         let rows = tokens.map { record -> [String] in
             let scope = TokenScope(record)
             let words = [scope?.name, scope?.tenant, scope?.role.word].map { $0 ?? "?" }
-            return [id(of: record)] + words.map(\.plain) + [record.createdAt.description]
+            return [id(of: record)] + words.map(\.sanitized) + [record.createdAt.description]
         }
         let table = [["ID", "NAME", "TENANT", "ROLE", "MADE"]] + rows
         let widths = (0..<5).map { column in table.map { $0[column].count }.max() ?? 0 }
@@ -154,7 +154,7 @@ enum TokenCommands {
         )
         try await commit(edit, to: store, by: "token rm")
         let name = TokenScope(token)?.name ?? "?"
-        print("Token \(Self.id(of: token)) of \(name.plain) is taken back.")
+        print("Token \(Self.id(of: token)) of \(name.sanitized) is taken back.")
         return 0
     }
 
@@ -165,15 +165,15 @@ enum TokenCommands {
     ) throws(MemberError) -> ObjectRecord {
         guard id.count >= minimumIDLength else {
             throw MemberError(
-                "\"\(id.plain)\" is too short for an id. Write \(minimumIDLength) digits of it"
+                "\"\(id.sanitized)\" is too short for an id. Write \(minimumIDLength) digits of it"
             )
         }
         let found = tokens.filter { $0.key.name.hasPrefix(id.lowercased()) }
         guard let token = found.first else {
-            throw MemberError("There is no token \(id.plain). See rota-master token list")
+            throw MemberError("There is no token \(id.sanitized). See rota-master token list")
         }
         guard found.count == 1 else {
-            throw MemberError("\(found.count) tokens begin with \(id.plain). Write more of it")
+            throw MemberError("\(found.count) tokens begin with \(id.sanitized). Write more of it")
         }
         return token
     }

@@ -28,8 +28,8 @@ extension Operations {
                 if case .approval(let task) = spec.task, !task.admits(caller.name),
                     !askedAgain.contains(name), try await !hasSucceeded(record, at: excused)
                 {
-                    let approvers = task.approvers.joined(separator: ", ").plain
-                    throw Refusals.starts.onlyApproversStart(job.key.name, name, approvers)
+                    let approvers = task.approvers.joined(separator: ", ").sanitized
+                    throw Problems.starts.onlyApproversStart(job.key.name, name, approvers)
                 }
                 rest += spec.flow.after.keys.sorted()
             }
@@ -119,7 +119,7 @@ extension Operations {
         of job: ObjectRecord,
         at scheduledTime: Instant
     ) async throws(Problem) -> FlowStep? {
-        let key = RunKey(job: job.uid, instant: scheduledTime, attempt: 1)
+        let key = RunKey(job: job.uid, scheduledTime: scheduledTime, attempt: 1)
         return try await withStore { store async throws(StoreError) in
             try await store.steps(of: [key])[0]
         }
@@ -140,7 +140,7 @@ extension FlowStep {
     fileprivate func mayStartAtOnce(_ spec: JobSpec) -> Bool {
         switch phase {
         case .begun: true
-        case .ended: !state.wentWell
+        case .ended: !state.isSuccessful
         case .waiting, .passed:
             isStandalone || !spec.isFollower
                 || spec.flow.after.allSatisfy { name, end in upstreamStates[name].map(end.isMet) ?? false }

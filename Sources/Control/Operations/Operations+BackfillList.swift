@@ -37,7 +37,7 @@ extension Operations {
     {
         guard let record = try await backfillRecord(id, in: caller.tenant),
             let progress = try await progress(of: record)
-        else { throw .noSuch("backfill", id.cut(to: 40).plain) }
+        else { throw .noSuch("backfill", id.truncated(to: 40).sanitized) }
         return progress
     }
 
@@ -85,7 +85,7 @@ extension Operations {
 
     private func progress(of record: BackfillRecord) async throws(Problem) -> BackfillProgress? {
         guard let first = try await editor.current(record.name), first.uid == record.job,
-            let from = record.starts.first?.instant, let through = record.starts.last?.instant
+            let from = record.starts.first?.scheduledTime, let through = record.starts.last?.scheduledTime
         else { return nil }
         let chain = try await chain(of: first)
         let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()

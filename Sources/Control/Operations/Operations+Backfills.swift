@@ -67,7 +67,7 @@ extension Operations {
         try expectation.check(record)
         try await requireApprover(before: [record], caller)
         guard !options.isParallel || !job.spec.flow.isSerial else {
-            throw .field("parallel", Refusals.starts.parallelOfSerial(name))
+            throw .field("parallel", Problems.starts.parallelOfSerial(name))
         }
         let timeline = try await timeline(of: record, job)
         let (scheduledTimes, next) = try scheduledTimes(of: record, timeline, options)
@@ -163,7 +163,7 @@ extension Operations {
             guard record?.job == job.uid, record?.cancelledBy == nil else {
                 throw .field(
                     "continues",
-                    Refusals.starts.backfillNotContinued(id.cut(to: 40).plain)
+                    Problems.starts.backfillNotContinued(id.truncated(to: 40).sanitized)
                 )
             }
             return id
@@ -179,13 +179,13 @@ extension Operations {
         _ options: BackfillOptions
     ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
         guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
-            throw Refusals.starts.noScheduleToBackfill(record.key.name)
+            throw Problems.starts.noScheduleToBackfill(record.key.name)
         }
         let limit = options.limit ?? BackfillOptions.defaultLimit
         var found = timeline.scheduledTimes(from: options.from, through: options.to, limit: limit + 1)
         guard found.count > limit, let next = found.popLast() else { return (found, nil) }
         guard options.limit == nil else { return (found, next) }
-        throw Refusals.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
+        throw Problems.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
     }
 
     private func write(

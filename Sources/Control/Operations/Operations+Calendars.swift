@@ -69,7 +69,7 @@ extension Operations {
         guard users.isEmpty else {
             let named = Array(users.prefix(Self.listedJobLimit))
             let more = users.count - min(users.count, Self.listedJobLimit)
-            throw Refusals.edits.calendarInUse(
+            throw Problems.edits.calendarInUse(
                 record.key.name,
                 named,
                 more > 0 ? more : nil,
@@ -92,7 +92,7 @@ extension Operations {
         _ intent: Intent
     ) async throws(Problem) -> WrittenObject {
         let spec: CalendarSpec
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             spec = try CalendarDocument.decodeSpec(value)
         } catch {
             throw Problem(error, pointer: "#/spec")

@@ -11,9 +11,9 @@ extension Operations {
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.require(.retryRun)
         let (run, first) = try await chain(of: id, caller)
-        try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
-        let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-        try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.instant, caller)
+        try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
+        let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
+        try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
         return try await submit(order, "chain.retry", run, caller).jobs
     }
 
@@ -40,7 +40,7 @@ extension Operations {
         try caller.require(.killRun)
         let (run, first) = try await chain(of: id, caller)
         return try await submit(
-            .kill(first.uid, run.key.instant, by: caller.name),
+            .kill(first.uid, run.key.scheduledTime, by: caller.name),
             "chain.kill",
             run,
             caller
@@ -61,19 +61,19 @@ extension Operations {
         let id = run.id
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
         guard record.uid == run.key.job, case .approval(let task) = job.spec.task else {
-            throw Refusals.starts.notAnApproval(id)
+            throw Problems.starts.notAnApproval(id)
         }
         guard task.admits(caller.name) else {
-            throw Refusals.starts.onlyApproversDecide(task.approvers.map(\.plain))
+            throw Problems.starts.onlyApproversDecide(task.approvers.map(\.sanitized))
         }
         guard reason.utf8.count <= 1_000 else {
-            throw .field("reason", Refusals.starts.reasonTooLong())
+            throw .field("reason", Problems.starts.reasonTooLong())
         }
         let endings = Reasons.endings
         let decision =
             reason.isEmpty
             ? (approving ? endings.approved : endings.refused)(caller.name)
-            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain)
+            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.sanitized)
         _ = try await submit(
             .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: decision),
             approving ? "run.approve" : "run.refuse",
@@ -82,7 +82,7 @@ extension Operations {
         )
         let ended = try await self.run(id, of: caller)
         guard ended.ending.reason == decision else {
-            throw Refusals.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
+            throw Problems.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
         // Have the node free the run's slot; if this order is lost, it does so at the deadline.
         await fleet.send(
@@ -112,8 +112,8 @@ extension Operations {
         guard run.state == .returned || run.state == .lost else { return run }
         var filter = RunFilter()
         filter.job = run.key.job
-        filter.from = run.key.instant
-        filter.through = run.key.instant
+        filter.from = run.key.scheduledTime
+        filter.through = run.key.scheduledTime
         let later = try await tenancy.runs(filter).filter {
             $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
         }
@@ -126,7 +126,7 @@ extension Operations {
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
-            throw Refusals.apps.chainOutsideApp()
+            throw Problems.apps.chainOutsideApp()
         }
         return graph
     }
@@ -141,7 +141,7 @@ extension Operations {
         guard record.uid == run.key.job, JobFlow(job) != nil,
             let name = graph.chainRoots[run.name.name], let first = graph.members[name]
         else {
-            throw Refusals.starts.runInNoChain(id)
+            throw Problems.starts.runInNoChain(id)
         }
         return (run, (name, first.uid))
     }
@@ -170,11 +170,11 @@ extension Operations {
         }
         let subject = run?.text ?? name
         switch outcome.blocker {
-        case .inProgress(let job)?: throw Refusals.starts.stepInProgress(job, subject)
-        case .alreadySucceeded?: throw Refusals.starts.stepSucceeded(name, subject)
-        case .upstreamNotMet?: throw Refusals.starts.stepNotReached(name, subject)
-        case .chainBusy(let scheduledTime)?: throw Refusals.starts.chainBusy(name, scheduledTime)
-        case .overtaken(let scheduledTime)?: throw Refusals.starts.timeOvertaken(scheduledTime, name)
+        case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)
+        case .alreadySucceeded?: throw Problems.starts.stepSucceeded(name, subject)
+        case .upstreamNotMet?: throw Problems.starts.stepNotReached(name, subject)
+        case .chainBusy(let scheduledTime)?: throw Problems.starts.chainBusy(name, scheduledTime)
+        case .overtaken(let scheduledTime)?: throw Problems.starts.timeOvertaken(scheduledTime, name)
         case nil: break
         }
         if !writes.isEmpty { await fleet.announceStarts() }

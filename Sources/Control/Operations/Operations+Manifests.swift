@@ -65,7 +65,7 @@ extension Operations {
         if !settings.isEmpty {
             try caller.require(.editTenant)
             guard caller.maySetTenant else {
-                throw Refusals.apps.tokenOnlyForApp(caller.name)
+                throw Problems.apps.tokenOnlyForApp(caller.name)
             }
             writes = try self.writes(replacing: settings.stored, by: settings.new, as: caller)
             // The editor admits a tenant that gets a new object.
@@ -138,8 +138,8 @@ extension Operations {
 
 extension Problem {
     /// The error for input that is not a list of manifests, or has too many.
-    package static let noManifests = Refusals.edits.itemsNotAList(Limits.manifestEntries).at(
+    package static let noManifests = Problems.edits.itemsNotAList(Limits.manifestEntries).at(
         "#/items",
-        Refusals.edits.noListOfManifests()
+        Problems.edits.noListOfManifests()
     )
 }

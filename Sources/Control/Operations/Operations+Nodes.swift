@@ -35,14 +35,14 @@ extension Operations {
             }
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))
-            throw Refusals.edits.noSuchNode(name, near)
+            throw Problems.edits.noSuchNode(name, near)
         }
         let key = NodeDocument.key(of: name)
         let present = expectation.requiresExactState ? try await editor.current(key) : nil
         let version =
             expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
         if case .version? = version, present == nil {
-            throw Refusals.edits.nodeNeverDrained(name)
+            throw Problems.edits.nodeNeverDrained(name)
         }
         let edit = ObjectEdit(
             key: key,

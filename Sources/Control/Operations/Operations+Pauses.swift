@@ -38,7 +38,7 @@ extension Operations {
         if let end { try requireFuture(end) }
         if let start, start > clock.now {
             guard let end, end > start else {
-                throw .field("until", Refusals.starts.plannedPauseNeedsEnd(start))
+                throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
             }
             try requirePlannable(start, for: name)
         }
@@ -64,7 +64,7 @@ extension Operations {
                     return try job.admitting(pause, as: name, at: moment)
                 }
             } catch {
-                throw error.moved(from: "#/pause", to: "#")
+                throw error.rebased(from: "#/pause", to: "#")
             }
         }
     }
@@ -141,7 +141,7 @@ extension Operations {
             return []
         }
         let now = clock.now
-        let periods = job.stretches
+        let periods = job.periods
         let starts = [.startOfTime] + periods.map(\.through)
         let spans = Array(zip(starts, periods))
         let paused = spans.last { $1.isPaused && $0 < now }
@@ -162,7 +162,7 @@ extension Operations {
     ) async throws(Problem) -> [Instant] {
         try await withStore { store async throws(StoreError) in
             let scheduledTimes = try await store.stepInstants(of: job)
-            let steps = try await store.steps(of: scheduledTimes.map { RunKey(job: job, instant: $0) })
+            let steps = try await store.steps(of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) })
             return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
                 guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
@@ -176,18 +176,18 @@ extension Operations {
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
     func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
         guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
-            throw .field("from", Refusals.starts.plannedTooFar(start))
+            throw .field("from", Problems.starts.plannedTooFar(start))
         }
         let outdated = fleet.lacking(.scheduledPauses)
         guard outdated.isEmpty else {
-            throw Refusals.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
+            throw Problems.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
         }
     }
 
     /// Throws unless the pause's `end` is in the future.
     private func requireFuture(_ end: Instant) throws(Problem) {
         guard end <= clock.now else { return }
-        throw Refusals.edits.pauseInPast(end).at("#/until", Refusals.edits.futureTimeRequired())
+        throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
     }
 
     /// Edits a job's pause state, even if this member cannot parse its spec.
@@ -227,7 +227,7 @@ extension Job {
     func admitting(_ pause: Pause, as name: String, at moment: Instant) throws(Problem) -> Job {
         let planned = planning(pause, at: moment)
         guard planned.plannedPauses.count <= Self.plannedPauseLimit else {
-            throw Refusals.starts.tooManyPlannedPauses(name, Self.plannedPauseLimit)
+            throw Problems.starts.tooManyPlannedPauses(name, Self.plannedPauseLimit)
         }
         return planned
     }

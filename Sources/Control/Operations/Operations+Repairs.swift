@@ -35,9 +35,9 @@ extension Operations {
         try await requireQueueCapacity(of: job)
         order.attempt = plan.attempt
         let isInChain =
-            run.cause.isPart || ifValid { try Editor.decode(job) }?.links.isEmpty == false
+            run.cause.isShard || ifValid { try Editor.decode(job) }?.links.isEmpty == false
         let diff =
-            ["run: \(run.id)", "instant: \(run.key.instant)"] + (isAgain ? ["again: true"] : [])
+            ["run: \(run.id)", "instant: \(run.key.scheduledTime)"] + (isAgain ? ["again: true"] : [])
         let writes =
             audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
             + [
@@ -51,7 +51,7 @@ extension Operations {
                 run: run.id,
                 posting: writes
             ).attempt
-        else { throw Refusals.starts.jobOfRunDeleted(run.id, run.name.name) }
+        else { throw Problems.starts.jobOfRunDeleted(run.id, run.name.name) }
         return try await start(ofAttempt: attempt, after: run, caller)
     }
 
@@ -69,16 +69,16 @@ extension Operations {
         let outcome: FlowOutcome
         if isWholeChain {
             let first = try await chain(of: id, caller).first
-            try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
-            let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-            try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.instant, caller)
+            try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
+            let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
+            try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
             outcome = try await submit(.dryRun(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
         let graph = try await graph(around: run.name.name, as: caller)
-        let steps = try await steps(in: graph, at: run.key.instant)
-        return RetryPlan(outcome, at: run.key.instant, in: graph, steps, now: clock.now)
+        let steps = try await steps(in: graph, at: run.key.scheduledTime)
+        return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
     }
 
     /// Records that `caller` completed a step by other means, and lets downstream jobs continue.
@@ -104,17 +104,17 @@ extension Operations {
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         let graph = try await graph(around: run.name.name, as: caller)
         guard graph.chainRoots[name] == graph.chainRoots[run.name.name] else {
-            throw Refusals.starts.jobNotInChain(name, id)
+            throw Problems.starts.jobNotInChain(name, id)
         }
-        if case .approval = job.spec.task { throw Refusals.starts.approvalNotMarked(name, id) }
-        if case .ping = job.spec.task { throw Refusals.starts.pingNotStarted(name) }
-        let scheduledTime = run.key.instant
+        if case .approval = job.spec.task { throw Problems.starts.approvalNotMarked(name, id) }
+        if case .ping = job.spec.task { throw Problems.starts.pingNotStarted(name) }
+        let scheduledTime = run.key.scheduledTime
         try await requireApprover(before: [record], caller)
         try await requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
         if !options.isForced, !job.links.followers.isEmpty,
             let later = try await overtakingTime(of: name, at: scheduledTime, caller)
         {
-            throw Refusals.starts.timeOvertaken(later, name)
+            throw Problems.starts.timeOvertaken(later, name)
         }
         var random = SystemRandomNumberGenerator()
         let markID = RunID.make(at: clock.now, using: &random)
@@ -139,7 +139,7 @@ extension Operations {
     /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
     private static func refuse(ofTimer run: RunRecord) throws(Problem) {
         guard let key = run.cause.timer else { return }
-        throw Refusals.timers.runOfTimer(run.id, run.name.name, key.text)
+        throw Problems.timers.runOfTimer(run.id, run.name.name, key.text)
     }
 
     /// Builds the order that retries `run`, after checking that `caller` may issue it.
@@ -149,12 +149,12 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
         try Self.refuse(ofTimer: run)
-        guard !run.state.isOpen else { throw Refusals.starts.runInProgress(run.id) }
+        guard !run.state.isOpen else { throw Problems.starts.runInProgress(run.id) }
         let record = try await job(of: run)
         let name = run.name.name
-        let scheduledTime = run.key.instant
-        guard PingTask(record.body) == nil else { throw Refusals.starts.pingNotStarted(name) }
-        let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.wentWell ? .withoutDownstream : .failure
+        let scheduledTime = run.key.scheduledTime
+        guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
+        let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
         let order = FlowOrder.Rerun(record.uid, scheduledTime, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
@@ -177,7 +177,7 @@ extension Operations {
         if !isAgain, job.spec.isFollower || plan.shards != nil,
             let later = try await overtakingTime(of: name, at: scheduledTime, caller)
         {
-            throw Refusals.starts.timeOvertaken(later, name)
+            throw Problems.starts.timeOvertaken(later, name)
         }
         return (order, record, plan)
     }
@@ -194,7 +194,7 @@ extension Operations {
         else { return }
         let spec = try await editor.job(next, tenant: caller.tenant).job.spec
         guard spec.isFollower || spec.flow.shards != nil else { return }
-        throw Refusals.starts.timeOvertaken(later, next)
+        throw Problems.starts.timeOvertaken(later, next)
     }
 
     /// The scheduled time that last entered the serial chain of `name`, if it is not
@@ -220,7 +220,7 @@ extension Operations {
         }
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
         if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) { return lost }
-        return steps[head] != nil || last.key.instant == scheduledTime ? nil : last.key.instant
+        return steps[head] != nil || last.key.scheduledTime == scheduledTime ? nil : last.key.scheduledTime
     }
 
     /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
@@ -244,7 +244,7 @@ extension Operations {
     /// The job of `run`, verified by UID because another job may have its name now.
     private func job(of run: RunRecord) async throws(Problem) -> ObjectRecord {
         guard let job = try await editor.current(run.name), job.uid == run.key.job else {
-            throw Refusals.starts.jobOfRunDeleted(run.id, run.name.name)
+            throw Problems.starts.jobOfRunDeleted(run.id, run.name.name)
         }
         return job
     }
@@ -257,10 +257,10 @@ extension Operations {
         let waiting = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: run.key.job)
         }
-        return waiting.first { $0.key.instant == run.key.instant && $0.key.attempt == attempt }
+        return waiting.first { $0.key.scheduledTime == run.key.scheduledTime && $0.key.attempt == attempt }
             ?? Trigger(
                 id: TriggerID(0),
-                key: RunKey(job: run.key.job, instant: run.key.instant, attempt: attempt),
+                key: RunKey(job: run.key.job, scheduledTime: run.key.scheduledTime, attempt: attempt),
                 name: run.name,
                 cause: .manual(by: caller.name),
                 notBefore: clock.now
@@ -272,7 +272,7 @@ extension Operations {
     {
         let members = graph.members.sorted { $0.key < $1.key }
         let steps = try await withStore { store async throws(StoreError) in
-            try await store.steps(of: members.map { RunKey(job: $1.uid, instant: scheduledTime) })
+            try await store.steps(of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) })
         }
         return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
             \.self

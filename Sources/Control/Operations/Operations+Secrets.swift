@@ -84,8 +84,8 @@ package struct SecretDecryptor {
     package mutating func decrypt(
         _ names: [String],
         of tenant: String
-    ) async throws(Problem) -> OpenedSecrets {
-        var decrypted = OpenedSecrets()
+    ) async throws(Problem) -> DecryptedSecrets {
+        var decrypted = DecryptedSecrets()
         for name in names {
             let key = Reference(.secret, name).key(in: tenant)
             if known[key] == nil { known[key] = .some(try await value(of: key)) }
@@ -100,6 +100,6 @@ package struct SecretDecryptor {
                 EncryptedValues(of: $0).decrypted(by: vault)
             }
             return values?[SecretSpec.name(of: \.value)]?.string
-        } catch { throw Refusals.edits.listUnavailable(error.description) }
+        } catch { throw Problems.edits.listUnavailable(error.description) }
     }
 }

@@ -57,17 +57,17 @@ extension Operations {
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
             // Each job stores the parameters, and one commit may write them for every job.
             guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
-                let reason = Refusals.starts.parametersTooLargeForChain(Self.chainParameterBytes)
-                throw .fault(reason, at: "#/parameters")
+                let reason = Problems.starts.parametersTooLargeForChain(Self.chainParameterBytes)
+                throw .invalid(reason, at: "#/parameters")
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
                 guard TokenScope.app(caller.app, mayAccess: name) else {
-                    throw Refusals.apps.chainOutsideApp()
+                    throw Problems.apps.chainOutsideApp()
                 }
                 guard let advice = declared.advice(on: value) else { continue }
-                let reason = Refusals.starts.followerRefusesParameter(parameter, name, advice)
-                throw .fault(reason, at: "#/parameters/\(parameter)")
+                let reason = Problems.starts.followerRefusesParameter(parameter, name, advice)
+                throw .invalid(reason, at: "#/parameters/\(parameter)")
             }
         }
     }
@@ -138,7 +138,7 @@ extension Operations {
         }
         let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
         guard !cancelled.isEmpty else {
-            throw Refusals.starts.noSuchStart(id.plain, caller.tenant)
+            throw Problems.starts.noSuchStart(id.sanitized, caller.tenant)
         }
         return cancelled
     }
@@ -150,7 +150,7 @@ extension Operations {
         _ id: RequestID
     ) async throws(Problem) -> Trigger {
         guard PingTask(record.body) == nil else {
-            throw Refusals.starts.pingNotStarted(record.key.name)
+            throw Problems.starts.pingNotStarted(record.key.name)
         }
         try await requireApprover(before: [record], caller)
         try await requireQueueCapacity(of: record)
@@ -182,7 +182,7 @@ extension Operations {
                 "job.cancel",
                 trigger.name.name,
                 by: caller,
-                diff: ["instant: \(trigger.key.instant)"]
+                diff: ["instant: \(trigger.key.scheduledTime)"]
             )
             let found = try await withStore { store async throws(StoreError) in
                 try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)

@@ -81,7 +81,7 @@ extension Operations {
         let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
         let outdated = fleet.lacking(.runQuotas)
         if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
-            throw Refusals.tenants.releaseLacksQuota(outdated, "runs")
+            throw Problems.tenants.releaseLacksQuota(outdated, "runs")
         }
         try requireQuotaSupport(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
         let entry = audit(
@@ -99,6 +99,6 @@ extension Operations {
         guard !outdated.isEmpty,
             let quota = Set(quotas.keys).subtracting(Quota.legacyQuotas).map(\.rawValue).min()
         else { return }
-        throw Refusals.tenants.releaseLacksQuota(outdated, quota)
+        throw Problems.tenants.releaseLacksQuota(outdated, quota)
     }
 }

@@ -19,7 +19,7 @@ extension Operations {
     ) async throws(Problem) -> (token: AccessToken, record: ObjectRecord) {
         try caller.require(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
         if let limit = caller.expires, let end = scope.expires, end > limit {
-            throw Refusals.people.tokenOutlastsYours(limit)
+            throw Problems.people.tokenOutlastsYours(limit)
         }
         var scope = scope
         scope.expires = scope.expires ?? caller.expires
@@ -75,9 +75,9 @@ extension Operations {
         let known = try await list(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             if let named = known.first(where: { TokenScope($0)?.name == id }) {
-                throw Refusals.people.tokenNamedByName(id.plain, TokenScope.id(of: named.key.name))
+                throw Problems.people.tokenNamedByName(id.sanitized, TokenScope.id(of: named.key.name))
             }
-            throw .noSuch("token", id.plain)
+            throw .noSuch("token", id.sanitized)
         }
         return try await editor.change(
             Editor.delete(record, expecting: .version(record.version)),

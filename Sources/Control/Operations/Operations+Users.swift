@@ -61,7 +61,7 @@ extension Operations {
         return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
             state throws(Problem) in
             guard state.user == nil else {
-                throw Refusals.people.userExists(user.name)
+                throw Problems.people.userExists(user.name)
             }
             state.user = user
             return (user, try accounts.addLink(to: &state, of: .user(user.name), by: caller.issuer))
@@ -185,7 +185,7 @@ extension Caller {
     /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
     fileprivate func requireCanManage(_ user: User) throws(Problem) {
         guard !canManage(user) else { return }
-        throw Refusals.people.userBeyondTenant(user.name, tenant)
+        throw Problems.people.userBeyondTenant(user.name, tenant)
     }
 
     /// The user without their roles in tenants that the caller may not see.

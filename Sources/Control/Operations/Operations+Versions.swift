@@ -148,7 +148,7 @@ extension Operations {
             $0.head.version == Int64(number) && $0.spec != nil
         }
         guard let found else {
-            throw Refusals.edits.versionNotKept(number.plain, name)
+            throw Problems.edits.versionNotKept(number.sanitized, name)
         }
         return found.content
     }

@@ -31,6 +31,6 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     /// Throws if `tenant`, which has `present` items, has no room for another.
     func requireCapacity(beside present: Int, in tenant: String) throws(Problem) {
         guard present >= count else { return }
-        throw Refusals.tenants.overLimit(tenant, count, rawValue, hint)
+        throw Problems.tenants.overLimit(tenant, count, rawValue, hint)
     }
 }

@@ -33,7 +33,7 @@ extension Operations {
         guard waiting.count + requested > WaitingStarts.limit else { return }
         let more = try await count()
         guard more > 0, waiting.count + more > WaitingStarts.limit else { return }
-        throw Refusals.starts.tooManyStartsWait(
+        throw Problems.starts.tooManyStartsWait(
             waiting.count,
             job.key.name,
             more,

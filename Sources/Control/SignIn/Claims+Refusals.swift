@@ -13,20 +13,20 @@ extension Claims {
 
     /// The error for a user whose groups the provider omitted.
     var tooManyGroups: Problem {
-        Refusals.signIn.tooManyGroups(userName)
+        Problems.signIn.tooManyGroups(userName)
     }
 
     /// The error for a user who matches no `oidc-role`.
     var noRole: Problem {
         let sent =
             if groupsClaim == "email", verifiedAddress == nil {
-                Refusals.signIn.sentNoAddress()
+                Problems.signIn.sentNoAddress()
             } else if let groups, !groups.isEmpty {
-                Refusals.signIn.sentGroups(Self.quoted(groups, limit: Self.groupsOnPage))
+                Problems.signIn.sentGroups(Self.quoted(groups, limit: Self.groupsOnPage))
             } else {
-                Refusals.signIn.sentNoGroups(groupsClaim)
+                Problems.signIn.sentNoGroups(groupsClaim)
             }
-        return Refusals.signIn.noGroupHasRole(userName, sent)
+        return Problems.signIn.noGroupHasRole(userName, sent)
     }
 
     /// Diagnostic lines for an admin: the subject, the groups, and only the names of other claims.
@@ -36,7 +36,7 @@ extension Claims {
             "groups: " + shown[$0...].prefix(Self.groupsInLine).joined(separator: ", ")
         }
         let about = ["subject: \(subject)", "claims: \(names.joined(separator: ", "))"]
-        return about.map { String($0.unicodeScalars.prefix(500)).plain }
+        return about.map { String($0.unicodeScalars.prefix(500)).sanitized }
             + (lines.isEmpty ? ["groups: none"] : lines)
     }
 

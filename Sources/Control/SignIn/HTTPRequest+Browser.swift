@@ -46,7 +46,7 @@ extension HTTPRequest {
                 $0 == "https://\(host)" || $0 == "http://\(host)"
             } ?? allowsMissing
         guard isOwn else {
-            throw Refusals.signIn.foreignOrigin()
+            throw Problems.signIn.foreignOrigin()
         }
     }
 }

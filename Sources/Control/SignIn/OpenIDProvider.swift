@@ -55,7 +55,7 @@ package struct OpenIDProvider: Sendable {
         scopes = invocation.text("oidc-scopes") ?? "openid profile email"
         groupsClaim = invocation.text("oidc-groups-claim") ?? "groups"
         if let path = invocation.text("oidc-client-secret-file") {
-            let secret = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
+            let secret = try TextFileDecoder.oneLine(try FileStore.read(path, limit: 4_096))
             clientSecret = FileSetting(secret, path: path)
         }
         for text in invocation.texts("oidc-role") {
@@ -155,7 +155,7 @@ package struct OpenIDProvider: Sendable {
             "nonce": claims.text("nonce") == flow.nonce, "sub": !claims.text("sub").isEmpty,
         ]
         if let (name, _) = checks.first(where: { !$1 }) {
-            throw Refusals.signIn.idTokenWrong(name)
+            throw Problems.signIn.idTokenWrong(name)
         }
         return claims
     }
@@ -185,25 +185,25 @@ package struct OpenIDProvider: Sendable {
         let base = issuer.hasSuffix("/") ? issuer : issuer + "/"
         let document = try await fetchJSON(HTTPCall(url: base + ".well-known/openid-configuration"))
         guard document.text("issuer") == issuer else {
-            throw Refusals.signIn.issuerDiffers(document.text("issuer").showingTheInvisible)
+            throw Problems.signIn.issuerDiffers(document.text("issuer").escapingInvisibles)
         }
         return document
     }
 
     private func fetchJSON(_ call: HTTPCall) async throws(Problem) -> Value {
         guard call.url.isSecureURL else {
-            throw Refusals.signIn.providerNotHTTPS(call.url.showingTheInvisible)
+            throw Problems.signIn.providerNotHTTPS(call.url.escapingInvisibles)
         }
         var call = call
         (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
         if call.url.hasPrefix("http:") { call.proxy = .none }
         let response: HTTPClientResponse
         do { response = try await client.send(call) } catch {
-            throw Refusals.signIn.providerUnreachable("\(error)")
+            throw Problems.signIn.providerUnreachable("\(error)")
         }
         let value = JSON.parseIfValid(response.body) ?? [:]
         guard response.status == 200 else {
-            throw Refusals.signIn.providerFailed(call.url, response.status, value.text("error"))
+            throw Problems.signIn.providerFailed(call.url, response.status, value.text("error"))
         }
         return value
     }

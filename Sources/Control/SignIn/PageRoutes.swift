@@ -90,14 +90,14 @@ struct PageRoutes: Sendable {
     ) async throws(Problem) -> OpenIDProvider.Tokens {
         let request = page.request
         if let error = request.parameter("error") {
-            throw Refusals.signIn.providerRefused(String(error.prefix(40)).plain)
+            throw Problems.signIn.providerRefused(String(error.prefix(40)).sanitized)
         }
         guard
             let flow = request.cookie(Self.flowCookie).map({
                 OpenIDFlow(secret: $0, callback: callback(page))
             }), flow.state == request.parameter("state"), let code = request.parameter("code")
         else {
-            throw Refusals.signIn.signInNotBegun()
+            throw Problems.signIn.signInNotBegun()
         }
         return try await provider.redeem(code, flow)
     }
@@ -108,7 +108,7 @@ struct PageRoutes: Sendable {
 
     private func provider() throws(Problem) -> OpenIDProvider {
         guard let provider = sessions.provider else {
-            throw Refusals.signIn.noSingleSignOn()
+            throw Problems.signIn.noSingleSignOn()
         }
         return provider
     }

@@ -39,7 +39,7 @@ struct SessionRoutes: Sendable {
         var route = Route(Endpoints.signIn, .open, replying: signIn)
         route.handler = { [answer = route.handler] call async throws(Problem) in
             guard call.request.body.count <= Self.signInBytes else {
-                throw Refusals.signIn.signInTooLarge(Self.signInBytes)
+                throw Problems.signIn.signInTooLarge(Self.signInBytes)
             }
             try call.document().rejectUnknownMembers(SignInRequest.table.names)
             return try await answer(call)
@@ -83,7 +83,7 @@ struct SessionRoutes: Sendable {
     ) async throws(Problem) -> LinkView {
         let call = request.call
         guard let token = call.principal.token, call.principal.session == nil else {
-            throw Refusals.signIn.linkNeedsToken()
+            throw Problems.signIn.linkNeedsToken()
         }
         let code = try await sessions.accounts.link(
             for: .token(token),
@@ -123,7 +123,7 @@ struct SessionRoutes: Sendable {
             }
         } catch {
             guard error.kind == .notSignedIn else { throw error }
-            throw .field(PasswordRequest.name(of: \.old), Refusals.signIn.notYourPassword())
+            throw .field(PasswordRequest.name(of: \.old), Problems.signIn.notYourPassword())
         }
         return Nothing()
     }
@@ -136,7 +136,7 @@ struct SessionRoutes: Sendable {
     /// The caller, who must be a user; a token is rejected even if it has a user's name.
     private func user(_ call: Call) throws(Problem) -> Caller {
         guard call.principal.token == nil, !call.principal.isMember else {
-            throw Refusals.signIn.tokenIsNotUser(call.principal.name)
+            throw Problems.signIn.tokenIsNotUser(call.principal.name)
         }
         return sessions.caller(of: call)
     }

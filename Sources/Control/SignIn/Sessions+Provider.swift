@@ -39,7 +39,7 @@ extension Sessions {
             await bestEffort {
                 try await accounts.recordRefusal(
                     of: source,
-                    details: ["reason: \(error.detail.plain)"] + details
+                    details: ["reason: \(error.detail.sanitized)"] + details
                 )
             }
             throw error
@@ -56,7 +56,7 @@ extension Sessions {
         log.warning(
             "sso.refused",
             [
-                "name": name, "from": request.peer.plain, "reason": problem.detail.plain,
+                "name": name, "from": request.peer.sanitized, "reason": problem.detail.sanitized,
                 "details": details.joined(separator: "; "),
             ]
         )

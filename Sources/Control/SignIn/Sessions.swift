@@ -95,7 +95,7 @@ package final class Sessions: Sendable {
         ofSession cookie: String,
         from address: String
     ) async throws(Problem) -> Principal {
-        let ended = Refusals.signIn.sessionEnded()
+        let ended = Problems.signIn.sessionEnded()
         guard let secret = LoginSecret(cookie) else { throw ended }
         let state = try await accounts.state(of: secret.account)
         guard state.login.sessions.map(\.id).contains(secret.id) else { throw ended }
@@ -126,7 +126,7 @@ package final class Sessions: Sendable {
     ) async throws(Problem) -> LoginSecret {
         try request.requireSameOrigin(orNone: true)
         if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
-            throw Refusals.signIn.sessionNeedsHTTPS()
+            throw Problems.signIn.sessionNeedsHTTPS()
         }
         if let text = fields.code {
             let code = try await accounts.code(text)
@@ -149,7 +149,7 @@ package final class Sessions: Sendable {
         }
         guard let name = fields.name?.trimmed.lowercased(), let password = fields.password
         else {
-            throw Refusals.signIn.credentialsMissing()
+            throw Problems.signIn.credentialsMissing()
         }
         return try await throttled(name, request) { () async throws(Problem) in
             try await accounts.signIn(
@@ -177,7 +177,7 @@ package final class Sessions: Sendable {
         if let wait = throttle.withLock({
             $0.attempt(name, from: request.peer, at: SystemClock.monotonic)
         }) {
-            throw .tooOften(Refusals.signIn.tooManyWrongPasswords(), wait: wait)
+            throw .rateLimited(Problems.signIn.tooManyWrongPasswords(), wait: wait)
         }
         let answer = try await attempt()
         throttle.withLock { $0.recordSuccess(name, from: request.peer) }

@@ -111,7 +111,7 @@ package struct BlockerFinder {
             return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
         }
         let lacksWorker = placement.entries.contains {
-            $0.ineligibility?.code == Reasons.obstacles.nodeHasNoWorker.code
+            $0.ineligibility?.code == Reasons.ineligibility.nodeHasNoWorker.code
         }
         if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
         return .noNode(placement.ineligibleSummary)

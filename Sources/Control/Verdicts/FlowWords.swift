@@ -63,7 +63,7 @@ extension Trigger {
     ) -> Reason {
         if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
         if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
-        if isDue, let blocker, blocker != .busyChain(key.instant) { return blocker.waitReason }
+        if isDue, let blocker, blocker != .busyChain(key.scheduledTime) { return blocker.waitReason }
         return switch cause {
         case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
         case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)
@@ -73,7 +73,7 @@ extension Trigger {
                 ? Reasons.waits.awaitsRetry(notBefore, key.attempt)
                 : Reasons.waits.awaitsRetryTurn(key.attempt)
         case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
-        case .part(let node): Reasons.waits.awaitsShard(node, key.shard.description)
+        case .shard(let node): Reasons.waits.awaitsShard(node, key.shard.description)
         case .schedule, .manual, .after, .timer: Reasons.waits.awaitsNode()
         }
     }

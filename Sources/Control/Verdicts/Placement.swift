@@ -14,8 +14,8 @@ package struct Placement: Equatable, Sendable {
 
     /// The obstacles that are worded as full clauses, and so need a colon after the node's name.
     private static let fullClauseCodes = [
-        Reasons.obstacles.routeNamesOther.code, Reasons.obstacles.nodeClockOff.code,
-        Reasons.obstacles.listTooOld.code, Reasons.obstacles.nodeRunnerSilent.code,
+        Reasons.ineligibility.routeNamesOther.code, Reasons.ineligibility.nodeClockOff.code,
+        Reasons.ineligibility.listTooOld.code, Reasons.ineligibility.nodeRunnerSilent.code,
     ]
 
     /// The eligible nodes in order of preference, followed by the others.
@@ -54,9 +54,9 @@ package struct Placement: Equatable, Sendable {
     private static func ineligibility(in state: MemberState) -> Reason? {
         switch state {
         case .alive: nil
-        case .suspect: Reasons.obstacles.nodeSilent()
-        case .failed: Reasons.obstacles.nodeFailed()
-        case .left: Reasons.obstacles.nodeLeft()
+        case .suspect: Reasons.ineligibility.nodeSilent()
+        case .failed: Reasons.ineligibility.nodeFailed()
+        case .left: Reasons.ineligibility.nodeLeft()
         }
     }
 

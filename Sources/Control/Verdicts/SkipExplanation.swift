@@ -55,7 +55,7 @@ struct SkipExplanation: Equatable, Sendable {
         let pooled = poolWait(facts)
         let otherRun =
             pooled ?? facts.overlappingRun.map {
-                Reasons.skips.earlierRunActive($0.id, $0.key.instant, $0.node)
+                Reasons.skips.earlierRunActive($0.id, $0.key.scheduledTime, $0.node)
             }
             ?? (facts.job.spec.flow.isSerial
                 ? Reasons.skips.chainBusy() : Reasons.skips.otherRunActive())
@@ -82,9 +82,9 @@ struct SkipExplanation: Equatable, Sendable {
         guard let pool = facts.job.spec.flow.pool, !facts.job.spec.flow.isSerial else { return nil }
         let due =
             if let otherRun = facts.overlappingRun {
-                otherRun.claimedAt > facts.at ? otherRun.key.instant : nil
+                otherRun.claimedAt > facts.at ? otherRun.key.scheduledTime : nil
             } else {
-                facts.waiting.filter { $0.notBefore < facts.at }.map(\.key.instant).min()
+                facts.waiting.filter { $0.notBefore < facts.at }.map(\.key.scheduledTime).min()
             }
         return due.map { Reasons.skips.earlierRunAwaitedPool($0, pool) }
     }

@@ -40,7 +40,7 @@ package struct WhyReport: Equatable, Sendable {
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { add(.chain, reason) }
         if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { add(.pool, pool) }
         for quota in facts.quotas where verdict != .ran { add(.quota, quota) }
-        let others = facts.waiting.count { $0.key.instant != facts.at }
+        let others = facts.waiting.count { $0.key.scheduledTime != facts.at }
         if others > 0 { add(.waiting, Reasons.why.moreStarts(others)) }
         if case .cooldown(let end)? = facts.blocker, verdict != .waiting {
             add(.waiting, Reasons.waits.awaitsCooldown(end))
@@ -107,7 +107,7 @@ package struct WhyReport: Equatable, Sendable {
     // MARK: The verdict
 
     private mutating func decide(_ facts: WhyFacts) {
-        let isWaiting = facts.waiting.contains { $0.key.instant == facts.at }
+        let isWaiting = facts.waiting.contains { $0.key.scheduledTime == facts.at }
         if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
             verdict = .paused
             add(.notRun, Reasons.why.caughtUpLater(window))
@@ -126,7 +126,7 @@ package struct WhyReport: Equatable, Sendable {
             explainSkip(skip, facts)
         }
         if !facts.runs.isEmpty { explainRuns(facts) }
-        if let trigger = facts.waiting.first(where: { $0.key.instant == facts.at }) {
+        if let trigger = facts.waiting.first(where: { $0.key.scheduledTime == facts.at }) {
             let isHeld = trigger.cause == .after && facts.step?.phase == .waiting
             let isDue = trigger.notBefore <= facts.now
             let reason =
@@ -301,19 +301,19 @@ package struct WhyReport: Equatable, Sendable {
         // A later backfill does not change the original verdict, if that is known.
         case .backfill where facts.skip != nil: return
         case .backfill, .catchUp: verdict = .late
-        case .after, .part: verdict = .ran
+        case .after, .shard: verdict = .ran
         case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement, .timer:
             verdict = delay > Self.onTimeLimit ? .late : .ran
         }
         lateness = max(.zero, delay)
-        if last.state == .skipped, !last.cause.isPart, let reason = last.ending.reason {
+        if last.state == .skipped, !last.cause.isShard, let reason = last.ending.reason {
             add(.ran, reason)
         }
-        if begun == nil, facts.waiting.contains(where: { $0.key.instant == facts.at }) {
+        if begun == nil, facts.waiting.contains(where: { $0.key.scheduledTime == facts.at }) {
             verdict = .waiting
         }
         if Self.isLost(last, facts) { verdict = .lost }
-        if last.ending.lateState == .succeeded, !last.cause.isPart {
+        if last.ending.lateState == .succeeded, !last.cause.isShard {
             remedies.append(
                 .init(
                     .look,
@@ -338,8 +338,8 @@ package struct WhyReport: Equatable, Sendable {
             run.node,
             facts.at.duration(to: run.claimedAt),
             run.cause.word,
-            run.cause.isPart ? run.key.shard.description : nil,
-            run.cause.isPart ? nil : run.cause.detail,
+            run.cause.isShard ? run.key.shard.description : nil,
+            run.cause.isShard ? nil : run.cause.detail,
             end.isOpen ? nil : end.rawValue,
             run.exit?.description,
             run.ending.reason

@@ -101,8 +101,8 @@ package struct ICalendar: Equatable, Sendable {
     package init(parsing bytes: [UInt8]) throws(ICalendarError) {
         guard bytes.count <= Limits.bytes else { throw .tooLarge(bytes.count) }
         let text: [UInt8]
-        do throws(SavedTextError) {
-            text = try SavedText.utf8(bytes)
+        do throws(TextFileError) {
+            text = try TextFileDecoder.utf8(bytes)
         } catch {
             throw .notText(error)
         }

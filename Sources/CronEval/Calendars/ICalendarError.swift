@@ -125,7 +125,7 @@ extension ICalendarError {
         )
     }
 
-    static func notText(_ error: SavedTextError) -> Self {
+    static func notText(_ error: TextFileError) -> Self {
         Self(.notICalendar, line: 1, "\(error)")
     }
 
@@ -231,7 +231,7 @@ extension Collection<UInt8> {
         // 300 bytes hold at least 75 characters, enough to detect that truncation is needed.
         let scalars = String(decoding: prefix(300), as: UTF8.self).unicodeScalars
         let start = String.UnicodeScalarView(scalars.prefix(scalars.count > 40 ? 37 : 40))
-        let shown = String(start).showingTheInvisible
+        let shown = String(start).escapingInvisibles
         return scalars.count > 40 ? "\"\(shown)...\"" : "\"\(shown)\""
     }
 }

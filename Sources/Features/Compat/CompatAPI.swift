@@ -55,11 +55,11 @@ package struct CompatAPI: Sendable {
         if path.first == "compat" { path.removeFirst() }
         guard let name = path.popFirst().flatMap({ CompatName(rawValue: String($0)) }) else {
             let names = CompatName.allCases.map(\.rawValue).joined(separator: ", ")
-            return Refusals.compat.noSuchEndpoint(names)
+            return Problems.compat.noSuchEndpoint(names)
                 .response
         }
         guard let endpoint = endpoints[name] else {
-            return Refusals.compat.endpointOff(member.name, name.rawValue).response
+            return Problems.compat.endpointOff(member.name, name.rawValue).response
         }
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
         let call = CompatCall(

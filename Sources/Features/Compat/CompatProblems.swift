@@ -2,107 +2,107 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let compat = CompatProblems()
 }
 
 /// Compatibility errors, mostly returned in the other protocol's format and without their code.
 package final class CompatProblems: Catalogue {
-    package let noSuchEndpoint = Refusal<String>(
+    package let noSuchEndpoint = ProblemType<String>(
         "no-such-endpoint",
         .notFound,
         "There is no such endpoint.",
         hint: "Write one of {endpoints}"
     )
-    package let endpointOff = Refusal<NodeName, String>(
+    package let endpointOff = ProblemType<NodeName, String>(
         "endpoint-off",
         .notFound,
         "This endpoint is off.",
         hint: "Start {member} with --compat {endpoint}"
     )
-    package let noSuchCall = Refusal<String, String>(
+    package let noSuchCall = ProblemType<String, String>(
         "no-such-call",
         .notFound,
         "There is no {method} /{path} here."
     )
-    package let addressWithoutKey = PlainRefusal(
+    package let addressWithoutKey = PlainProblemType(
         "address-without-key",
         .notSignedIn,
         "The address has no key.",
         hint: "Write /compat/NAME/KEY/…, with the key from: rota token create"
     )
-    package let callBeyondApp = PlainRefusal(
+    package let callBeyondApp = PlainProblemType(
         "call-beyond-app",
         .notAllowed,
         "This token is for one app, and the call is about the whole tenant.",
         hint: "rota token create NAME --role editor"
     )
-    package let notShellOrHTTP = Refusal<String>(
+    package let notShellOrHTTP = ProblemType<String>(
         "not-shell-or-http",
         .notFound,
         "{job} is no shell or HTTP job."
     )
-    package let noSuchExecution = PlainRefusal(
+    package let noSuchExecution = PlainProblemType(
         "no-such-execution",
         .notFound,
         "There is no such execution."
     )
-    package let dkronNameInvalid = Refusal<String>(
+    package let dkronNameInvalid = ProblemType<String>(
         "dkron-name-invalid",
         .badRequest,
         #"name is "{name}"; write a-z, 0-9, _ and -."#
     )
-    package let dkronBackupMalformed = PlainRefusal(
+    package let dkronBackupMalformed = PlainProblemType(
         "dkron-backup-malformed",
         .badRequest,
         "The field file has no JSON list of at most 1000 jobs.",
         hint: "curl --form file=@backup.json …/v1/restore"
     )
-    package let dkronPauseUnsupported = PlainRefusal(
+    package let dkronPauseUnsupported = PlainProblemType(
         "dkron-pause-unsupported",
         .badRequest,
         "Rota cannot refuse new jobs for a while. Give the client a token of the role operator."
     )
-    package let groupHasJobs = Refusal<String>(
+    package let groupHasJobs = ProblemType<String>(
         "group-has-jobs",
         .conflict,
         "The group {app} has jobs; remove them first."
     )
-    package let pingNotFound = PlainRefusal("ping-not-found", .notFound, "not found")
-    package let pingURLInvalid = PlainRefusal("ping-url-invalid", .badRequest, "invalid url format")
-    package let pingMethodWrong = PlainRefusal("ping-method-wrong", .method, "method not allowed")
-    package let pingUUIDInvalid = PlainRefusal(
+    package let pingNotFound = PlainProblemType("ping-not-found", .notFound, "not found")
+    package let pingURLInvalid = PlainProblemType("ping-url-invalid", .badRequest, "invalid url format")
+    package let pingMethodWrong = PlainProblemType("ping-method-wrong", .method, "method not allowed")
+    package let pingUUIDInvalid = PlainProblemType(
         "ping-uuid-invalid",
         .badRequest,
         "invalid uuid format"
     )
-    package let pingKeyTooWeak = PlainRefusal(
+    package let pingKeyTooWeak = PlainProblemType(
         "ping-key-too-weak",
         .notAllowed,
         "the key needs the role operator"
     )
-    package let callbacksMalformed = PlainRefusal(
+    package let callbacksMalformed = PlainProblemType(
         "callbacks-malformed",
         .badRequest,
         "The body is no list of callbacks."
     )
-    package let callbackNodeUnreachable = Refusal<String>(
+    package let callbackNodeUnreachable = ProblemType<String>(
         "callback-node-silent",
         .nodeDown,
         "{node} does not answer; call again."
     )
-    package let pausedByOthers = Refusal<String, String>(
+    package let pausedByOthers = ProblemType<String, String>(
         "paused-by-others",
         .conflict,
         "{job} is enabled, but somebody else has paused it[[: {reason}]].",
         hint: "to end every pause: rota job resume {job}"
     )
-    package let executorFieldsTooLarge = PlainRefusal(
+    package let executorFieldsTooLarge = PlainProblemType(
         "executor-fields-too-large",
         .tooLarge,
         "executorParam and addressList have at most 64 KiB."
     )
-    package let noJobWithID = Refusal<String>(
+    package let noJobWithID = ProblemType<String>(
         "no-job-with-id",
         .notFound,
         #"There is no job with the id "{id}"."#
@@ -147,7 +147,7 @@ package final class CompatProblems: Catalogue {
         "format is neither ten digits of Unix time nor five fields of a crontab."
     )
     package let xcronURLMissing = PlainSentence("xcron-url-missing", "callback.url is missing.")
-    package let noSuchTaskID = PlainRefusal(
+    package let noSuchTaskID = PlainProblemType(
         "no-such-task-id",
         .notFound,
         "task_id is no id of a task."

@@ -30,7 +30,7 @@ struct CompatCall: Sendable {
 
     func document() throws(Problem) -> Value {
         do throws(DocumentError) { return try JSON.parse(request.body) } catch {
-            throw Refusals.requests.bodyNotJSON("\(error)")
+            throw Problems.requests.bodyNotJSON("\(error)")
         }
     }
 
@@ -42,8 +42,8 @@ struct CompatCall: Sendable {
 
     /// The error for an unknown call; it omits the key, which must not be echoed in a response.
     var unknownCall: Problem {
-        let shown = String(path.joined(separator: "/").prefix(100)).plain
-        return Refusals.compat.noSuchCall(request.method, shown)
+        let shown = String(path.joined(separator: "/").prefix(100)).sanitized
+        return Problems.compat.noSuchCall(request.method, shown)
     }
 }
 
@@ -87,7 +87,7 @@ struct CompatMember: Sendable {
     func caller(of call: CompatCall) async throws(Problem) -> Caller {
         guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")
         else {
-            throw Refusals.compat.addressWithoutKey()
+            throw Problems.compat.addressWithoutKey()
         }
         let peer = call.request.peer
         let authRequest = HTTPRequest(
@@ -111,7 +111,7 @@ struct CompatMember: Sendable {
     func reader(of call: CompatCall) async throws(Problem) -> Caller {
         let caller = try await caller(of: call)
         guard caller.role >= .reader, caller.app == nil else {
-            throw Refusals.compat.callBeyondApp()
+            throw Problems.compat.callBeyondApp()
         }
         return caller
     }
@@ -142,7 +142,7 @@ struct CompatMember: Sendable {
 extension Problem {
     /// The whole problem as one string, for protocols without structured errors.
     var sentence: String {
-        let fieldErrors = faults.filter { !detail.contains($0.detail) }.map {
+        let fieldErrors = errors.filter { !detail.contains($0.detail) }.map {
             "\($0.pointer): \($0.detail)"
         }
         return ([detail] + fieldErrors + [hint]).filter { !$0.isEmpty }.joined(separator: " ")

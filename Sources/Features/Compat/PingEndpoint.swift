@@ -20,12 +20,12 @@ struct PingEndpoint: Endpoint {
         (name: "Access-Control-Allow-Origin", value: "*"),
         (name: "Cache-Control", value: "no-store"),
     ]
-    private static let notFound = Refusals.compat.pingNotFound()
-    private static let malformed = Refusals.compat.pingURLInvalid()
+    private static let notFound = Problems.compat.pingNotFound()
+    private static let malformed = Problems.compat.pingURLInvalid()
 
     func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         guard ["GET", "HEAD", "POST", "PUT"].contains(call.request.method) else {
-            throw Refusals.compat.pingMethodWrong()
+            throw Problems.compat.pingMethodWrong()
         }
         guard let name = call.path.first, call.path.count <= 2 else { throw Self.malformed }
         let (signal, digits) = try await read(call, for: name)
@@ -53,7 +53,7 @@ struct PingEndpoint: Endpoint {
         do throws(Problem) {
             let signal = try Self.signal(call.path.dropFirst().first)
             guard let digits = call.parameter("rid").map(PingTask.digits) ?? "" else {
-                throw Refusals.compat.pingUUIDInvalid()
+                throw Problems.compat.pingUUIDInvalid()
             }
             return (signal, digits)
         } catch {
@@ -113,7 +113,7 @@ struct PingEndpoint: Endpoint {
             throw error.kind == .notSignedIn ? Self.notFound : error
         }
         guard caller.role > .reader else {
-            throw Refusals.compat.pingKeyTooWeak()
+            throw Problems.compat.pingKeyTooWeak()
         }
         guard TokenScope.app(caller.app, mayAccess: slug) else { throw Self.notFound }
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: slug)

@@ -72,7 +72,7 @@ final class XcronEndpoint: Endpoint {
             let body = ifValid({ try JSON.parse(rounding: call.request.body).withLowercaseNames }),
             body.object != nil
         else {
-            throw badRequest(1000, Refusals.compat.xcronBodyMalformed())
+            throw badRequest(1000, Problems.compat.xcronBodyMalformed())
         }
         return body.with(["callback": body["callback"]?.withLowercaseNames ?? [:]])
     }
@@ -84,25 +84,25 @@ final class XcronEndpoint: Endpoint {
 
     private func create(_ body: Value, _ caller: Caller) async throws(Problem) -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
-            throw Self.badRequest(1020, Refusals.compat.xcronTypeInvalid())
+            throw Self.badRequest(1020, Problems.compat.xcronTypeInvalid())
         }
         // xcron's manual and its code disagree on which type is which, so the format decides.
         var schedule = body["format"]?.scalar ?? ""
         let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
         if let due {
             guard due >= SystemClock.wall.unixSeconds else {
-                throw Self.badRequest(1002, Refusals.compat.xcronTimePast(schedule))
+                throw Self.badRequest(1002, Problems.compat.xcronTimePast(schedule))
             }
             // A job never fires for a time before its creation.
             schedule = "@at \(max(due, SystemClock.wall.unixSeconds + 2))"
         } else if schedule.split(separator: " ").count != 5 {
             throw Self.badRequest(
                 1001,
-                Refusals.compat.xcronFormatInvalid()
+                Problems.compat.xcronFormatInvalid()
             )
         }
         guard let url = body.text(at: "callback.url"), !url.isEmpty else {
-            throw Self.badRequest(1003, Refusals.compat.xcronURLMissing())
+            throw Self.badRequest(1003, Problems.compat.xcronURLMissing())
         }
         let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
         let password = URLPassword(in: url)
@@ -141,7 +141,7 @@ final class XcronEndpoint: Endpoint {
         let given = call.parameter("task_id")
         call.tracker.markIgnored(ifValid { try body(of: call) }?.fields(besides: ["task_id"]) ?? [])
         let id = if let given { given } else { try body(of: call).text(at: "task_id") ?? "" }
-        guard UInt64(id) != nil else { throw Refusals.compat.noSuchTaskID() }
+        guard UInt64(id) != nil else { throw Problems.compat.noSuchTaskID() }
         return XcronID(id)
     }
 

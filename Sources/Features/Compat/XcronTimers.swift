@@ -70,7 +70,7 @@ struct XcronTimers {
             let item = TimerItem(.set, id.text, request)
             switch try await operations.changeTimers(of: id.job, [item], as: caller)[0].result {
             case .created: return id.text
-            case .overQuota: throw Refusals.timers.tooManyTimers(caller.tenant)
+            case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
             case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
             }
         }
@@ -107,7 +107,7 @@ struct XcronTimers {
             let timer = try await operations.timer(id.text, of: id.job, as: caller)
             if timer.state != .cancelled, !timer.isStopped { return timer }
         } catch  where error.kind == .notFound {}
-        throw Refusals.compat.noSuchTaskID()
+        throw Problems.compat.noSuchTaskID()
     }
 
     /// The job that is shared by the timers with the URL of `task`.

@@ -36,18 +36,18 @@ package struct CrontabFile: Equatable, Sendable {
     ///
     /// Parsing stops before the first line that `isAccepted` rejects.
     ///
-    /// - Throws: Only ``SavedTextError/cutUTF16``.
+    /// - Throws: Only ``TextFileError/invalidUTF16``.
     /// - Complexity: O(bytes).
     package init(
         reading bytes: some Collection<UInt8>,
         layout: Layout,
         on host: CrontabHost = .unknown,
         while isAccepted: (Line) -> Bool = { _ in true }
-    ) throws(SavedTextError) {
+    ) throws(TextFileError) {
         var reader = CrontabReader(layout: layout, host: host)
         var comments = CrontabComments()
         var found: [Line] = []
-        for line in try SavedText.eachLine(of: bytes) {
+        for line in try TextFileDecoder.eachLine(of: bytes) {
             var text = line.text[...]
             // Concatenated files have byte order marks in the middle.
             if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
@@ -58,11 +58,11 @@ package struct CrontabFile: Equatable, Sendable {
                 continue
             }
             guard first != "#" else {
-                if line.fault == nil { comments.append(body) } else { comments.reset() }
+                if line.decodingError == nil { comments.append(body) } else { comments.reset() }
                 continue
             }
             let content: Content
-            if let encodingError = line.fault {
+            if let encodingError = line.decodingError {
                 content = reader.refuse(body, because: "\(encodingError)")
             } else {
                 content = reader.content(of: body, under: comments.description)

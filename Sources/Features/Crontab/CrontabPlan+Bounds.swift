@@ -34,14 +34,14 @@ extension CrontabPlan {
     ) throws(Problem) {
         // A trailing newline does not begin another line.
         guard text.utf8.dropLast().count(where: { $0 == 0x0A }) < bounds.lines else {
-            throw Refusals.crontabs.crontabTooLong(bounds.lines).at("#/text")
+            throw Problems.crontabs.crontabTooLong(bounds.lines).at("#/text")
         }
         let requestedTexts: [String?] = [options.prefix, options.zone, options.user]
         let requested = requestedTexts.bytes + bounds.memberBytes
         var budget = ByteBudget(bounds.bytes)
         var excess: Int?
         let file: CrontabFile
-        do throws(SavedTextError) {
+        do throws(TextFileError) {
             file = try CrontabFile(reading: text.utf8, layout: layout) { line in
                 var bytes = Self.bytesOfLine + line.text.utf8.count
                 if case .entry(let entry) = line.content {
@@ -54,7 +54,7 @@ extension CrontabPlan {
             throw .field("text", .relaying("\(error)"))
         }
         if let excess {
-            throw Refusals.crontabs.crontabTooLarge(excess, SizeText.format(bounds.bytes)).at(
+            throw Problems.crontabs.crontabTooLarge(excess, SizeText.format(bounds.bytes)).at(
                 "#/text"
             )
         }

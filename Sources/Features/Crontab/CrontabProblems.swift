@@ -2,19 +2,19 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let crontabs = CrontabProblems()
 }
 
 /// The errors for an import that exceeds its size limits.
 package final class CrontabProblems: Catalogue {
-    package let crontabTooLong = Refusal<Int>(
+    package let crontabTooLong = ProblemType<Int>(
         "crontab-too-long",
         .tooLarge,
         "The crontab has more than {limit} lines.",
         hint: "Move long values into files, or import it in parts: rota job import crontab"
     )
-    package let crontabTooLarge = Refusal<Int, String>(
+    package let crontabTooLarge = ProblemType<Int, String>(
         "crontab-too-large",
         .tooLarge,
         """

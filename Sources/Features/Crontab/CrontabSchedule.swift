@@ -67,7 +67,7 @@ struct CrontabSchedule {
         case _:
             guard let seconds = Int(macro.dropFirst()), (1...31_622_400).contains(seconds) else {
                 throw CrontabError(
-                    "there is no \(macro.showingTheInvisible); known are "
+                    "there is no \(macro.escapingInvisibles); known are "
                         + Self.macros.joined(separator: " ")
                 )
             }

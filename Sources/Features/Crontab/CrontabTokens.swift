@@ -33,7 +33,7 @@ enum CrontabTokens {
         guard let index = scalars.firstIndex(where: \.isLookalikeSpace) else { return nil }
         let line = text.base.unicodeScalars
         return (
-            String(scalars[index]).showingTheInvisible,
+            String(scalars[index]).escapingInvisibles,
             line.distance(from: line.startIndex, to: index) + 1
         )
     }

@@ -12,16 +12,16 @@ extension ImportedJob {
     package mutating func check(_ zones: ZoneCatalog) {
         guard refusal == nil else { return }
         if !ObjectKey.isValid(name: name) { fields["name"] = .refused("\(name.quoted) is no name") }
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
             drop(unused, because: "it does not apply to this task, or to the way the job starts")
         } catch {
-            for fieldError in error.faults {
+            for fieldError in error.errors {
                 let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(separator: ".")
                 refuse(sourceOf: target, fieldError.detail)
             }
         }
-        for header in CredentialHeader.inClear(in: spec) {
+        for header in CredentialHeader.plaintextHeaders(in: spec) {
             refuse(
                 sourceOf: "http.headers",
                 "every reader would see \(header.name); remove it, and add credentials later"

@@ -9,7 +9,7 @@ extension KubernetesCronJob {
     /// Copies the Pod template unchanged.
     static func readTemplate(_ it: inout Translation, for cluster: String) {
         it.set("pod.cluster", .string(cluster))
-        it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.standardName))
+        it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.defaultName))
         it.infer("pod.namespace: default, since it names none", fromMissing: "metadata.namespace")
         it.markMapped("metadata.namespace", to: "pod.namespace")
         it.set(SpecPath.killGrace, standardGrace)
@@ -29,7 +29,7 @@ extension KubernetesCronJob {
             "the run ends with the first container; see pod.container"
         )
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
-        if it.job.spec.allTexts.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
+        if it.job.spec.allStrings.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
             it.markChanged(pod + "containers", .variables, "it reads a label that only a Job sets")
         }
     }

@@ -43,7 +43,7 @@ enum KubernetesCronJob {
             it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
             return it.job
         }
-        guard source.allTexts.reduce(0, { $0 + $1.utf8.count }) <= byteLimit else {
+        guard source.allStrings.reduce(0, { $0 + $1.utf8.count }) <= byteLimit else {
             it.refuse("spec", "its texts come to more than \(SizeText.format(byteLimit))")
             return it.job
         }

@@ -48,7 +48,7 @@ extension Format {
             MessageTemplate.parse
     ) -> Self {
         inspected { value, location in
-            for text in value.allTexts.sorted() {
+            for text in value.allStrings.sorted() {
                 do throws(TaskTemplate.ValidationError) {
                     guard let secret = try parse(text).secrets.min() else { continue }
                     location.report(Reasons.messages.secretInMessage(secret))

@@ -82,7 +82,7 @@ package struct FactFinder: Sendable {
     package func ends(_ runs: [RunRecord]) async throws(StoreError) -> [RunEnd] {
         // Read triggers before runs, or an attempt claimed in between would appear in neither.
         var following: [RunKey] = []
-        for tenant in Set(runs.filter { !$0.state.wentWell }.map(\.name.tenant)) {
+        for tenant in Set(runs.filter { !$0.state.isSuccessful }.map(\.name.tenant)) {
             following += try await store.waitingTriggers(in: tenant, limit: .max).map(\.key)
         }
         following += try await recentRuns(of: Array(Set(runs.map(\.key.job)))).values.joined().map(
@@ -92,7 +92,7 @@ package struct FactFinder: Sendable {
             following.map { ($0.firstAttempt, $0.attempt) },
             uniquingKeysWith: max
         )
-        let shards = runs.filter(\.cause.isPart).map(\.key)
+        let shards = runs.filter(\.cause.isShard).map(\.key)
         let steps = Dictionary(zip(shards, try await steps(of: shards))) { $1 }
         var known: KnownJobs = [:]
         var ends: [RunEnd] = []
@@ -122,7 +122,7 @@ package struct FactFinder: Sendable {
         let schedule = try await readingReplica {
             differ ? try await schedules.schedule(of: record, job) : nil
         }
-        let number = schedule?.alternative(naming: run.key.instant)
+        let number = schedule?.alternative(naming: run.key.scheduledTime)
         var end = RunEnd(run, consequence, job: job.spec, schedule: number)
         end.isDrained = try await readingReplica { try await isDrained(run) }
         return end
@@ -180,7 +180,7 @@ package struct FactFinder: Sendable {
 }
 
 extension RunKey {
-    fileprivate var firstAttempt: Self { Self(job: job, instant: instant, shard: shard) }
+    fileprivate var firstAttempt: Self { Self(job: job, scheduledTime: scheduledTime, shard: shard) }
 }
 
 extension RunEvent {
@@ -188,7 +188,7 @@ extension RunEvent {
     var mayOpenIncident: Bool {
         switch self {
         case .claimed: false
-        case .ended(let run, _): RunState.troubles.contains(run.state) || run.state == .killed
+        case .ended(let run, _): RunState.failures.contains(run.state) || run.state == .killed
         case .skipped: true
         }
     }
@@ -198,6 +198,6 @@ extension RunEvent {
         guard case .skipped(let job, _, let range) = self, range.reason == .after else {
             return nil
         }
-        return RunKey(job: job, instant: range.through)
+        return RunKey(job: job, scheduledTime: range.through)
     }
 }

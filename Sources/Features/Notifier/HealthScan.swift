@@ -134,7 +134,7 @@ struct HealthScan {
             alerts.recover(job.topic(.timers), at: now)
         }
         var cause = job.cause
-        if let app = WorkerNeed(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
+        if let app = WorkerRequirement(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
             !tags.contains(app.tag)
         {
             cause = recordMissingWorker(app, &alerts, at: now)
@@ -240,12 +240,12 @@ extension Member {
         }
         var failures: [(kind: Incident.Kind, reason: Reason)] = []
         if flags[.runnerUnresponsive] {
-            failures.append((.runnerSilent, Reasons.obstacles.nodeRunnerSilent()))
+            failures.append((.runnerSilent, Reasons.ineligibility.nodeRunnerSilent()))
         }
         if flags[.sessionLost] {
             failures.append((.sessionLost, Reasons.incidents.sessionUnrenewed()))
         }
-        if flags[.stale] { failures.append((.listDiverged, Reasons.obstacles.listTooOld())) }
+        if flags[.stale] { failures.append((.listDiverged, Reasons.ineligibility.listTooOld())) }
         if flags[.diskFull] { failures.append((.diskFull, Reasons.incidents.diskFull())) }
         if flags[.clockSkewed] { failures.append((.clockOff, Reasons.incidents.clockSkewed())) }
         if flags[.resultsDelayed] { failures.append((.endsLate, Reasons.incidents.endsLate())) }
@@ -377,7 +377,7 @@ extension AlertMachine {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
         }
         // A takeover takes only seconds, even during an upgrade.
-        if run.isUnwatched, (run.values.pod?.leftAt ?? now).duration(to: now) >= .seconds(60) {
+        if run.isUnwatched, (run.values.pod?.unwatchedSince ?? now).duration(to: now) >= .seconds(60) {
             raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
         }
         var length = Reasons.incidents.stillRunning(run.node)

@@ -118,7 +118,7 @@ extension Cause {
 
     var isExpectedToQueue: Bool {
         switch self {
-        case .backfill, .part: true
+        case .backfill, .shard: true
         case .timer, .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after:
             false
         }

@@ -50,12 +50,12 @@ extension SendingHost {
         // Use the stored spec: a decrypted value is a literal, even if it looks like a reference.
         let names = rules.channels[key]?.spec.secretReferences.storedNames ?? []
         var opener = SecretDecryptor(replica, vault: vault)
-        let secrets: OpenedSecrets
+        let secrets: DecryptedSecrets
         do throws(Problem) {
             secrets = try await opener.decrypt(names, of: key.tenant)
         } catch { return Attempt(.later, error.detail) }
         if let name = names.first(where: { secrets.values[$0] == nil }) {
-            return Attempt(.later, OpenedSecrets.lack(of: name))
+            return Attempt(.later, DecryptedSecrets.missingValueMessage(of: name))
         }
         if message.showsOutput, message.document.code.isEmpty {
             message.document.code = await lastOutput(of: RunID(message.run))

@@ -116,7 +116,7 @@ struct NotifierTerm {
         failedChecks = input.failedChecks ?? failedChecks
         var checks = failedChecks
         if let error = input.scanError, failedScans >= Self.failedScanLimit {
-            let reason = Reasons.notifierFailures.scanFails(error.cut(to: 200))
+            let reason = Reasons.notifierFailures.scanFails(error.truncated(to: 200))
             checks = (checks ?? []) + [.notifier(on: NodeName(committer.record.node), reason)]
         }
         if let loss = committer.record.eventLoss {

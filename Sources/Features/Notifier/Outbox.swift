@@ -270,7 +270,7 @@ extension AlertMachine {
         case .undelivered(let alert): handleUndelivered(alert, at: now)
         case .healthy(let channel): recover(topic(channel), at: now)
         case .failing(let channel, let response):
-            let reason = Reasons.incidents.channelFails(channel.name, response.cut(to: 120))
+            let reason = Reasons.incidents.channelFails(channel.name, response.truncated(to: 120))
             raise(Incident(topic(channel), since: now, reason: reason.text), at: now)
         }
     }

@@ -35,7 +35,7 @@ package struct RunMessages: Sendable {
                 )
                 let messages = try mailing.messages(
                     from: "job/" + job.name,
-                    on: "\(key.instant) \(key.shard)",
+                    on: "\(key.scheduledTime) \(key.shard)",
                     values: values,
                     table: table,
                     at: SystemClock.wall
@@ -88,7 +88,7 @@ package struct RunMessages: Sendable {
                     title:
                         """
                         Cron <\(job.task.process?.user ?? "rota")@\(run.node)> \
-                        \((command ?? run.name.name).cut(to: 150))\
+                        \((command ?? run.name.name).truncated(to: 150))\
                         \(hasFailed ? " (failed)" : "")
                         """
                 )

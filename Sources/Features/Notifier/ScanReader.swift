@@ -158,7 +158,7 @@ struct ScanReader: Sendable {
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
             last.append(try await host.store.speaking(for: run))
         }
-        return try await facts.ends(last.filter { RunState.troubles.contains($0.state) })
+        return try await facts.ends(last.filter { RunState.failures.contains($0.state) })
     }
 
     /// The next page of open runs, and those of `others` that are still open.

@@ -43,7 +43,7 @@ package struct TimerIncident: Equatable, Sendable {
         let late = timers.oldest[.waiting].flatMap {
             overdue(rateLimitedUntil) == nil ? nil : overdue($0)
         }
-        let failing = retried?.firstTurn.flatMap(overdue)
+        let failing = retried?.firstDueTime.flatMap(overdue)
         // No user chose this pause: a release of the app omitted the job.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
         let stranded = timers.oldest[.waiting].flatMap {
@@ -53,7 +53,7 @@ package struct TimerIncident: Equatable, Sendable {
         let found: [(reason: Reason?, since: Instant?)] = [
             (
                 timers.counts[.failed].map {
-                    Reasons.overdue.timersFailed($0, failure?.ending.reason?.cut(to: 300))
+                    Reasons.overdue.timersFailed($0, failure?.ending.reason?.truncated(to: 300))
                 },
                 timers.oldest[.failed]
             ),
@@ -147,7 +147,7 @@ extension LeaseStore {
         guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
             return nil
         }
-        let position = TimerPlace(at: now.advanced(by: .seconds(-60)), mark: oldest.id.mark)
+        let position = TimerPosition(at: now.advanced(by: .seconds(-60)), keyHash: oldest.id.keyHash)
         let recent = try await timers(.page(job, .failed, after: position, limit: 20))
         return (recent.last ?? oldest).attempts.last
     }
@@ -157,7 +157,7 @@ extension TimerRecord {
     /// Describes since when the timer has been retried, and how its last attempt ended.
     package var retryReason: Reason {
         let last = attempts.last { !$0.state.isOpen }
-        return Reasons.overdue.timerRetried(id.key.text, firstTurn ?? plan.due, last?.ending.reason)
+        return Reasons.overdue.timerRetried(id.key.text, firstDueTime ?? plan.due, last?.ending.reason)
     }
 }
 

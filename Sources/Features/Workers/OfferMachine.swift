@@ -25,7 +25,7 @@ package struct OfferMachine: Sendable {
     }
 
     private struct Offer {
-        let need: WorkerNeed
+        let need: WorkerRequirement
         let document: Value
         var until: MonotonicInstant
         var holder: WorkerID?
@@ -73,7 +73,7 @@ package struct OfferMachine: Sendable {
     /// Sets whether `node` can start runs; while it cannot, polls go to other nodes.
     package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
         guard isOpen != (closure == nil) else { return }
-        closure = isOpen ? nil : Refusals.workers.nodeTakesNoRuns(node)
+        closure = isOpen ? nil : Problems.workers.nodeTakesNoRuns(node)
         for id in workers.keys where !isOpen { answer(id, with: []) }
     }
 
@@ -130,7 +130,7 @@ package struct OfferMachine: Sendable {
     /// Queues a claimed run; `document` is the offer that a worker receives.
     package mutating func add(
         _ run: RunID,
-        _ need: WorkerNeed,
+        _ need: WorkerRequirement,
         _ document: Value,
         at now: MonotonicInstant
     ) {
@@ -225,7 +225,7 @@ package struct OfferMachine: Sendable {
     /// Rejects an unserved tenant so that its worker tries the next node; on 403 or 404 it exits.
     private func refusal(ofTenant tenant: String) -> Problem? {
         guard let host, !host.served.contains(tenant) else { return nil }
-        return Refusals.workers.tenantNotServed(host.node, tenant)
+        return Problems.workers.tenantNotServed(host.node, tenant)
     }
 
     private func isServed(_ worker: WorkerID) -> Bool {

@@ -31,7 +31,7 @@ package struct WorkerLease: Sendable {
     }
 
     private let app: AppName
-    private let fence: Fence
+    private let fence: FencingToken
     private var received = 0
     private var cancellation: [String: Value] = [:]
     /// The latest expiry of any lease granted for this run.
@@ -44,7 +44,7 @@ package struct WorkerLease: Sendable {
     /// When the run ends with ``expiry``, unless a report arrives first.
     package private(set) var deadline: MonotonicInstant
 
-    package init(app: AppName, fence: Fence, at now: MonotonicInstant) {
+    package init(app: AppName, fence: FencingToken, at now: MonotonicInstant) {
         self.app = app
         self.fence = fence
         grantedUntil = now
@@ -54,7 +54,7 @@ package struct WorkerLease: Sendable {
     /// Creates the lease of a run whose runner had died by `death`, losing track of its owner.
     ///
     /// No worker may start the run. The first worker to report that it has begun becomes the owner.
-    package init(app: AppName, fence: Fence, inheritedAt death: MonotonicInstant) {
+    package init(app: AppName, fence: FencingToken, inheritedAt death: MonotonicInstant) {
         self.init(app: app, fence: fence, at: death)
         isInherited = true
         grantedUntil = death.advanced(by: Self.longest)
@@ -129,7 +129,7 @@ package struct WorkerLease: Sendable {
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
             let isFinal = item.retry ?? .zero < .zero
-            let reason = isFinal ? .relaying(why.text + RunRecord.finalNote) : why
+            let reason = isFinal ? .relaying(why.text + RunRecord.noRetrySuffix) : why
             return End(state: .failed, reason: reason, retry: item.retry)
         }
     }

@@ -61,7 +61,7 @@ package struct WorkReport: Sendable {
     /// The status of one run.
     package struct Item: Sendable {
         package let run: RunID
-        package let fence: Fence
+        package let fence: FencingToken
         package let state: State
         package let why: String
         /// Where `text` begins in the run's output, in bytes.
@@ -84,12 +84,12 @@ package struct WorkReport: Sendable {
                 throw fields.wrong("fence", "the fence of the offer")
             }
             (run, self.fence, self.state) = (
-                RunID(try fields.name("run")), Fence(Int64(fence)), state
+                RunID(try fields.name("run")), FencingToken(Int64(fence)), state
             )
             why =
                 String(
                     String.UnicodeScalarView(try fields.text("why").unicodeScalars.prefix(1_000))
-                ).plain
+                ).sanitized
             (offset, text, self.value) = (
                 try fields.number("at") ?? 0, try fields.text("text"), value
             )
@@ -177,13 +177,13 @@ private struct Fields {
 
     func wrong(_ name: String, _ form: String) -> Problem {
         let shown = value[name].map {
-            $0.string.map { "\"\(String($0.unicodeScalars.prefix(40)).plain)\"" } ?? $0.integer?
+            $0.string.map { "\"\(String($0.unicodeScalars.prefix(40)).sanitized)\"" } ?? $0.integer?
                 .description
-                ?? $0.kindInWords
+                ?? $0.kindDescription
         }
-        return Refusals.workers.workerFieldWrong(name, shown, form).at(
+        return Problems.workers.workerFieldWrong(name, shown, form).at(
             "\(pointer)/\(name)",
-            Refusals.workers.writeForm(form)
+            Problems.workers.writeForm(form)
         )
     }
 
@@ -195,7 +195,7 @@ private struct Fields {
 
     func name(_ name: String) throws(Problem) -> String {
         let text = try text(name)
-        guard (1...255).contains(text.utf8.count), text == text.plain else {
+        guard (1...255).contains(text.utf8.count), text == text.sanitized else {
             throw wrong(name, "one line of 1 to 255 bytes")
         }
         return text

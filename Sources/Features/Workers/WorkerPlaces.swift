@@ -36,6 +36,6 @@ package struct WorkerPlaces: Sendable {
 
     /// An error that sends the worker to the next node; a quota's 403 would make it exit.
     private static func full(app: String? = nil, tenant: String? = nil, _ limit: Int) -> Problem {
-        Refusals.workers.workerPlacesFull(app, tenant, limit)
+        Problems.workers.workerPlacesFull(app, tenant, limit)
     }
 }

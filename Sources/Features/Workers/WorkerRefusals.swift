@@ -2,31 +2,31 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let workers = WorkerRefusals()
 }
 
 /// The refusals of the worker protocol.
 package final class WorkerRefusals: Catalogue {
-    package let nodeTakesNoRuns = Refusal<NodeName>(
+    package let nodeTakesNoRuns = ProblemType<NodeName>(
         "node-takes-no-runs",
         .unavailable,
         "Node {node} takes no runs now: it is drained, or has lost its store or its runner.",
         hint: "Name several nodes in ROTA_URL"
     )
-    package let tenantNotServed = Refusal<NodeName, String>(
+    package let tenantNotServed = ProblemType<NodeName, String>(
         "tenant-not-served",
         .unavailable,
         "Node {node} does not serve tenant {tenant}: its host rule names others.",
         hint: "Set ROTA_URL to a node that serves {tenant}"
     )
-    package let workerFieldWrong = Refusal<String, String?, String>(
+    package let workerFieldWrong = ProblemType<String, String?, String>(
         "worker-field-wrong",
         .fieldInvalid,
         "{field} is [[{value}||missing]]; write {form}."
     )
     package let writeForm = Sentence<String>("write-form", "write {form}")
-    package let workerPlacesFull = Refusal<String?, String?, Int>(
+    package let workerPlacesFull = ProblemType<String?, String?, Int>(
         "worker-places-full",
         .rateLimited,
         """

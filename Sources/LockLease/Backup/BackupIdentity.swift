@@ -28,10 +28,10 @@ package struct BackupIdentity: Equatable, Sendable {
     ///
     /// It grows by one per millisecond since the backup, so a second restore of the same file
     /// starts above the first one's tokens, unless a job has started a thousand runs a second.
-    func minimumFence(at now: Instant) -> Fence {
+    func minimumFence(at now: Instant) -> FencingToken {
         let age = max(0, createdAt.duration(to: now).milliseconds)
         let halfAnEpoch = StoreHistory.firstNumber(ofEpoch: 1) / 2
-        return Fence(StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch))
+        return FencingToken(StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch))
     }
 
     /// The mark as a document.

@@ -42,6 +42,6 @@ extension Trigger {
     /// `nil` unless it comes from a schedule or a chain, whose times must be either run or skipped.
     package var savedSkip: RunEvent? {
         cause.isOfSchedule || cause == .after
-            ? .skipped(key.job, name, .single(key.instant, because: .history)) : nil
+            ? .skipped(key.job, name, .single(key.scheduledTime, because: .history)) : nil
     }
 }

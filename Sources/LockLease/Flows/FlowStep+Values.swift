@@ -18,7 +18,7 @@ extension FlowStep {
         for (name, parameter) in snapshot?.parameters ?? [:]
         where inputs[InputName.parameter(name)] == nil {
             startParameters[name] = startParameters[name] ?? snapshot?.scheduled[time]?[name]
-            inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.standard
+            inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.defaultValue
         }
     }
 
@@ -37,7 +37,7 @@ extension FlowStep {
             all[name] = value
             shards.owners[name] = shard
         }
-        results = all.travelling
+        results = all.forwardedResults
         shards.owners = shards.owners.filter { results[$0.key] != nil }
         for name in all.keys.sorted() where results[name] == nil { drop(name, .total) }
         for (name, loss) in lost.sorted(by: { $0.key < $1.key }) { drop(name, loss) }
@@ -95,7 +95,7 @@ extension FlowStep {
 
     private mutating func collect(_ given: [String: String], of shard: Int) {
         for name in Set(shards.results.keys).union(given.keys)
-        where dropped[ResultName.partsPrefix + name] == nil {
+        where dropped[ResultName.shardsPrefix + name] == nil {
             shards.results[name, default: [:]][shard] = given[name]
         }
         func size(_ name: String) -> Int {
@@ -106,7 +106,7 @@ extension FlowStep {
         {
             shards.results[largest] = nil
             // Ignore `droppedNameLimit` here, or the list would restart without its first values.
-            dropped[ResultName.partsPrefix + largest] = .parts
+            dropped[ResultName.shardsPrefix + largest] = .parts
         }
     }
 
@@ -115,8 +115,8 @@ extension FlowStep {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }
         let unknown: ResultLoss? = isRebuilt ? .forgotten : nil
-        guard name.hasPrefix(ResultName.partsPrefix) else { return (nil, unknown) }
-        let own = String(name.dropFirst(ResultName.partsPrefix.count))
+        guard name.hasPrefix(ResultName.shardsPrefix) else { return (nil, unknown) }
+        let own = String(name.dropFirst(ResultName.shardsPrefix.count))
         if let loss = dropped[own] { return (nil, loss) }
         let values =
             shards.count == 0 && shards.results.isEmpty
@@ -133,7 +133,7 @@ extension FlowStep {
     func values(for key: RunKey) -> RunValues {
         var values = RunValues()
         values.origin = origin
-        let given = inputs.filter { InputName.isOne($0.key) }
+        let given = inputs.filter { InputName.matches($0.key) }
         let limit = key.shard.index == 1 ? 65_536 : 1_024
         guard given.byteCount + startParameters.byteCount <= limit else { return values }
         values.inputs = given
@@ -146,29 +146,29 @@ extension FlowStep {
         self.init()
         guard let first = runs.first, let last = runs.last else { return }
         // An unsharded run supersedes all earlier shard runs.
-        let since = runs.lastIndex { !$0.cause.isPart } ?? 0
-        let counted = runs[since...].filter { $0.cause.isPart == last.cause.isPart }
+        let since = runs.lastIndex { !$0.cause.isShard } ?? 0
+        let counted = runs[since...].filter { $0.cause.isShard == last.cause.isShard }
         let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
         isRebuilt = true
         origin = last.values.origin
-        lastRun = runs.last { !$0.values.isMark }?.id
+        lastRun = runs.last { !$0.values.isMarkedOutcome }?.id
         attempt = runs.map(\.key.attempt).max() ?? 0
         state = states.reduce(.skipped) { $0.worse($1) }
         phase = isWaiting || states.contains(.open) ? .begun : .ended
-        if phase == .ended, last.cause.isPart { rebuildShards(from: Array(counted)) }
+        if phase == .ended, last.cause.isShard { rebuildShards(from: Array(counted)) }
         if let given = runs.last(where: { !$0.values.inputs.isEmpty })?.values {
             inputs = given.inputs
         }
         startParameters = runs.map(\.values.startParameters).last { !$0.isEmpty } ?? [:]
-        if !last.cause.isPart {
+        if !last.cause.isShard {
             results = last.values.results
             dropped = last.values.dropped
         }
-        if last.values.isMark, runs.contains(where: \.cause.isPart) {
-            for name in results.keys { dropped[ResultName.partsPrefix + name] = .forgotten }
+        if last.values.isMarkedOutcome, runs.contains(where: \.cause.isShard) {
+            for name in results.keys { dropped[ResultName.shardsPrefix + name] = .forgotten }
         }
         guard flow.isFollower else { return }
-        if case .manual = first.cause { isStandalone = first.key.attempt == 1 && !first.values.isMark }
+        if case .manual = first.cause { isStandalone = first.key.attempt == 1 && !first.values.isMarkedOutcome }
         // The job ran, so its upstream jobs must have had the required outcomes.
         for need in flow.needs where !isStandalone {
             upstreamStates[need.name] = need.end == .failed ? .failed : .succeeded
@@ -182,14 +182,14 @@ extension FlowStep {
         let newest = Dictionary(own.map { ($0.key.shard.index, $0) }) { $1 }
         if newest.count < count { state = state.worse(.lost) }
         let nodes = (1...count).compactMap { number -> NodeName? in
-            if case .part(let node)? = newest[number]?.cause { node } else { nil }
+            if case .shard(let node)? = newest[number]?.cause { node } else { nil }
         }
         // The nodes of a broadcast's missing shards are unknown, so it must be sharded again.
         guard nodes.isEmpty || nodes.count == count else { return }
         shards.count = count
         shards.issued = count
         shards.nodes = nodes
-        shards.failed = (1...count).filter { newest[$0]?.state.wentWell != true }
+        shards.failed = (1...count).filter { newest[$0]?.state.isSuccessful != true }
         for number in newest.keys.sorted() {
             guard let values = newest[number]?.values else { continue }
             mergeResults(values.results, dropped: values.dropped, shard: number)

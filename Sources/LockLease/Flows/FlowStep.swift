@@ -228,7 +228,7 @@ extension StepIndex {
 extension LeaseStore {
     /// Returns the retained step for each of `runs`, in order, using one read.
     package func steps(of runs: [RunKey]) async throws(StoreError) -> [FlowStep?] {
-        let keys = runs.map { FlowStep.key($0.job, $0.instant) }
+        let keys = runs.map { FlowStep.key($0.job, $0.scheduledTime) }
         let found = try await ledger(keys: Array(Set(keys)))
         return keys.map { key in decoded(found[key], at: key) { try FlowStep($0) } }
     }

@@ -8,7 +8,7 @@ package struct JobFlow: Equatable, Sendable {
     struct Dependency: Equatable {
         let name: String
         let job: UID
-        let end: WantedEnd
+        let end: RequiredOutcome
         /// The first job of the upstream chain, if the dependent job has its own schedule.
         let first: UID?
     }
@@ -40,7 +40,7 @@ package struct JobFlow: Equatable, Sendable {
         let flow = job.spec.flow
         needs = flow.after.sorted { $0.key < $1.key }.compactMap { name, end in
             job.links.after[name].map {
-                Dependency(name: name, job: $0, end: end, first: job.links.firsts[name])
+                Dependency(name: name, job: $0, end: end, first: job.links.chainRoots[name])
             }
         }
         within = needs.isEmpty || job.spec.isFollower ? nil : flow.within

@@ -12,23 +12,23 @@ extension StoreModel {
         _ snapshot: ClaimContext?,
         at now: Instant
     ) -> FlowStep {
-        var step = step(job.uid, key.instant)
+        var step = step(job.uid, key.scheduledTime)
         let before = step
-        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.instant, at: now) }
+        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime, at: now) }
         step.phase = .begun
         step.reason = ""
         step.pausedAt = nil
         if !job.flow.isFollower { step.origin = nil }
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
-        step.resolveParameters(by: snapshot, at: key.instant)
-        if !cause.isPart {
+        step.resolveParameters(by: snapshot, at: key.scheduledTime)
+        if !cause.isShard {
             step.results = [:]
             step.dropped = [:]
             step.shards = StepShards()
         }
-        if step != before { save(step, job.uid, key.instant, at: now) }
-        recordBegun(key.instant, of: job)
+        if step != before { save(step, job.uid, key.scheduledTime, at: now) }
+        recordBegun(key.scheduledTime, of: job)
         recordStartKind(of: cause, job)
         return step
     }
@@ -54,9 +54,9 @@ extension StoreModel {
     /// Counts an attempt that the store has opened without a claim.
     mutating func recordAttempt(_ key: RunKey, at now: Instant) {
         guard job(key.job)?.gate.flow != nil else { return }
-        var step = step(key.job, key.instant)
+        var step = step(key.job, key.scheduledTime)
         step.attempt = max(step.attempt, key.attempt)
-        save(step, key.job, key.instant, at: now)
+        save(step, key.job, key.scheduledTime, at: now)
     }
 
     /// Records the outcome of the final attempt at `key`.
@@ -69,31 +69,31 @@ extension StoreModel {
         dropped: [String: ResultLoss] = [:],
         at now: Instant
     ) {
-        guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isPart
+        guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isShard
         else { return }
-        var step = step(job.uid, key.instant)
+        var step = step(job.uid, key.scheduledTime)
         step.lastRun = run ?? step.lastRun
-        if cause.isPart { step.record(lost: dropped.keys, shardSucceeded: state.wentWell) }
-        step.mergeResults(results, dropped: dropped, shard: cause.isPart ? key.shard.index : nil)
-        guard cause.isPart else {
+        if cause.isShard { step.record(lost: dropped.keys, shardSucceeded: state.isSuccessful) }
+        step.mergeResults(results, dropped: dropped, shard: cause.isShard ? key.shard.index : nil)
+        guard cause.isShard else {
             (step.phase, step.state) = (.ended, state)
-            return end(step, of: job, key.instant, at: now)
+            return end(step, of: job, key.scheduledTime, at: now)
         }
         guard let position = step.shards.live.firstIndex(of: key.shard.index) else { return }
         step.shards.live.remove(at: position)
         step.state = step.state.worse(state)
-        if !state.wentWell { step.shards.failed.append(key.shard.index) }
-        issueShards(step, of: job, key.instant, at: now)
+        if !state.isSuccessful { step.shards.failed.append(key.shard.index) }
+        issueShards(step, of: job, key.scheduledTime, at: now)
     }
 
     /// Removes a trigger, and ends the step that was waiting for it.
     mutating func withdraw(_ trigger: Trigger, at now: Instant) {
         pending[trigger.id] = nil
-        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isPart else { return }
-        var step = step(trigger.key.job, trigger.key.instant)
+        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isShard else { return }
+        var step = step(trigger.key.job, trigger.key.scheduledTime)
         if case .manual = trigger.cause, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startCancelled().text)
-            return save(step, trigger.key.job, trigger.key.instant, at: now)
+            return save(step, trigger.key.job, trigger.key.scheduledTime, at: now)
         }
         guard step.phase == .begun || trigger.cause == .after else { return }
         recordOutcome(trigger.key, trigger.cause, as: .killed, at: now)
@@ -158,7 +158,7 @@ extension StoreModel {
         step.pausedAt = nil
         guard step.shards.count == 0 else { return resumeShards(step, of: job, time, at: now) }
         save(step, job.uid, time, at: now)
-        let key = RunKey(job: job.uid, instant: time, attempt: step.attempt + 1)
+        let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
         _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
     }
 
@@ -205,7 +205,7 @@ extension StoreModel {
 
     /// Cancels a follower's unclaimed start, and returns whether there was one.
     private mutating func cancelStart(_ step: FlowStep, of job: UID, _ time: Instant) -> Bool {
-        let start = triggers(of: job).first { $0.key.instant == time && $0.cause == .after }
+        let start = triggers(of: job).first { $0.key.scheduledTime == time && $0.cause == .after }
         guard let start, step.shards.count == 0 else { return false }
         pending[start.id] = nil
         return true
@@ -240,7 +240,7 @@ extension StoreModel {
             step.inputs[name] = value
             step.withheld[name] = loss
         }
-        let lists = step.inputs.filter { $0.key.hasPrefix(prefix + ResultName.partsPrefix) }
+        let lists = step.inputs.filter { $0.key.hasPrefix(prefix + ResultName.shardsPrefix) }
         guard !lists.isEmpty, let copies = self.job(need.job)?.flow.followers.count,
             lists.values.reduce(0, { $0 + $1.utf8.count }) * copies > FlowStep.copiedListBytes
         else { return }
@@ -280,9 +280,9 @@ extension StoreModel {
     /// Makes a step wait for its upstream jobs, with a trigger that serves as the timeout.
     mutating func wait(_ step: FlowStep, of job: JobCursor, _ key: RunKey, at now: Instant) {
         guard !isBacklogged(job) else {
-            return skipStep(step, of: job, key.instant, because: .after, at: now)
+            return skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
         }
-        save(step, job.uid, key.instant, at: now)
+        save(step, job.uid, key.scheduledTime, at: now)
         // Jitter may have moved an awaited time later than this one.
         let start = max(now, step.awaited.values.max() ?? now)
         _ = add(
@@ -304,15 +304,15 @@ extension StoreModel {
         guard let need = job.flow.needs.first(where: { $0.job == other.uid }) else { return }
         for trigger in triggers(of: job.uid)
         where trigger.cause == .after && trigger.notBefore > now {
-            var step = step(job.uid, trigger.key.instant)
+            var step = step(job.uid, trigger.key.scheduledTime)
             guard step.phase == .waiting, step.awaited[need.name] ?? time == time else {
                 continue
             }
             copyUpstream(need, time, &step, for: job)
-            save(step, job.uid, trigger.key.instant, at: now)
+            save(step, job.uid, trigger.key.scheduledTime, at: now)
             guard step.meets(job.flow) else { continue }
             pending[trigger.id] = nil
-            start(step, of: job, trigger.key.instant, .after, at: now)
+            start(step, of: job, trigger.key.scheduledTime, .after, at: now)
         }
     }
 }

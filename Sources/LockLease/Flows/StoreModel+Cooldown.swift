@@ -80,7 +80,7 @@ extension StoreModel {
 
     /// Records whether the latest start was a backfill, so that other starts get their turn.
     mutating func recordStartKind(of cause: Cause, _ job: JobCursor) {
-        guard job.gate.flow?.cooldown != nil, !cause.isPart else { return }
+        guard job.gate.flow?.cooldown != nil, !cause.isShard else { return }
         var cooldown = cooldown(of: job)
         cooldown.wasBackfill = cause.isBackfill
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
@@ -91,7 +91,7 @@ extension StoreModel {
         guard job.gate.flow?.defersStart == true else { return }
         let end = cooldownEnd(of: job, at: now) ?? now
         let later = triggers(of: job.uid).filter {
-            $0.notBefore > end && $0.cause != .after && !$0.cause.isPart
+            $0.notBefore > end && $0.cause != .after && !$0.cause.isShard
         }
         guard !later.isEmpty || job.flow.cooldown != nil else { return }
         var cooldown = cooldown(of: job)

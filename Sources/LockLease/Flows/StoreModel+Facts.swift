@@ -38,7 +38,7 @@ extension Set<StoreFact> {
     package var historyKeys: [RunKey] {
         compactMap {
             if case .history(let job, let time) = $0 {
-                RunKey(job: job, instant: time)
+                RunKey(job: job, scheduledTime: time)
             } else {
                 nil
             }
@@ -108,10 +108,10 @@ extension StoreModel {
     mutating func rebuiltStep(_ job: UID, _ time: Instant) -> FlowStep {
         require(.history(job, time))
         let isWaiting = triggers(of: job).contains {
-            $0.key.instant == time && $0.key.attempt > 1
+            $0.key.scheduledTime == time && $0.key.attempt > 1
         }
         let found = runs.values.map(\.record).filter {
-            $0.key.job == job && $0.key.instant == time
+            $0.key.job == job && $0.key.scheduledTime == time
         }
         return FlowStep(
             rebuiltFrom: found.sorted { $0.fence < $1.fence },

@@ -12,7 +12,7 @@ extension StoreModel {
         let countsAll = job.flow.cooldown != nil
         job.open =
             activeTimes(of: job.uid) { cause in
-                cause.isPart || cause == .schedule || countsAll && !cause.isBackfill
+                cause.isShard || cause == .schedule || countsAll && !cause.isBackfill
             }.count
         if job.flow.isSerial, job.open == 0, busyTime(inChainOf: job) != nil { job.open = 1 }
         return job
@@ -46,7 +46,7 @@ extension StoreModel {
         _ snapshot: ClaimContext?,
         at now: Instant
     ) -> ClaimOutcome? {
-        if case .part(let owner) = trigger.cause {
+        if case .shard(let owner) = trigger.cause {
             guard let owner, owner != node else { return poolRefusal(of: trigger, job, at: now) }
             // After the start deadline, another node claims the shard only to report it as lost.
             return trigger.notBefore.duration(to: now) < job.flow.startDeadline
@@ -56,7 +56,7 @@ extension StoreModel {
         guard let flow = job.gate.flow else { return nil }
         guard !job.lacksNodes(in: snapshot) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
-            activeTimes(of: job.uid, counting: \.isPart).count >= job.capacity
+            activeTimes(of: job.uid, counting: \.isShard).count >= job.capacity
         {
             return .taken(cursor: job.at)
         }
@@ -93,28 +93,28 @@ extension StoreModel {
         _ snapshot: ClaimContext?,
         at now: Instant
     ) -> Bool {
-        var step = step(job.uid, key.instant)
-        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.instant, at: now) }
+        var step = step(job.uid, key.scheduledTime)
+        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime, at: now) }
         guard step.phase == .waiting || step.phase == .passed else { return false }
         guard cause != .after else {
-            skipStep(step, of: job, key.instant, because: .after, at: now)
+            skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
             return true
         }
-        resolveDependencies(of: &step, job, key.instant, snapshot)
+        resolveDependencies(of: &step, job, key.scheduledTime, snapshot)
         // Manual starts do not wait for preconditions.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
-            if cause.isBackfill, !canStillBeMet(step, of: job, key.instant, at: now) {
+            if cause.isBackfill, !canStillBeMet(step, of: job, key.scheduledTime, at: now) {
                 if let need = job.flow.needs.first(where: { step.upstreamStates[$0.name] == nil }) {
                     step.reason = Reasons.steps.outcomeUnknown(need.name).text
                 }
-                skipStep(step, of: job, key.instant, because: .after, at: now)
+                skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
             } else {
                 wait(step, of: job, key, at: now)
             }
             return true
         }
         step.phase = .begun
-        save(step, job.uid, key.instant, at: now)
+        save(step, job.uid, key.scheduledTime, at: now)
         return false
     }
 

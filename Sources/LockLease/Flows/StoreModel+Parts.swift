@@ -12,7 +12,7 @@ extension StoreModel {
         at now: Instant
     ) {
         let nodes = snapshot?.nodes ?? []
-        let lastAttempt = step(job.uid, key.instant).attempt
+        let lastAttempt = step(job.uid, key.scheduledTime).attempt
         var step = begin(key, cause, of: job, snapshot, at: now)
         (step.state, step.shards.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
@@ -34,9 +34,9 @@ extension StoreModel {
         }
         if step.shards.count == 0 {
             if step.reason.isEmpty { step.reason = Reasons.steps.stepWithoutShards().text }
-            put(.single(key.instant, because: .after), of: job.uid, at: now)
+            put(.single(key.scheduledTime, because: .after), of: job.uid, at: now)
         }
-        issueShards(step, of: job, key.instant, at: now)
+        issueShards(step, of: job, key.scheduledTime, at: now)
     }
 
     /// Creates triggers for further shards, or ends the step after its last shard.
@@ -50,12 +50,12 @@ extension StoreModel {
         while let number = step.shards.issue() {
             let key = RunKey(
                 job: job.uid,
-                instant: time,
+                scheduledTime: time,
                 shard: Shard(index: number, of: step.shards.count),
                 attempt: step.shards.firstAttempt
             )
             let node = step.shards.nodes.dropFirst(number - 1).first
-            _ = add(key, of: job.name, .part(on: node), Lineage(), notBefore: now)
+            _ = add(key, of: job.name, .shard(on: node), Lineage(), notBefore: now)
         }
         guard step.shards.live.isEmpty else { return save(step, job.uid, time, at: now) }
         step.phase = .ended
@@ -89,14 +89,14 @@ extension StoreModel {
     /// Withdraws all waiting starts of one scheduled time.
     mutating func stop(_ job: JobCursor, _ time: Instant, at now: Instant) {
         haltShards(of: job.uid, time, at: now)
-        for trigger in triggers(of: job.uid) where trigger.key.instant == time {
+        for trigger in triggers(of: job.uid) where trigger.key.scheduledTime == time {
             withdraw(trigger, at: now)
         }
     }
 
     /// The scheduled times that have an open run, or a trigger whose cause satisfies `counts`.
     mutating func activeTimes(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
-        let waiting = triggers(of: job).filter { counts($0.cause) }.map(\.key.instant)
-        return Set(waiting + open { $0.key.job == job }.map(\.record.key.instant)).sorted()
+        let waiting = triggers(of: job).filter { counts($0.cause) }.map(\.key.scheduledTime)
+        return Set(waiting + open { $0.key.job == job }.map(\.record.key.scheduledTime)).sorted()
     }
 }

@@ -11,15 +11,15 @@ extension StoreModel {
         guard run.record.outlivesNode, end.state == .lost || end.state == .returned,
             !end.hasNoPod
         else { return false }
-        runs[run.record.id]?.record.session = .nobody
-        runs[run.record.id]?.record.values.pod?.leftAt = now
+        runs[run.record.id]?.record.session = .unowned
+        runs[run.record.id]?.record.values.pod?.unwatchedSince = now
         return true
     }
 
     /// Closes `run` as lost, when its Pod was never seen to finish.
     mutating func abandon(_ run: StoredRun, at now: Instant) {
-        let ending = RunEnding(Reasons.endings.podGone(), doubt: .serverSilent)
-        var end = Completion(closing: run, as: .lost, ending.adding(note: ending.doubt?.note))
+        let ending = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
+        var end = Completion(closing: run, as: .lost, ending.adding(note: ending.unconfirmedEnd?.note))
         end.hasNoPod = true
         _ = close(run, end, at: now)
     }
@@ -41,15 +41,15 @@ extension StoreModel {
         next.id = id
         next.key = RunKey(
             job: key.job,
-            instant: key.instant,
+            scheduledTime: key.scheduledTime,
             shard: key.shard,
             attempt: key.attempt + 1
         )
-        if !next.cause.isPart { next.cause = .nodeLoss(of: former.record.id) }
+        if !next.cause.isShard { next.cause = .nodeLoss(of: former.record.id) }
         next.fence = fence
         next.node = node
         next.session = session
-        next.values.pod?.leftAt = nil
+        next.values.pod?.unwatchedSince = nil
         next.kill = former.record.kill.map {
             KillOrder(run: id, author: $0.author, grace: $0.grace, requestedAt: $0.requestedAt)
         }

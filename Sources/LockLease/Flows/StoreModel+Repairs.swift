@@ -17,7 +17,7 @@ extension StoreModel {
         guard order.attempt ?? step.attempt + 1 == step.attempt + 1 else {
             return FlowOutcome(.inProgress(job.name.name))
         }
-        let hasSucceeded = step.phase == .ended && step.state.wentWell
+        let hasSucceeded = step.phase == .ended && step.state.isSuccessful
         let isFollowed = step.state == .succeeded && !following.isEmpty
         if hasSucceeded, order.scope == .failure || order.scope == .withoutDownstream && isFollowed {
             return FlowOutcome(.alreadySucceeded)
@@ -71,7 +71,7 @@ extension StoreModel {
         by author: String,
         at now: Instant
     ) {
-        let key = RunKey(job: job.uid, instant: time, attempt: step.attempt + 1)
+        let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
         let lineage = Lineage(isManual: true)
         if job.gate.flow == nil {
             _ = add(key, of: job.name, .manual(by: author), lineage, notBefore: now)
@@ -134,17 +134,17 @@ extension StoreModel {
         _ step: FlowStep,
         at now: Instant
     ) {
-        let fence = Fence(job.fence.rawValue + 1)
+        let fence = FencingToken(job.fence.rawValue + 1)
         jobs[job.uid]?.cursor.fence = fence
         var run = RunRecord(
             id: order.run,
-            key: RunKey(job: job.uid, instant: order.scheduledTime, attempt: step.attempt),
+            key: RunKey(job: job.uid, scheduledTime: order.scheduledTime, attempt: step.attempt),
             name: job.name,
             cause: .manual(by: order.author),
             fence: fence,
             revision: job.revision,
             node: NodeName(""),
-            session: .nobody,
+            session: .unowned,
             state: .open,
             claimedAt: now
         )
@@ -154,7 +154,7 @@ extension StoreModel {
         run.ending = RunEnding(.relaying(order.reason))
         run.values = step.values(for: run.key)
         run.values.results = step.results
-        run.values.isMark = true
+        run.values.isMarkedOutcome = true
         runs[run.id] = StoredRun(record: run, lineage: Lineage())
         emit(.ended(run, .finished(order.state)), at: now)
     }

@@ -57,7 +57,7 @@ extension StoreModel {
             $0.key.job == job.uid && $0.cause.isBackfill
         }
         var ranges = ParallelRanges(value(ParallelRanges.key(job.uid)))
-        let others = Set(queued.map(\.key.instant)).subtracting(times)
+        let others = Set(queued.map(\.key.scheduledTime)).subtracting(times)
             .filter { ranges.contains($0) != isParallel }
         for own in others.union(times).sorted().split(whereSeparator: others.contains) {
             ranges.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
@@ -78,7 +78,7 @@ extension StoreModel {
     /// Whether `trigger` would bring a second scheduled time into a serial chain.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
-        let time = trigger.key.instant
+        let time = trigger.key.scheduledTime
         var isSerial = job.flow.isSerial
         if trigger.cause == .after {
             let step = step(job.uid, time)
@@ -116,14 +116,14 @@ extension StoreModel {
         let members = Set(chain(from: first.uid).map(\.uid))
         let waiting = pending.values.lazy.map(\.trigger).filter { trigger in
             trigger.key.job == first.uid
-                ? trigger.cause.isPart || trigger.cause.isFurtherAttempt
+                ? trigger.cause.isShard || trigger.cause.isFurtherAttempt
                 : members.contains(trigger.key.job)
         }
         let running = open { members.contains($0.key.job) }.map(\.record.key)
-        let others = (running + waiting.map(\.key)).filter { $0.instant != own }
-        guard let oldest = others.map(\.instant).min() else { return nil }
+        let others = (running + waiting.map(\.key)).filter { $0.scheduledTime != own }
+        guard let oldest = others.map(\.scheduledTime).min() else { return nil }
         if first.flow.isSerial || oldest <= regularThrough { return oldest }
-        return others.filter { step($0.job, $0.instant).isSerial }.map(\.instant).min()
+        return others.filter { step($0.job, $0.scheduledTime).isSerial }.map(\.scheduledTime).min()
     }
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
@@ -143,7 +143,7 @@ extension StoreModel {
         return busyTime(inChainOf: first, besides: time, regularThrough: .startOfTime)
     }
 
-    /// The last scheduled time that entered the serial chain of `step` after `time`, if any.
+    /// The last scheduled time that entered the serial chain of `step` after `instant`, if any.
     ///
     /// A first job is exempt because it regenerates its data, unless it keeps some successful
     /// shards or is only marked.
@@ -173,7 +173,7 @@ extension StoreModel {
         ledger[StepIndex.key(job.uid)] = index.bytes
     }
 
-    /// The jobs from `job` up to its chain's first; `nil` if `time` was started mid-chain.
+    /// The jobs from `job` up to its chain's first; `nil` if `instant` was started mid-chain.
     private mutating func path(to job: JobCursor, at time: Instant) -> [JobCursor]? {
         var path = [job]
         while let last = path.last {

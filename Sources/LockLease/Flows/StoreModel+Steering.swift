@@ -123,7 +123,7 @@ extension StoreModel {
         return switch step.phase {
         // The step has no run or trigger left, as after a restore of the store.
         case .begun: true
-        case .ended: !step.state.wentWell
+        case .ended: !step.state.isSuccessful
         // A pause or a kill blocked the step, or an edit removed the job it waited for.
         case .passed, .waiting:
             step.state == .killed && step.isFinished || job.flow.isFollower && step.meets(job.flow)
@@ -158,7 +158,7 @@ extension StoreModel {
             if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, time, at: now) }
             stop(job, time, at: now)
             for run in open(where: {
-                $0.key.job == job.uid && $0.key.instant == time && $0.kill == nil
+                $0.key.job == job.uid && $0.key.scheduledTime == time && $0.kill == nil
             }) {
                 runs[run.record.id]?.record.kill = KillOrder(
                     run: run.record.id,

@@ -53,11 +53,11 @@ package struct BackfillRecord: Equatable, Sendable {
         writer.put(created)
         writer.put(isSerial)
         writer.put(each: starts) { writer, start in
-            writer.put(start.instant)
+            writer.put(start.scheduledTime)
             writer.put(Int64(start.attempt))
         }
         return [
-            .put(keyPrefix + "\(starts[0].instant.unixMilliseconds)", writer.bytes),
+            .put(keyPrefix + "\(starts[0].scheduledTime.unixMilliseconds)", writer.bytes),
             .expire(keyPrefix, at: created.advanced(by: Self.retention)),
         ]
     }
@@ -77,7 +77,7 @@ package struct BackfillRecord: Equatable, Sendable {
         created = try reader.instant()
         isSerial = try reader.flag()
         starts = try reader.list { reader throws(UnreadableValue) in
-            RunKey(job: job, instant: try reader.instant(), attempt: Int(try reader.number()))
+            RunKey(job: job, scheduledTime: try reader.instant(), attempt: Int(try reader.number()))
         }
         guard !starts.isEmpty else { throw UnreadableValue() }
     }
@@ -89,7 +89,7 @@ package struct BackfillRecord: Equatable, Sendable {
             .compactMap { entry in store.decoded(entry.value, at: entry.key) { try Self($0) } }
         return Dictionary(grouping: pieces, by: \.id).values.compactMap { pieces in
             guard var whole = pieces.min(by: { $0.created < $1.created }) else { return nil }
-            whole.starts = pieces.flatMap(\.starts).sorted { $0.instant < $1.instant }
+            whole.starts = pieces.flatMap(\.starts).sorted { $0.scheduledTime < $1.scheduledTime }
             whole.cancelledBy = values[whole.keyPrefix + cancellation].map {
                 String(decoding: $0, as: UTF8.self)
             }

@@ -85,8 +85,8 @@ package struct RunTotals: Equatable, Sendable {
             // A returned run is counted through its next attempt.
             if run.state != .returned { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
-            if RunState.troubles.contains(run.state) { failures &+= 1 }
-            if run.cause.isOfSchedule { lateness.add(run.key.instant.duration(to: run.claimedAt)) }
+            if RunState.failures.contains(run.state) { failures &+= 1 }
+            if run.cause.isOfSchedule { lateness.add(run.key.scheduledTime.duration(to: run.claimedAt)) }
         }
     }
 }

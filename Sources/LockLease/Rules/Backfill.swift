@@ -83,12 +83,12 @@ struct BackfillPlan: Equatable {
     ) {
         var records: [Instant: Record] = [:]
         for run in runs {
-            var record = records[run.key.instant] ?? Record()
+            var record = records[run.key.scheduledTime] ?? Record()
             record.isInProgress = record.isInProgress || run.state.isOpen
             record.lastAttempt = max(record.lastAttempt, run.key.attempt)
-            records[run.key.instant] = record
+            records[run.key.scheduledTime] = record
         }
-        for time in waiting.map(\.key.instant) + inChain {
+        for time in waiting.map(\.key.scheduledTime) + inChain {
             records[time, default: Record()].isInProgress = true
         }
         // A `history` skip proves nothing, since the time may have run before the restore.
@@ -117,7 +117,7 @@ struct BackfillPlan: Equatable {
     func triggers(_ order: BackfillOrder, of job: UID) -> [RunKey] {
         guard !order.isDryRun else { return [] }
         return order.scheduledTimes.indices.filter { verdicts[$0].isStart }
-            .map { RunKey(job: job, instant: order.scheduledTimes[$0], attempt: attempts[$0]) }
+            .map { RunKey(job: job, scheduledTime: order.scheduledTimes[$0], attempt: attempts[$0]) }
     }
 }
 

@@ -67,7 +67,7 @@ extension JobCursor {
         _ edit: ObjectEdit,
         _ record: ObjectRecord,
         before: Self?,
-        minimumFence: Fence
+        minimumFence: FencingToken
     ) -> Self? {
         switch edit.change {
         case .delete:

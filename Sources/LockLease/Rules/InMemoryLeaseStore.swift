@@ -182,7 +182,7 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func waitingTriggers(of job: UID) -> [Trigger] {
         model.pending.values.map(\.trigger).filter { $0.key.job == job }
-            .sorted { ($0.key.instant, $0.id) < ($1.key.instant, $1.id) }
+            .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
 
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {

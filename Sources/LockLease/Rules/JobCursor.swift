@@ -13,7 +13,7 @@ package struct JobCursor: Equatable, Sendable {
     /// The time up to which every scheduled time has been run or skipped.
     package var at: Instant
     /// The fencing token of the latest claim.
-    package var fence: Fence
+    package var fence: FencingToken
     /// How many of its runs are open.
     package var open: Int
     /// When the job was deleted; its fencing token is kept for the next job of the same name.
@@ -26,7 +26,7 @@ package struct JobCursor: Equatable, Sendable {
         gate: JobGate,
         digest: Digest,
         at: Instant,
-        fence: Fence,
+        fence: FencingToken,
         open: Int,
         deletedAt: Instant? = nil
     ) {
@@ -60,8 +60,8 @@ package struct JobCursor: Equatable, Sendable {
     /// retries and backfills: a backfill is many runs, and a pause means that none are wanted.
     func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
 
-    mutating func issueFence() -> Fence {
-        fence = Fence(fence.rawValue + 1)
+    mutating func issueFence() -> FencingToken {
+        fence = FencingToken(fence.rawValue + 1)
         open += 1
         return fence
     }
@@ -113,7 +113,7 @@ extension Cause {
     /// Whether a start with this cause waits while its job is paused.
     package var waitsInPause: Bool {
         switch self {
-        case .manual, .part: false
+        case .manual, .shard: false
         case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after,
             .timer:
             true

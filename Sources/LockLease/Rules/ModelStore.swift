@@ -232,8 +232,8 @@ extension ModelStore {
     }
 
     /// Makes the job's next claim receive the fencing token `fence`.
-    package mutating func forgeFence(of job: UID, next fence: Fence) {
-        model.jobs[job]?.cursor.fence = Fence(fence.rawValue - 1)
+    package mutating func forgeFence(of job: UID, next fence: FencingToken) {
+        model.jobs[job]?.cursor.fence = FencingToken(fence.rawValue - 1)
     }
 
     package mutating func forgeNextSession(_ session: SessionID) {
@@ -251,7 +251,7 @@ extension ModelStore {
 
     /// Marks an unfinished shard as succeeded.
     package mutating func forgeEnd(ofShard key: RunKey, at now: Instant) {
-        model.recordOutcome(key, .part(on: nil), as: .succeeded, at: now)
+        model.recordOutcome(key, .shard(on: nil), as: .succeeded, at: now)
     }
 
     /// Drops a waiting trigger.

@@ -13,9 +13,9 @@ package enum RememberedOutcome: Equatable {
     package struct Granted: Equatable {
         /// The index among the item's planned runs; 0 for a trigger.
         package let index: Int
-        package let fence: Fence
+        package let fence: FencingToken
 
-        package init(index: Int, fence: Fence) {
+        package init(index: Int, fence: FencingToken) {
             self.index = index
             self.fence = fence
         }
@@ -58,7 +58,7 @@ extension PackedReader {
             var granted: [RememberedOutcome.Granted] = []
             for _ in 0..<count {
                 guard let index = number(), let fence = number() else { return nil }
-                granted.append(.init(index: Int(index), fence: Fence(fence)))
+                granted.append(.init(index: Int(index), fence: FencingToken(fence)))
             }
             return .won(digest, granted)
         case 1: return number().map { .other(.taken(cursor: Instant(unixMilliseconds: $0))) }
@@ -111,7 +111,7 @@ extension PackedBytes {
         self.init()
         put(trigger.id.rawValue)
         put(trigger.key.job.text)
-        put(trigger.key.instant.unixMilliseconds)
+        put(trigger.key.scheduledTime.unixMilliseconds)
         put(trigger.name.tenant)
         put(trigger.name.name)
         put(trigger.notBefore.unixMilliseconds)
@@ -125,7 +125,7 @@ extension PackedReader {
         else { return nil }
         return Trigger(
             id: TriggerID(id),
-            key: RunKey(job: UID(job), instant: Instant(unixMilliseconds: instant)),
+            key: RunKey(job: UID(job), scheduledTime: Instant(unixMilliseconds: instant)),
             name: ObjectKey(tenant: tenant, kind: .job, name: name),
             cause: .manual(by: author),
             notBefore: Instant(unixMilliseconds: notBefore)

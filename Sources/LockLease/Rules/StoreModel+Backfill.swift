@@ -31,7 +31,7 @@ extension StoreModel {
             let cause = Cause.backfill(by: author)
             _ = add(key, of: order.job, cause, Lineage(isManual: true), notBefore: now)
         }
-        recordBackfill(of: job.cursor, wanted.map(\.instant), isParallel: order.isParallel)
+        recordBackfill(of: job.cursor, wanted.map(\.scheduledTime), isParallel: order.isParallel)
         if let name = order.id {
             let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
             let piece = BackfillRecord(

@@ -152,7 +152,7 @@ extension StoreModel {
     ) -> [Grant] {
         var grants: [Grant] = []
         for (planned, verdict) in verdicts {
-            let key = RunKey(job: job.uid, instant: planned.scheduledTime)
+            let key = RunKey(job: job.uid, scheduledTime: planned.scheduledTime)
             switch verdict {
             case .start where job.gate.flow?.defersStart == true:
                 postpone(key, planned.cause, of: job, snapshot, at: claim.now)
@@ -187,13 +187,13 @@ extension StoreModel {
         for claim: Claim
     ) -> Grant {
         guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
-        let hasStep = job.gate.flow != nil || cause.isPart
+        let hasStep = job.gate.flow != nil || cause.isShard
         let step = hasStep ? begin(key, cause, of: job, snapshot, at: claim.now) : nil
-        let node = if case .part(let owner?) = cause { owner } else { claim.node }
+        let node = if case .shard(let owner?) = cause { owner } else { claim.node }
         let fence = job.issueFence()
         jobs[uid]?.cursor = job
         // A ping reports finished work, so its run is backdated to last as long as that work.
-        let length = step?.inputs[PingTask.lengthInput].flatMap(DurationText.parse) ?? .zero
+        let length = step?.inputs[PingTask.durationInput].flatMap(DurationText.parse) ?? .zero
         var record = RunRecord(
             id: id,
             key: key,
@@ -226,7 +226,7 @@ extension StoreModel {
     private mutating func supersedeWaiting(_ job: UID, at now: Instant) {
         for waiting in pending.values.map(\.trigger)
         where waiting.key.job == job && waiting.cause == .replacement {
-            put(.single(waiting.key.instant, because: .superseded), of: job, at: now)
+            put(.single(waiting.key.scheduledTime, because: .superseded), of: job, at: now)
             pending[waiting.id] = nil
         }
     }
@@ -234,7 +234,7 @@ extension StoreModel {
     /// Orders the open runs of `job` killed; returns whether any run got a new order.
     private mutating func killOpenRuns(of job: UID, author: String, at now: Instant) -> Bool {
         if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
-            for time in activeTimes(of: job, counting: \.isPart) {
+            for time in activeTimes(of: job, counting: \.isShard) {
                 stop(cursor, time, at: now)
             }
         }
@@ -274,18 +274,18 @@ extension StoreModel {
             }
         }
         let trigger = add(
-            RunKey(job: job.uid, instant: unusedTime(of: job.uid, at: now)),
+            RunKey(job: job.uid, scheduledTime: unusedTime(of: job.uid, at: now)),
             of: name,
             .manual(by: author),
             Lineage(isManual: true),
             notBefore: now
         )
         if let flow = job.gate.flow {
-            var step = step(job.uid, trigger.key.instant)
+            var step = step(job.uid, trigger.key.scheduledTime)
             step.inputs = inputs
             step.startParameters = inputs.under(InputName.parameterPrefix)
             step.isStandalone = flow.isFollower
-            save(step, job.uid, trigger.key.instant, at: now)
+            save(step, job.uid, trigger.key.scheduledTime, at: now)
         }
         remember(id, .trigger(trigger), at: now)
         countWrite(triggers: true, kills: hasKilled)
@@ -294,8 +294,8 @@ extension StoreModel {
 
     private func unusedTime(of job: UID, at now: Instant) -> Instant {
         let taken = Set(
-            runs.values.map(\.record.key).filter { $0.job == job }.map(\.instant)
-                + pending.values.map(\.trigger.key).filter { $0.job == job }.map(\.instant)
+            runs.values.map(\.record.key).filter { $0.job == job }.map(\.scheduledTime)
+                + pending.values.map(\.trigger.key).filter { $0.job == job }.map(\.scheduledTime)
         )
         var time = now
         while time.unixMilliseconds % 1_000 == 0 || taken.contains(time) {
@@ -313,10 +313,10 @@ extension StoreModel {
 
     package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
-        if trigger.cause.isPart { haltShards(of: job, trigger.key.instant, at: now) }
+        if trigger.cause.isShard { haltShards(of: job, trigger.key.scheduledTime, at: now) }
         withdraw(trigger, at: now)
         if trigger.cause.isOfSchedule {
-            put(.single(trigger.key.instant, because: .overlap), of: job, at: now)
+            put(.single(trigger.key.scheduledTime, because: .overlap), of: job, at: now)
         }
         countWrite(triggers: true)
         return trigger
@@ -330,12 +330,12 @@ extension StoreModel {
             let other = waiting.trigger.key
             let isNextAttempt =
                 switch waiting.trigger.cause {
-                case .retry, .nodeLoss, .part: true
+                case .retry, .nodeLoss, .shard: true
                 // A manual start that ended as `returned` keeps its cause.
                 case .manual: run.record.hasNeverBegun && other.attempt == key.attempt + 1
                 case .schedule, .catchUp, .queued, .replacement, .backfill, .after, .timer: false
                 }
-            return isNextAttempt && other.job == key.job && other.instant == key.instant
+            return isNextAttempt && other.job == key.job && other.scheduledTime == key.scheduledTime
                 && other.shard == key.shard && waiting.lineage.isManual == run.lineage.isManual
         }
         for waiting in next { withdraw(waiting.trigger, at: order.requestedAt) }
@@ -353,8 +353,8 @@ extension StoreModel {
                 && (filter.job.map { $0 == run.key.job } ?? true)
                 && (filter.node.map { $0 == run.node } ?? true)
                 && (filter.session.map { $0 == run.session } ?? true)
-                && (filter.from.map { $0 <= run.key.instant } ?? true)
-                && (filter.through.map { $0 >= run.key.instant } ?? true)
+                && (filter.from.map { $0 <= run.key.scheduledTime } ?? true)
+                && (filter.through.map { $0 >= run.key.scheduledTime } ?? true)
                 && (filter.before.map { $0 > run.id } ?? true)
                 && (filter.states.isEmpty || filter.states.contains(run.state))
         }
@@ -367,7 +367,7 @@ extension StoreModel {
             guard !run.state.isOpen, jobs[run.key.job]?.cursor.isDeleted == false else { continue }
             if newest[run.key.job].map({ $0.id < run.id }) ?? true { newest[run.key.job] = run }
         }
-        return newest.values.filter { RunState.troubles.contains($0.state) }
+        return newest.values.filter { RunState.failures.contains($0.state) }
             .sorted { $0.id > $1.id }
     }
 

@@ -19,7 +19,7 @@ extension StoreModel {
             loseWithoutRetry(run, because: StoreHistory.reason, at: now)
         }
         for waiting in pending.values where waiting.trigger.cause.isOfSchedule {
-            let skip = SkipRange.single(waiting.trigger.key.instant, because: .history)
+            let skip = SkipRange.single(waiting.trigger.key.scheduledTime, because: .history)
             put(skip, of: waiting.trigger.key.job, at: now)
         }
         pending = [:]
@@ -28,8 +28,8 @@ extension StoreModel {
             jobs[uid]?.cursor.at = now
         }
         let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
-        for uid in jobs.keys { jobs[uid]?.cursor.raiseFence(to: Fence(numbers)) }
-        counters.minimumFence = max(counters.minimumFence, Fence(numbers))
+        for uid in jobs.keys { jobs[uid]?.cursor.raiseFence(to: FencingToken(numbers)) }
+        counters.minimumFence = max(counters.minimumFence, FencingToken(numbers))
         counters.sessions = max(counters.sessions, numbers)
         counters.triggers = max(counters.triggers, numbers)
         ledger[HistoryAcceptance.key] = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
@@ -65,13 +65,13 @@ extension Cause {
     package var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true
-        case .manual, .retry, .nodeLoss, .backfill, .after, .part, .timer: false
+        case .manual, .retry, .nodeLoss, .backfill, .after, .shard, .timer: false
         }
     }
 }
 
 extension JobCursor {
-    mutating func raiseFence(to minimum: Fence) {
+    mutating func raiseFence(to minimum: FencingToken) {
         fence = max(fence, minimum)
     }
 }

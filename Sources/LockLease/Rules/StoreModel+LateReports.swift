@@ -12,12 +12,12 @@ extension RunEnding {
         // Only a takeover is amended, not a restore. Earlier releases recorded no doubt with it.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason, takeovers.contains(reason.code) else { return nil }
-        guard facts == nil || doubt == .nodeSilent, report.ending.doubt != .nodeSilent else {
+        guard details == nil || unconfirmedEnd == .nodeSilent, report.ending.unconfirmedEnd != .nodeSilent else {
             return nil
         }
-        let confirmed = Self(reason, doubt: report.ending.doubt)
+        let confirmed = Self(reason, unconfirmedEnd: report.ending.unconfirmedEnd)
         // A run that an older runner reports as lost may still be running.
-        if report.state == .lost { return report.ending.facts == nil ? nil : confirmed }
+        if report.state == .lost { return report.ending.details == nil ? nil : confirmed }
         return confirmed.adding(note: Reasons.endings.reportedLate(report.state.rawValue))
             .adding(note: report.ending.reason)
     }
@@ -39,12 +39,12 @@ extension StoreModel {
         runs[id]?.record.ending = ending
         let next = RunKey(
             job: key.job,
-            instant: key.instant,
+            scheduledTime: key.scheduledTime,
             shard: key.shard,
             attempt: key.attempt + 1
         )
         let waiting = triggers(of: key.job).first { $0.key == next }
-        if report.state.wentWell, let waiting,
+        if report.state.isSuccessful, let waiting,
             waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
         {
             replace(waiting, with: report, of: run, at: now)
@@ -61,12 +61,12 @@ extension StoreModel {
     /// Whether `run` has been neither killed nor followed by another attempt.
     private mutating func canStillStart(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, run.record.kill == nil, require(.history(key.job, key.instant)) else {
+        guard run.retry == nil, run.record.kill == nil, require(.history(key.job, key.scheduledTime)) else {
             return false
         }
         let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)
         return !others.contains {
-            $0.job == key.job && $0.instant == key.instant && $0.shard == key.shard
+            $0.job == key.job && $0.scheduledTime == key.scheduledTime && $0.shard == key.shard
                 && $0.attempt > key.attempt
         }
     }
@@ -75,15 +75,15 @@ extension StoreModel {
     private mutating func reopenStep(of run: RunRecord, at now: Instant) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
-        guard job.gate.flow != nil || run.cause.isPart else { return true }
-        var step = step(job.uid, key.instant)
+        guard job.gate.flow != nil || run.cause.isShard else { return true }
+        var step = step(job.uid, key.scheduledTime)
         guard !step.shards.isStopped else { return false }
-        if run.cause.isPart {
+        if run.cause.isShard {
             // Shards do not wait for `overlap`, so a later scheduled time may have taken their
             // slot.
             guard
                 !step.isFinished
-                    || activeTimes(of: job.uid, counting: \.isPart).count < job.capacity
+                    || activeTimes(of: job.uid, counting: \.isShard).count < job.capacity
             else { return false }
             guard step.shards.firstAttempt <= key.attempt,
                 step.shards.count == key.shard.count, step.shards.failed.contains(key.shard.index)
@@ -92,25 +92,25 @@ extension StoreModel {
             return false
         }
         if step.isFinished, !step.isStandalone {
-            guard !mayHaveFollowed(job, key.instant),
-                blockingTime(of: job, key.instant, evenAsFirst: true) == nil,
-                overtakingTime(of: step, job, key.instant) == nil
+            guard !mayHaveFollowed(job, key.scheduledTime),
+                blockingTime(of: job, key.scheduledTime, evenAsFirst: true) == nil,
+                overtakingTime(of: step, job, key.scheduledTime) == nil
             else { return false }
-            reopenFollowers(of: job, key.instant, at: now)
+            reopenFollowers(of: job, key.scheduledTime, at: now)
         }
         step.phase = .begun
-        if run.cause.isPart {
+        if run.cause.isShard {
             step.shards.failed.removeAll { $0 == key.shard.index }
             step.shards.live.append(key.shard.index)
             if step.shards.failed.isEmpty {
                 step.state = step.shards.ended > 0 ? .succeeded : .skipped
             }
         }
-        save(step, job.uid, key.instant, at: now)
+        save(step, job.uid, key.scheduledTime, at: now)
         return true
     }
 
-    /// Whether a later job may have started because `job` was lost at `time`.
+    /// Whether a later job may have started because `job` was lost at `instant`.
     private mutating func mayHaveFollowed(_ job: JobCursor, _ time: Instant) -> Bool {
         let members = chain(from: job.uid)
         let steps = members.dropFirst().map { step($0.uid, time) }
@@ -146,13 +146,13 @@ extension StoreModel {
             fence: fence,
             revision: lost.record.revision,
             node: lost.record.node,
-            session: .nobody,
+            session: .unowned,
             state: .open,
             claimedAt: now
         )
         record.values = lost.record.values
         // A mark stands for all shards of its scheduled time.
-        record.values.isMark = !repetition.cause.isPart
+        record.values.isMarkedOutcome = !repetition.cause.isShard
         recordAttempt(key, at: now)
         emit(.claimed(record), at: now)
         let run = StoredRun(record: record, lineage: lost.lineage)

@@ -131,7 +131,7 @@ extension StoreModel {
             guard let keep = jobs[uid]?.cursor.gate.keep else { continue }
             var trim = RunPruner(keeping: keep.runs, for: keep.age, at: now)
             for run in records.sorted(by: { $0.id > $1.id })
-            where trim.shouldPrune(finishedAt: run.finishedAt ?? now, isFailure: !run.state.wentWell) {
+            where trim.shouldPrune(finishedAt: run.finishedAt ?? now, isFailure: !run.state.isSuccessful) {
                 runs[run.id] = nil
                 removed += 1
             }

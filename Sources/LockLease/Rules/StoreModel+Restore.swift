@@ -60,7 +60,7 @@ extension StoreModel {
         var run = saved
         if run.state.isOpen {
             run.state = .lost
-            run.ending = RunEnding(Reasons.endings.openInBackup(), doubt: .nodeSilent)
+            run.ending = RunEnding(Reasons.endings.openInBackup(), unconfirmedEnd: .nodeSilent)
             run.finishedAt = max(now, run.claimedAt)
         }
         add(StoredRun(record: run, lineage: Lineage()))
@@ -79,7 +79,7 @@ extension JobCursor {
             gate: .closed,
             digest: .zero,
             at: since,
-            fence: Fence(0),
+            fence: FencingToken(0),
             open: 0,
             deletedAt: since
         )

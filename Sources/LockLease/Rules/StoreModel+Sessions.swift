@@ -17,7 +17,7 @@ extension Completion {
 
     /// The end of a run whose node cannot be asked whether the work has stopped.
     init(losing run: StoredRun, because reason: Reason) {
-        self.init(closing: run, as: .lost, RunEnding(reason, doubt: .nodeSilent))
+        self.init(closing: run, as: .lost, RunEnding(reason, unconfirmedEnd: .nodeSilent))
     }
 }
 
@@ -204,7 +204,7 @@ extension StoreModel {
                 add(
                     RunKey(
                         job: key.job,
-                        instant: key.instant,
+                        scheduledTime: key.scheduledTime,
                         shard: key.shard,
                         attempt: key.attempt + 1
                     ),
@@ -230,7 +230,7 @@ extension StoreModel {
                 dropped: completion.dropped,
                 at: now
             )
-            if run.record.cause.isPart { recordShardConsequence(after: run.record) }
+            if run.record.cause.isShard { recordShardConsequence(after: run.record) }
         }
         return (run.retry, hasPending(key.job))
     }
@@ -257,7 +257,7 @@ extension StoreModel {
     private mutating func recordShardConsequence(after shard: RunRecord) {
         // A deleted job has no steps.
         guard jobs[shard.key.job]?.cursor.isDeleted == false else { return }
-        let step = step(shard.key.job, shard.key.instant)
+        let step = step(shard.key.job, shard.key.scheduledTime)
         amend(endOf: shard.id, to: step.isFinished ? .finished(step.state) : .shardsPending)
     }
 }
@@ -281,6 +281,6 @@ extension Cause {
     ///
     /// A manual start that never ran keeps it, because it must still bypass a pause.
     func isKept(after state: RunState) -> Bool {
-        if case .manual = self { state == .returned } else { isPart }
+        if case .manual = self { state == .returned } else { isShard }
     }
 }

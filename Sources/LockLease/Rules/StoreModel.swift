@@ -156,5 +156,5 @@ package struct StoreCounters: Equatable, Sendable {
     /// The id of the newest session.
     package var sessions: Int64 = 0
     /// The highest fencing token of any job that pruning removed.
-    package var minimumFence = Fence(0)
+    package var minimumFence = FencingToken(0)
 }

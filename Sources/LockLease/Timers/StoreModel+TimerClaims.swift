@@ -14,31 +14,31 @@ extension StoreModel {
     ) {
         let now = call.now
         let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.earliest }
-        let due = waiting.filter { claim.claimableTime(at: $0.place) <= now }.prefix(max(0, claim.limit))
+        let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(max(0, claim.limit))
         let candidates = selectStartable(due, by: claim.deadline, &call)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
-        let fence = Fence(first + (timerFacts.number ?? counters.writes) + 1)
+        let fence = FencingToken(first + (timerFacts.number ?? counters.writes) + 1)
         for var timer in candidates.prefix(admission.count) {
             var attempt = TimerAttempt(
-                run: RunID(at: now, timer.id.mark, claim.nonce),
+                run: RunID(at: now, timer.id.keyHash, claim.nonce),
                 of: job.name
             )
             attempt.number = timer.started + 1
             attempt.due = timer.plan.due
-            attempt.fence = max(fence, Fence((timer.attempts.last?.fence.rawValue ?? 0) + 1))
+            attempt.fence = max(fence, FencingToken((timer.attempts.last?.fence.rawValue ?? 0) + 1))
             attempt.revision = job.revision
             attempt.node = node
             attempt.session = claim.session
             attempt.claimedAt = now
-            attempt.places = admission.usageKeys
+            attempt.ledgerKeys = admission.usageKeys
             attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
             timer.begin(attempt)
             save(timer, &call)
             call.outcome.grants.append(Grant(attempt, of: timer, digest: job.digest))
         }
         call.outcome.blocker = admission.blocker
-        let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.place)
+        let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.position)
         let turns = (left + timerFacts.ahead).map(claim.claimableTime)
         // A slice that reached the limit may be missing timers that are due.
         let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
@@ -54,19 +54,19 @@ extension StoreModel {
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
-        // Two timers with the same `mark` would get the same run id.
+        // Two timers with the same `keyHash` would get the same run id.
         var hashes: Set<TimerHash> = []
         var bytes = 0
         for found in due where bytes < Self.claimBytes {
             guard var timer = timer(found.id, call) else { continue }
             bytes += timer.plan.data.byteCount
-            let wait = (timer.firstTurn ?? timer.at).duration(to: call.now)
+            let wait = (timer.firstDueTime ?? timer.at).duration(to: call.now)
             if let deadline, !timer.hasStarted, wait > deadline {
                 timer.enter(.expired, at: call.now)
             }
             if timer.state != .waiting {
                 save(timer, &call)
-            } else if hashes.insert(timer.id.mark).inserted {
+            } else if hashes.insert(timer.id.keyHash).inserted {
                 candidates.append(timer)
             }
         }
@@ -78,7 +78,7 @@ extension Grant {
     fileprivate init(_ attempt: TimerAttempt, of timer: TimerRecord, digest: Digest) {
         self.init(
             run: attempt.run,
-            key: RunKey(job: timer.id.job, instant: attempt.due, attempt: attempt.number),
+            key: RunKey(job: timer.id.job, scheduledTime: attempt.due, attempt: attempt.number),
             cause: .timer(timer.id.key),
             fence: attempt.fence,
             digest: digest

@@ -8,7 +8,7 @@ package struct TimerFacts {
     /// For a claim, a number greater than at any earlier claim of the same timers.
     package var number: Int64?
     /// For a claim, the positions of waiting timers that are not loaded; at least the earliest.
-    package var ahead: [TimerPlace] = []
+    package var ahead: [TimerPosition] = []
 }
 
 /// When a restored store was last accepted.
@@ -92,7 +92,7 @@ extension StoreModel {
 
     mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
         if timer.state == .waiting, timer.at <= call.now.advanced(by: TimerClaim.horizon) {
-            call.outcome.dueSoon.append(timer.place)
+            call.outcome.dueSoon.append(timer.position)
         }
         let old = timers[timer.id]
         guard timer != old else { return }
@@ -153,12 +153,12 @@ extension StoreModel {
                 isRepeated ? .recorded(retry: nil) : .stale(attempt.state)
             )
         }
-        for key in attempt.places {
+        for key in attempt.ledgerKeys {
             call.freesPool = releaseSlot(key, at: call.now) || call.freesPool
         }
         // The lost history may have finished this run, and may have run the next round too.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
-        let link = timer.plan.link
+        let link = timer.plan.traceContext
         timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
         if let span = RunSpan(lastOf: timer, link: link) { call.outcome.spans.append(span) }
         if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
@@ -202,7 +202,7 @@ extension Completion {
             fence: run.fence,
             state: state,
             exit: nil,
-            ending: RunEnding(reason, doubt: state == .lost ? .nodeSilent : nil),
+            ending: RunEnding(reason, unconfirmedEnd: state == .lost ? .nodeSilent : nil),
             retryDelay: .zero
         )
     }

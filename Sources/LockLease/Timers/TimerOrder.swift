@@ -180,8 +180,8 @@ package struct TimerClaim: Equatable, Sendable {
     }
 
     /// Returns when the node may claim the timer that waits at `position`.
-    package func claimableTime(at position: TimerPlace) -> Instant {
-        lanes.has(position.mark) ? position.at : position.at.advanced(by: takeoverDelay)
+    package func claimableTime(at position: TimerPosition) -> Instant {
+        lanes.has(position.keyHash) ? position.at : position.at.advanced(by: takeoverDelay)
     }
 }
 
@@ -220,7 +220,7 @@ package struct TimerOutcome: Equatable, Sendable {
     /// Whether the order wrote anything other than removals.
     package var hasChanged = false
     /// The timers that the order left waiting and that are due within ``TimerClaim/horizon``.
-    package var dueSoon: [TimerPlace] = []
+    package var dueSoon: [TimerPosition] = []
     /// When repeating the claim may win more timers; `nil` if not within the horizon.
     package var next: Instant?
     /// The store's clock.

@@ -6,8 +6,8 @@ package import Vocabulary
 package enum TimerQuery: Equatable, Sendable {
     /// The timers of any job that have this hash.
     case withHash(TimerHash)
-    /// A page of a job's timers in one state, ordered by ``TimerPlace``.
-    case page(UID, TimerState, after: TimerPlace?, limit: Int)
+    /// A page of a job's timers in one state, ordered by ``TimerPosition``.
+    case page(UID, TimerState, after: TimerPosition?, limit: Int)
     /// A page of the timers of all jobs, in an order that is stable under changes.
     case all(after: TimerID?, limit: Int)
 }
@@ -81,7 +81,7 @@ package struct RunningTimers: Sendable {
 
 extension LeaseStore {
     package func timer(_ id: TimerID) async throws(StoreError) -> TimerRecord? {
-        try await timers(.withHash(id.mark)).first { $0.id == id }
+        try await timers(.withHash(id.keyHash)).first { $0.id == id }
     }
 
     /// The timer that keeps `run` among its attempts.
@@ -105,11 +105,11 @@ extension LeaseStore {
         through: Instant
     ) async throws(StoreError) -> RunningTimers {
         var found = RunningTimers()
-        var after: TimerPlace?
+        var after: TimerPosition?
         repeat {
             let page = try await timers(.page(job, .running, after: after, limit: 200))
             found.add(page, through: through)
-            after = page.count == 200 ? page.last?.place : nil
+            after = page.count == 200 ? page.last?.position : nil
         } while after.map({ $0.at <= through }) == true
         guard !found.runs.isEmpty else { return found }
         found.liveSessions = Set(try await sessions().filter(\.isLive).map(\.id))
@@ -124,11 +124,11 @@ extension LeaseStore {
         var runs: [RunRecord] = []
         for (uid, job) in try await timerSummary().jobs where job.counts[.running] != nil {
             if let tenant, let name = job.name, name.tenant != tenant { continue }
-            var after: TimerPlace?
+            var after: TimerPosition?
             repeat {
                 let page = try await timers(.page(uid, .running, after: after, limit: 200))
                 runs += page.compactMap { timer in timer.run.map(timer.record) }
-                after = page.count == 200 ? page.last?.place : nil
+                after = page.count == 200 ? page.last?.position : nil
             } while after != nil
         }
         return runs.filter { $0.name.tenant == tenant ?? $0.name.tenant }
@@ -185,21 +185,21 @@ extension StoreModel {
     func timers(_ query: TimerQuery) -> [TimerRecord] {
         switch query {
         case .withHash(let hash):
-            return timers.values.filter { $0.id.mark == hash }.sorted { $0.id < $1.id }
+            return timers.values.filter { $0.id.keyHash == hash }.sorted { $0.id < $1.id }
         case .all(let after, let limit):
             let rest = timers.values.filter { timer in after.map { $0 < timer.id } ?? true }
             return Array(rest.sorted { $0.id < $1.id }.prefix(max(0, limit)))
         case .page(let job, let state, let after, let limit):
-            let all = timers(of: job, state).drop { timer in after.map { timer.place <= $0 } == true
+            let all = timers(of: job, state).drop { timer in after.map { timer.position <= $0 } == true
             }
             return Array(all.prefix(max(0, limit)))
         }
     }
 
-    /// Returns the loaded timers of `job` in `state`, ordered by ``TimerPlace``.
+    /// Returns the loaded timers of `job` in `state`, ordered by ``TimerPosition``.
     func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
         timers.values.filter { $0.state == state && $0.id.job == job }.sorted {
-            $0.place < $1.place
+            $0.position < $1.position
         }
     }
 

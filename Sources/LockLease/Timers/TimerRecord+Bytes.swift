@@ -30,18 +30,18 @@ extension TimerRecord {
         for number in [round, started, returned, retries, losses] { writer.put(Int64(number)) }
         writer.put(each: attempts) { $0.put($1) }
         writer.put(next) { $0.put($1) }
-        writer.put(firstTurn) { $0.put($1) }
+        writer.put(firstDueTime) { $0.put($1) }
         writer.put(isStopped)
-        writer.put(isInDoubt)
-        writer.put(stamp)
+        writer.put(mayHaveRun)
+        writer.put(requestStamp)
         writer.put(UInt64(epoch))
         let hasGrace = attempts.contains { $0.outageGrace > .zero }
-        let hasFacts = hasGrace || attempts.contains { $0.ending.facts != nil }
-        let hasLinks = hasFacts || plan.link != nil || next?.link != nil
-        if hasLinks || !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
+        let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
+        let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
+        if hasLinks || !earlierRequestStamps.isEmpty { writer.put(each: earlierRequestStamps) { $0.put($1) } }
         if hasLinks {
-            writer.put(link: plan.link)
-            writer.put(link: next?.link)
+            writer.put(link: plan.traceContext)
+            writer.put(link: next?.traceContext)
         }
         if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
@@ -62,19 +62,19 @@ extension TimerRecord {
         losses = Int(try reader.number())
         attempts = try reader.list { reader throws(UnreadableValue) in try reader.timerAttempt() }
         next = try reader.optional { reader throws(UnreadableValue) in try reader.timerPlan() }
-        firstTurn = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
+        firstDueTime = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
         isStopped = try reader.flag()
-        isInDoubt = try reader.flag()
-        stamp = try reader.unsigned()
+        mayHaveRun = try reader.flag()
+        requestStamp = try reader.unsigned()
         epoch = UInt32(clamping: try reader.unsigned())
         if !reader.isAtEnd {
-            formerStamps = try reader.list { reader throws(UnreadableValue) in try reader.unsigned()
+            earlierRequestStamps = try reader.list { reader throws(UnreadableValue) in try reader.unsigned()
             }
         }
         if !reader.isAtEnd {
-            plan.link = try reader.link()
+            plan.traceContext = try reader.link()
             let nextLink = try reader.link()
-            next?.link = nextLink
+            next?.traceContext = nextLink
         }
         for index in attempts.indices where !reader.isAtEnd {
             attempts[index].ending = try reader.ending(withText: attempts[index].ending.text)
@@ -117,7 +117,7 @@ extension CompactWriter {
         put(attempt.exit) { $0.put($1) }
         put(attempt.ending.text)
         put(attempt.kill) { $0.put($1) }
-        put(each: attempt.places) { $0.put($1) }
+        put(each: attempt.ledgerKeys) { $0.put($1) }
     }
 }
 
@@ -140,7 +140,7 @@ extension CompactReader {
         var attempt = TimerAttempt(run: run, of: try jobName())
         attempt.number = Int(try number())
         attempt.due = try instant()
-        attempt.fence = Fence(try number())
+        attempt.fence = FencingToken(try number())
         attempt.revision = try revision()
         attempt.node = NodeName(try text())
         attempt.session = SessionID(try number())
@@ -152,7 +152,7 @@ extension CompactReader {
         attempt.kill = try optional { reader throws(UnreadableValue) in
             try reader.killOrder(of: run)
         }
-        attempt.places = try texts()
+        attempt.ledgerKeys = try texts()
         return attempt
     }
 }

@@ -11,7 +11,7 @@ extension TimerRecord {
     /// Creates a new timer from `setting`.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
-        stamp = setting.stamp
+        requestStamp = setting.stamp
     }
 
     /// Creates the record of a cancellation that arrived before its timer was set.
@@ -47,7 +47,7 @@ extension TimerRecord {
             next = wanted
         } else if pending != nil {
             plan = wanted
-            firstTurn = nil
+            firstDueTime = nil
             // A timer that is due keeps its place in the queue, however often it is replaced.
             at = max(wanted.due, min(at, now))
         } else {
@@ -70,12 +70,12 @@ extension TimerRecord {
     }
 
     private func remembers(_ request: UInt64) -> Bool {
-        request == stamp || formerStamps.contains(request)
+        request == requestStamp || earlierRequestStamps.contains(request)
     }
 
     private mutating func remember(_ request: UInt64) {
-        formerStamps = (formerStamps + [stamp]).suffix(Self.formerStampLimit)
-        stamp = request
+        earlierRequestStamps = (earlierRequestStamps + [requestStamp]).suffix(Self.formerStampLimit)
+        requestStamp = request
     }
 
     /// Prevents any further start; a run in progress continues.
@@ -94,13 +94,13 @@ extension TimerRecord {
         guard state == .failed || state == .expired else { return .nothingToRetry }
         retries = 0
         losses = 0
-        firstTurn = nil
+        firstDueTime = nil
         enter(.waiting, at: now)
         return .retried
     }
 
     mutating func begin(_ attempt: TimerAttempt) {
-        firstTurn = firstTurn ?? at
+        firstDueTime = firstDueTime ?? at
         started += 1
         attempts = (attempts + [attempt]).suffix(Self.attemptLimit)
         enter(.running, at: attempt.claimedAt)
@@ -113,11 +113,11 @@ extension TimerRecord {
         attempt.exit = completion.exit
         attempt.ending = Self.shortened(completion.ending)
         attempt.finishedAt = now
-        attempt.places = []
+        attempt.ledgerKeys = []
         attempts.append(attempt)
         if attempt.state == .returned { returned += 1 }
         if let next { return beginRound(next, at: now) }
-        guard !completion.state.wentWell else { return enter(.done, at: now) }
+        guard !completion.state.isSuccessful else { return enter(.done, at: now) }
         guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
         guard let gate, !completion.isFinal, attempt.kill == nil,
@@ -143,8 +143,8 @@ extension TimerRecord {
         else { return }
         attempts[index].ending = Self.shortened(ending)
         guard run?.run == report.run, state == .waiting || state == .failed else { return }
-        if report.state.wentWell { return enter(.done, at: now) }
-        guard report.state == .returned, run?.kill == nil, !isInDoubt else { return }
+        if report.state.isSuccessful { return enter(.done, at: now) }
+        guard report.state == .returned, run?.kill == nil, !mayHaveRun else { return }
         returned += 1
         if state == .failed { enter(.waiting, at: now) }
     }
@@ -166,7 +166,7 @@ extension TimerRecord {
 
     /// Fails a timer that may or may not have run, which is safer than starting it twice.
     mutating func failUnconfirmed(at now: Instant) {
-        isInDoubt = true
+        mayHaveRun = true
         enter(.failed, at: now)
     }
 
@@ -179,8 +179,8 @@ extension TimerRecord {
         var fresh = Self(id, plan, at: now)
         fresh.round = round + 1
         fresh.attempts = attempts
-        fresh.stamp = stamp
-        fresh.formerStamps = formerStamps
+        fresh.requestStamp = requestStamp
+        fresh.earlierRequestStamps = earlierRequestStamps
         fresh.epoch = epoch
         self = fresh
     }
@@ -192,6 +192,6 @@ extension TimerPlan {
         let latest = fixed ?? setting.latest?.resolved(from: now)
         let due = setting.time.resolved(from: now)
         self.init(due: min(due, latest ?? due), latest: latest, data: setting.data)
-        link = setting.link
+        traceContext = setting.link
     }
 }

@@ -10,11 +10,11 @@ extension TimerRecord {
     /// The index key; `nil` unless the timer is retrying after a failure or several `returned`
     /// runs.
     var retryKey: String? {
-        guard let firstTurn, state == .waiting || state == .running,
+        guard let firstDueTime, state == .waiting || state == .running,
             retries + losses > 0 || returned > 2
         else { return nil }
-        let time = firstTurn.unixMilliseconds.ledgerKey
-        return "\(Self.retryPrefix)\(id.job)/\(time)/\(id.mark.rawValue)"
+        let time = firstDueTime.unixMilliseconds.ledgerKey
+        return "\(Self.retryPrefix)\(id.job)/\(time)/\(id.keyHash.rawValue)"
     }
 }
 

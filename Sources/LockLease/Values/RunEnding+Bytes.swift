@@ -7,8 +7,8 @@ private enum ValueTag: UInt64 { case null, bool, integer, number, string, array,
 
 extension CompactWriter {
     mutating func put(factsOf ending: RunEnding) {
-        put(ending.facts) { writer, facts in
-            writer.put(facts.doubt?.rawValue ?? "")
+        put(ending.details) { writer, facts in
+            writer.put(facts.unconfirmedEnd?.rawValue ?? "")
             writer.put(facts.reason.code)
             // A relayed reason can be long, and its only value duplicates its text.
             let isRelayed = facts.reason.code == Reasons.general.relayed.code
@@ -46,7 +46,7 @@ extension CompactReader {
         let unconfirmedEnd = rawValue.isEmpty ? nil : UnconfirmedEnd(rawValue: rawValue) ?? .nodeSilent
         let reason = Reason(code: try text(), values: try members(depth: 0), text: sentence)
         let isRelayed = reason.code == Reasons.general.relayed.code
-        return RunEnding(isRelayed ? .relaying(sentence) : reason, doubt: unconfirmedEnd)
+        return RunEnding(isRelayed ? .relaying(sentence) : reason, unconfirmedEnd: unconfirmedEnd)
     }
 
     private mutating func members(depth: Int) throws(UnreadableValue) -> [String: Value] {

@@ -10,14 +10,14 @@ extension RunRecord {
     /// New releases append fields, and older ones stop reading after the last field they support.
     package var details: [UInt8] {
         let hasGrace = values.outageGrace > .zero
-        let hasFacts = ending.facts != nil || hasGrace
+        let hasFacts = ending.details != nil || hasGrace
         guard !values.isEmpty || hasFacts else { return [] }
         var writer = CompactWriter()
         for texts in [values.inputs, values.startParameters, values.results] {
             writer.put(named: texts) { $0.put($1) }
         }
         writer.put(losses: values.dropped)
-        writer.put(values.isMark)
+        writer.put(values.isMarkedOutcome)
         guard values.origin != nil || values.pod != nil || hasFacts else { return writer.bytes }
         writer.put(values.origin ?? Self.noOrigin)
         guard values.pod != nil || hasFacts else { return writer.bytes }
@@ -25,7 +25,7 @@ extension RunRecord {
         if let pod = values.pod {
             writer.put(pod.name)
             writer.put(pod.successor) { $0.put($1.text) }
-            writer.put(pod.leftAt) { $0.put($1) }
+            writer.put(pod.unwatchedSince) { $0.put($1) }
         }
         guard hasFacts else { return writer.bytes }
         writer.put(factsOf: ending)
@@ -44,13 +44,13 @@ extension RunRecord {
             values.startParameters = try reader.namedTexts()
             values.results = try reader.namedTexts()
             values.dropped = try reader.losses()
-            values.isMark = try reader.flag()
+            values.isMarkedOutcome = try reader.flag()
             if !reader.isAtEnd { values.origin = try reader.chainOrigin() }
             if values.origin == Self.noOrigin { values.origin = nil }
             if !reader.isAtEnd, let site = PodSite(try reader.text()) {
                 values.pod = PodReference(site: site, name: try reader.text())
                 values.pod?.successor = try reader.flag() ? RunID(reader.text()) : nil
-                values.pod?.leftAt = try reader.flag() ? reader.instant() : nil
+                values.pod?.unwatchedSince = try reader.flag() ? reader.instant() : nil
             }
             guard !reader.isAtEnd else { return }
             ending = try reader.ending(withText: ending.text)

@@ -5,7 +5,7 @@ package import Vocabulary
 extension CompactWriter {
     package mutating func put(_ key: RunKey) {
         put(key.job.text)
-        put(key.instant)
+        put(key.scheduledTime)
         put(Int64(key.shard.index))
         put(Int64(key.shard.count))
         put(Int64(key.attempt))
@@ -54,7 +54,7 @@ extension CompactReader {
         guard count >= 1, (1...count).contains(index) else { throw UnreadableValue() }
         return RunKey(
             job: job,
-            instant: instant,
+            scheduledTime: instant,
             shard: Shard(index: index, of: count),
             attempt: Int(try number())
         )
@@ -115,7 +115,7 @@ extension StoredRun {
         let name = try reader.jobName()
         let cause = try reader.cause()
         lineage = try reader.lineage()
-        let fence = Fence(try reader.number())
+        let fence = FencingToken(try reader.number())
         let revision = try reader.revision()
         let node = NodeName(try reader.text())
         let session = SessionID(try reader.number())

@@ -101,7 +101,7 @@ package struct DocumentError: Error, Equatable, Sendable {
     }
 
     private static func start(of text: String, scalars count: Int) -> String {
-        String(text.unicodeScalars.prefix(count)).showingTheInvisible
+        String(text.unicodeScalars.prefix(count)).escapingInvisibles
     }
 
     private static func codePoint(_ code: UInt32) -> String {

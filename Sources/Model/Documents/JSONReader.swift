@@ -72,7 +72,7 @@ struct JSONReader {
             skipSpace()
             guard accept(":") else { throw unexpected(expected: "`:` after a name") }
             skipSpace()
-            let value = try member(name, textFields.place(of: name, in: context))
+            let value = try member(name, textFields.context(of: name, in: context))
             guard fields.updateValue(value, forKey: name) == nil else {
                 throw makeError(.duplicateKey(name, firstLine: nil), at: start)
             }
@@ -103,7 +103,7 @@ struct JSONReader {
         var items: [Value] = []
         if accept("]") { return .array(items) }
         while true {
-            items.append(try value(textFields.place(ofElementsIn: context)))
+            items.append(try value(textFields.context(ofElementsIn: context)))
             skipSpace()
             if accept("]") { return .array(items) }
             try expectComma(before: "]")
@@ -285,7 +285,7 @@ struct JSONReader {
     private func unexpected(expected: String) -> DocumentError {
         guard let byte = current else { return makeError(.unexpectedEnd(expected: expected)) }
         let rest = String(decoding: bytes[position...].prefix(4), as: UTF8.self)
-        let first = String(rest.unicodeScalars.first ?? "?").showingTheInvisible
+        let first = String(rest.unicodeScalars.first ?? "?").escapingInvisibles
         let found = byte < 0x20 ? "byte \(byte)" : "`\(first)`"
         let advice =
             switch byte {

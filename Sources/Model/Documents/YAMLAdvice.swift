@@ -93,7 +93,7 @@ struct YAMLAdvice {
     private func invisibleCharacter(nearLine number: Int) -> (code: String, line: Int)? {
         for lineNumber in [number - 1, number] where lineNumber > 0 {
             let invisible = line(lineNumber).unicodeScalars.first { $0.value > 0x7F && $0.isInvisible }
-            if let invisible { return (String(invisible).showingTheInvisible, lineNumber) }
+            if let invisible { return (String(invisible).escapingInvisibles, lineNumber) }
         }
         return nil
     }

@@ -131,7 +131,7 @@ struct YAMLReader: ~Copyable {
         while true {
             let event = try next()
             if case .sequenceEnd = event.kind { return .array(items) }
-            items.append(try value(event, textFields.place(ofElementsIn: context)))
+            items.append(try value(event, textFields.context(ofElementsIn: context)))
         }
     }
 
@@ -155,7 +155,7 @@ struct YAMLReader: ~Copyable {
             if let first = lines.updateValue(event.line, forKey: key), aliasLimit == nil {
                 throw makeError(.duplicateKey(key, firstLine: first), at: event)
             }
-            let member = try value(try next(), textFields.place(of: key, in: context))
+            let member = try value(try next(), textFields.context(of: key, in: context))
             if key == "<<", isPlain, aliasLimit != nil {
                 for merged in member.array ?? [member] {
                     fields.merge(merged.object ?? [:]) { own, _ in own }

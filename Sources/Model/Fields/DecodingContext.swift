@@ -9,7 +9,7 @@ package final class DecodingContext {
     package let zones: ZoneCatalog?
     /// Whether to accept every value of the right type, even out of bounds, and report no errors.
     package let isLenient: Bool
-    package private(set) var errors: [DocumentFault] = []
+    package private(set) var errors: [FieldError] = []
 
     package init(zones: ZoneCatalog? = nil) {
         self.zones = zones
@@ -28,13 +28,13 @@ package final class DecodingContext {
     package var isStored: Bool { zones == nil }
 
     /// Whether to look for more errors; a response reports only a limited number.
-    package var collectsErrors: Bool { !isLenient && errors.count <= Problem.faultLimit }
+    package var collectsErrors: Bool { !isLenient && errors.count <= Problem.errorLimit }
 
     func add(_ reason: Reason, at pointer: String, span: Range<Int>?) {
         errors.append(
-            DocumentFault(
-                pointer: pointer.cut(to: Problem.textBytes),
-                reason.cut(to: Problem.textBytes),
+            FieldError(
+                pointer: pointer.truncated(to: Problem.textBytes),
+                reason.truncated(to: Problem.textBytes),
                 span: span
             )
         )
@@ -47,10 +47,10 @@ package final class DecodingContext {
         zones: ZoneCatalog? = nil,
         at pointer: String,
         of read: (Place) -> Result?
-    ) throws(DocumentFaults) -> Result {
+    ) throws(FieldErrors) -> Result {
         let context = DecodingContext(zones: zones)
         let result = read(Place(pointer, in: context))
-        guard let result, context.errors.isEmpty else { throw DocumentFaults(context.errors) }
+        guard let result, context.errors.isEmpty else { throw FieldErrors(context.errors) }
         return result
     }
 }

@@ -24,7 +24,7 @@ extension Document {
         zones: ZoneCatalog? = nil,
         at pointer: String = "#"
     ) throws(Problem) {
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             self = try DecodingContext.result(zones: zones, at: "#") { Self.format.read(value, $0) }
         } catch {
             throw Problem(error, pointer: pointer)

@@ -108,7 +108,7 @@ extension Field {
     /// Returns a copy whose omission is an error; `advice` says what to write.
     package func required(write advice: String? = nil) -> Self {
         var field = markedRequired
-        field.missingError = Reasons.faults.fieldMissing(advice)
+        field.missingError = Reasons.validation.fieldMissing(advice)
         return field
     }
 

@@ -92,7 +92,7 @@ extension JSONSchema {
         let isNeeded = use == .checking && field.presence == .required
         var keywords = schema(
             of: isNeeded ? field.shape : field.shape.orNull,
-            at: texts.place(of: field.name, in: parent)
+            at: texts.context(of: field.name, in: parent)
         )
         var sentences = [field.help] + field.shape.choices.compactMap(\.boundsDescription)
         switch use {

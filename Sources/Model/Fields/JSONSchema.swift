@@ -96,7 +96,7 @@ package struct JSONSchema: Sendable {
         case .null: return Part(types: ["null"])
         case .list(let entry, let count):
             var keywords = Self.limit("maxItems", count)
-            keywords["items"] = .object(schema(of: entry, at: texts.place(ofElementsIn: context)))
+            keywords["items"] = .object(schema(of: entry, at: texts.context(ofElementsIn: context)))
             return Part(types: ["array"], keywords: keywords)
         case .map(let entry, let count):
             return Part(types: ["object"], keywords: map(of: entry, count: count, at: context))
@@ -110,7 +110,7 @@ package struct JSONSchema: Sendable {
     }
 
     private func map(of entry: Shape, count: Int, at context: TextFields.Place) -> Keywords {
-        let inner = texts.place(of: "", in: context)
+        let inner = texts.context(of: "", in: context)
         switch use {
         case .checking:
             return Self.limit("maxProperties", count)

@@ -56,7 +56,7 @@ package struct MappingMembers<Owner: Document> {
 
     func require(names: [String]) {
         for name in names where [nil, "", []].contains(self[name]) {
-            location[name].report(Reasons.faults.fieldMissing(names.joined(separator: ", ")))
+            location[name].report(Reasons.validation.fieldMissing(names.joined(separator: ", ")))
         }
     }
 }

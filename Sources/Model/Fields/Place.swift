@@ -38,7 +38,7 @@ package struct Place {
 
     /// Reports an error in the usual form: "this is …; write …".
     package func reportInvalid(_ value: Value, write advice: @autoclosure () -> String) {
-        report(Reasons.faults.wrongValue(value.inMessage, advice()))
+        report(Reasons.validation.wrongValue(value.forDisplay, advice()))
     }
 
     /// Reports an error unless a constraint `holds`, and returns whether to accept the value.

@@ -15,11 +15,11 @@ package enum CalendarCheck {
         known: [String],
         zones: ZoneCatalog,
         at pointer: String = "#/spec"
-    ) -> [DocumentFault] {
+    ) -> [FieldError] {
         guard let use = spec.rules.calendar else { return [] }
-        var errors: [DocumentFault] = []
+        var errors: [FieldError] = []
         func add(_ path: String, _ detail: String) {
-            errors.append(DocumentFault(pointer: "\(pointer)/calendar\(path)", .relaying(detail)))
+            errors.append(FieldError(pointer: "\(pointer)/calendar\(path)", .relaying(detail)))
         }
         let paths =
             (use.only.map { [("/only", $0)] } ?? [])
@@ -63,7 +63,7 @@ package enum CalendarCheck {
     }
 
     private static func missing(_ name: String, known: [String]) -> String {
-        let quoted = Value.string(name).inMessage
+        let quoted = Value.string(name).forDisplay
         if let near = name.nearest(among: known) {
             return "there is no calendar \(quoted): did you mean \(near)?"
         }

@@ -50,7 +50,7 @@ package enum CalendarDocument {
     package static func decodeSpec(
         _ value: Value,
         at pointer: String = "#/spec"
-    ) throws(DocumentFaults) -> CalendarSpec {
+    ) throws(FieldErrors) -> CalendarSpec {
         try DecodingContext.result(at: pointer) { CalendarSpec.format.read(value, $0) }
     }
 
@@ -67,12 +67,12 @@ package enum CalendarDocument {
     /// Decodes the output of ``encodeBody(_:)``; a field unknown to this release is an error.
     ///
     /// - Throws: All faults at once; invalid JSON is one fault at `#`.
-    package static func decodeBody(_ bytes: [UInt8]) throws(DocumentFaults) -> CalendarBody {
+    package static func decodeBody(_ bytes: [UInt8]) throws(FieldErrors) -> CalendarBody {
         try CalendarBody(stored: bytes)
     }
 
     /// Decodes a record into the calendar that is used to compute scheduled times.
-    package static func decode(_ record: ObjectRecord) throws(DocumentFaults) -> DatedCalendar {
+    package static func decode(_ record: ObjectRecord) throws(FieldErrors) -> DatedCalendar {
         let body = try decodeBody(record.body)
         return DatedCalendar(
             current: body.spec.calendar,

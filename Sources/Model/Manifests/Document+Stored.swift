@@ -6,11 +6,11 @@ internal import Vocabulary
 
 extension Value {
     /// Parses a stored body; invalid JSON is one fault at `#`.
-    init(stored bytes: [UInt8]) throws(DocumentFaults) {
+    init(stored bytes: [UInt8]) throws(FieldErrors) {
         do throws(DocumentError) {
             self = try JSON.parse(bytes, limit: Limits.storedBodyBytes)
         } catch {
-            throw DocumentFaults([DocumentFault(pointer: "#", .relaying(error.description))])
+            throw FieldErrors([FieldError(pointer: "#", .relaying(error.description))])
         }
     }
 }
@@ -19,7 +19,7 @@ extension Document {
     /// Decodes a stored body strictly, so a field unknown to this release is an error.
     ///
     /// - Throws: All faults at once.
-    init(stored bytes: [UInt8]) throws(DocumentFaults) {
+    init(stored bytes: [UInt8]) throws(FieldErrors) {
         let value = try Value(stored: bytes)
         self = try DecodingContext.result(at: "#") { Self.format.read(value, $0) }
     }

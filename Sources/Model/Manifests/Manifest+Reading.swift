@@ -28,7 +28,7 @@ extension Manifest {
         for key in Self.keysOfTenant(in: subject) { try envelope.require(key, isTenant: tenant) }
         let name = item[Key.name]?.string
         guard name != nil || subject == .tenant else {
-            throw Refusals.manifests.manifestMalformed()
+            throw Problems.manifests.manifestMalformed()
         }
         let version = try envelope.version()
         guard let subject else { throw envelope.unknownKind }
@@ -109,7 +109,7 @@ private struct Envelope {
         let others = ManifestKind.allCases.map(Manifest.Subject.object).filter { $0 != .standard }
         let words = ([.standard] + others).map(\.kindName)
         return fieldProblem(
-            Refusals.manifests.noSuchManifestKind(
+            Problems.manifests.noSuchManifestKind(
                 item[Manifest.Key.kind]?.string ?? "",
                 words,
                 Manifest.Subject.tenant.kindName
@@ -120,8 +120,8 @@ private struct Envelope {
 
     func require(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
         guard let named = item[key], named != .string(tenant) else { return }
-        let reason = Refusals.manifests.forOtherTenant(named.string, tenant)
-        throw Refusals.manifests.manifestOfOtherTenant(reason).at(
+        let reason = Problems.manifests.forOtherTenant(named.string, tenant)
+        throw Problems.manifests.manifestOfOtherTenant(reason).at(
             "\(pointer)/\(key.rawValue)",
             reason
         )
@@ -131,9 +131,9 @@ private struct Envelope {
     func requireFields(of subject: Manifest.Subject) throws(Problem) {
         if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
             let fieldPointer = "\(pointer)/\(Manifest.Key.pause.rawValue)"
-            throw Refusals.manifests.pauseOnlyForJobs().at(
+            throw Problems.manifests.pauseOnlyForJobs().at(
                 fieldPointer,
-                Refusals.manifests.calendarNotPausable()
+                Problems.manifests.calendarNotPausable()
             )
         }
         try item.rejectUnknownMembers(Self.names[subject] ?? [], at: pointer)
@@ -142,7 +142,7 @@ private struct Envelope {
     func version() throws(Problem) -> Version? {
         guard let value = given(.version) else { return nil }
         guard let number = value.integer else {
-            throw fieldProblem(Refusals.manifests.versionNotANumber(), at: .version)
+            throw fieldProblem(Problems.manifests.versionNotANumber(), at: .version)
         }
         return Version(number)
     }
@@ -160,7 +160,7 @@ private struct Envelope {
         guard let value = given(.tenantDefaults) else { return true }
         guard let flag = value.bool else {
             throw fieldProblem(
-                Reasons.faults.wrongValue(value.inMessage, "true or false"),
+                Reasons.validation.wrongValue(value.forDisplay, "true or false"),
                 at: .tenantDefaults
             )
         }
@@ -180,7 +180,7 @@ private struct Envelope {
     func formerName() throws(Problem) -> String? {
         guard let value = given(.renamedFrom) else { return nil }
         guard let name = value.string, ObjectKey.isValid(name: name), value != given(.name) else {
-            throw fieldProblem(Refusals.renames.formerNameWrong(value.inMessage), at: .renamedFrom)
+            throw fieldProblem(Problems.renames.formerNameWrong(value.forDisplay), at: .renamedFrom)
         }
         return name
     }
@@ -188,6 +188,6 @@ private struct Envelope {
     private func given(_ key: Manifest.Key) -> Value? { item[key] == .null ? nil : item[key] }
 
     private func fieldProblem(_ reason: Reason, at key: Manifest.Key) -> Problem {
-        .fault(reason, at: "\(pointer)/\(key.rawValue)")
+        .invalid(reason, at: "\(pointer)/\(key.rawValue)")
     }
 }

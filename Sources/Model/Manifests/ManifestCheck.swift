@@ -85,7 +85,7 @@ package struct ManifestCheck {
                 continue
             }
             let pointer = "#/\(Manifest.Key.renamedFrom.rawValue)"
-            add(.fault(Refusals.renames.formerNameInUse(name), at: pointer), of: index)
+            add(.invalid(Problems.renames.formerNameInUse(name), at: pointer), of: index)
         }
         checkGraph()
         externalReferences = Set(externalReferences).sorted()
@@ -93,7 +93,7 @@ package struct ManifestCheck {
     }
 
     private mutating func add(_ problem: Problem, of index: Int?) {
-        let fieldErrors = problem.faults.map {
+        let fieldErrors = problem.errors.map {
             Fault(index: index, pointer: $0.pointer, detail: $0.detail)
         }
         errors += fieldErrors.isEmpty ? [Fault(index: index, pointer: "#", detail: problem.detail)] : fieldErrors
@@ -101,7 +101,7 @@ package struct ManifestCheck {
 
     private mutating func recordIndex(of manifest: Manifest, _ index: Int) throws(Problem) {
         guard indices[manifest.title] == nil else {
-            throw .fault(Refusals.manifests.namedTwice([manifest.title]), at: "#/name")
+            throw .invalid(Problems.manifests.namedTwice([manifest.title]), at: "#/name")
         }
         indices[manifest.title] = index
     }
@@ -127,7 +127,7 @@ package struct ManifestCheck {
         case .job: try check(job: name, spec)
         case .channel:
             if let validationError = Channel(spec)?.errorInHost {
-                throw .fault(
+                throw .invalid(
                     .relaying(validationError.detail),
                     at: "#/spec/\(validationError.field)"
                 )
@@ -139,7 +139,7 @@ package struct ManifestCheck {
             else {
                 continue
             }
-            throw .fault(.relaying(validationError), at: "#/spec")
+            throw .invalid(.relaying(validationError), at: "#/spec")
         }
     }
 
@@ -173,12 +173,12 @@ package struct ManifestCheck {
         jobs[name] = spec
         guard spec.rules.calendar?.names.allSatisfy(calendars.keys.contains) == true else { return }
         let errors = CalendarCheck.errors(of: spec, calendars: calendars, known: [], zones: zones)
-        guard errors.isEmpty else { throw Problem(DocumentFaults(errors)) }
+        guard errors.isEmpty else { throw Problem(FieldErrors(errors)) }
     }
 
     /// Reports every cycle, and other errors in chains that lie entirely within the manifests.
     private mutating func checkGraph() {
-        for _ in 0..<Problem.faultLimit {
+        for _ in 0..<Problem.errorLimit {
             do throws(JobGraph.ValidationError) {
                 _ = try JobGraph(checking: members)
                 return

@@ -2,13 +2,13 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let manifests = ManifestProblems()
 }
 
 /// Refusals of manifests, and the faults that they list.
 package final class ManifestProblems: Catalogue {
-    package let manifestMalformed = PlainRefusal(
+    package let manifestMalformed = PlainProblemType(
         "manifest-malformed",
         .fieldInvalid,
         "A manifest takes kind, a name and a spec."
@@ -21,12 +21,12 @@ package final class ManifestProblems: Catalogue {
         "for-other-tenant",
         "it is for [[{theirs}||no text]], the request for {tenant}"
     )
-    package let manifestOfOtherTenant = Refusal<Reason>(
+    package let manifestOfOtherTenant = ProblemType<Reason>(
         "manifest-of-other-tenant",
         .fieldInvalid,
         "A manifest is of another tenant: {fault}."
     )
-    package let pauseOnlyForJobs = PlainRefusal("pause-is-of-jobs", .fieldInvalid, "pause is of jobs.")
+    package let pauseOnlyForJobs = PlainProblemType("pause-is-of-jobs", .fieldInvalid, "pause is of jobs.")
     package let calendarNotPausable = PlainSentence(
         "calendar-not-pausable",
         "a calendar cannot be paused; remove this"
@@ -36,7 +36,7 @@ package final class ManifestProblems: Catalogue {
         "version is the number that GET answers, or left out"
     )
     package let namedTwice = Sentence<[String]>("named-twice", "{names} named twice")
-    package let nameInvalid = Refusal<String>(
+    package let nameInvalid = ProblemType<String>(
         "name-invalid",
         .fieldInvalid,
         #""{name}" cannot be a name."#,
@@ -49,7 +49,7 @@ package final class ManifestProblems: Catalogue {
         "name-malformed",
         "not of the form [a-z0-9][a-z0-9._/-]*, or with .."
     )
-    package let wouldPruneAll = Refusal<String, String>(
+    package let wouldPruneAll = ProblemType<String, String>(
         "would-prune-all",
         .fieldInvalid,
         "No manifest names a {kind}, so that every {kind} would be deleted.",
@@ -59,7 +59,7 @@ package final class ManifestProblems: Catalogue {
         "no-manifest-of-kind",
         "no manifest of a {kind}"
     )
-    package let noSuchFields = Refusal<[String], [String]>(
+    package let noSuchFields = ProblemType<[String], [String]>(
         "no-such-fields",
         .fieldInvalid,
         "There is no field {fields} here.",
@@ -73,31 +73,31 @@ package final class ManifestProblems: Catalogue {
         "job-without-task",
         "the job does nothing; write shell with a command, or one of {tasks}"
     )
-    package let chainCycle = Refusal<[String]>(
+    package let chainCycle = ProblemType<[String]>(
         "chain-circle",
         .fieldInvalid,
         "These jobs form a circle: {jobs/ after }",
         hint: "Take one of them out of after"
     )
-    package let chainBroken = Refusal<String, String>(
+    package let chainBroken = ProblemType<String, String>(
         "chain-broken",
         .fieldInvalid,
         "{job} comes after {before}, and there would be no such job",
         hint: "Add or keep {before}, or take it out of the after of {job}"
     )
-    package let chainForked = Refusal<String, [String], [String]>(
+    package let chainForked = ProblemType<String, [String], [String]>(
         "chain-forked",
         .fieldInvalid,
         "{job} does not go back to one first job: {way/ after }, but {other_way/ after }",
         hint: "Give {job} a schedule: then it waits for the newest instant of each"
     )
-    package let chainTooLong = Refusal<String, Int>(
+    package let chainTooLong = ProblemType<String, Int>(
         "chain-too-long",
         .fieldInvalid,
         "The chain of {job} would have more than {limit} jobs",
         hint: "For many of a kind, write shards"
     )
-    package let wouldEmptySet = Refusal<String>(
+    package let wouldEmptySet = ProblemType<String>(
         "would-empty-set",
         .fieldInvalid,
         "No manifest names an object, so that all of the set {set} would be deleted.",

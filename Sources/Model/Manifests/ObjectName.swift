@@ -7,9 +7,9 @@ package enum ObjectName {
     /// Throws if `name` is invalid; `pointer` is the name's location in the submitted document.
     package static func check(_ name: String, at pointer: String = "#/name") throws(Problem) {
         guard !ObjectKey.isValid(name: name) else { return }
-        throw Refusals.manifests.nameInvalid(String(name.prefix(140)).plain).at(
+        throw Problems.manifests.nameInvalid(String(name.prefix(140)).sanitized).at(
             pointer,
-            Refusals.manifests.nameMalformed()
+            Problems.manifests.nameMalformed()
         )
     }
 }

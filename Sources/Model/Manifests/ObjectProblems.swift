@@ -2,40 +2,40 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let objects = ObjectProblems()
 }
 
 /// The refusals that correspond to store errors.
 package final class ObjectProblems: Catalogue {
-    package let concurrentChange = PlainRefusal(
+    package let concurrentChange = PlainProblemType(
         "overtaken",
         .conflict,
         "Others are changing the same; nothing was changed.",
         hint: "the same again"
     )
-    package let storeUnavailable = Refusal<String>(
+    package let storeUnavailable = ProblemType<String>(
         "store-unavailable",
         .unavailable,
         "{why}",
         hint: "rota doctor"
     )
-    package let tooLargeForStore = Refusal<String>("too-large-for-store", .tooLarge, "{why}")
-    package let revisionCompacted = Refusal<String>("revision-compacted", .revisionExpired, "{why}")
-    package let storeFull = Refusal<String>("store-full", .storageFull, "{why}")
-    package let jobBusy = Refusal<RunID>(
+    package let tooLargeForStore = ProblemType<String>("too-large-for-store", .tooLarge, "{why}")
+    package let revisionCompacted = ProblemType<String>("revision-compacted", .revisionExpired, "{why}")
+    package let storeFull = ProblemType<String>("store-full", .storageFull, "{why}")
+    package let jobBusy = ProblemType<RunID>(
         "job-busy",
         .conflict,
         "Run {run} is under way and the job forbids overlap.",
         hint: "rota run kill {run}, or wait for it: rota run logs -f {run}"
     )
-    package let objectExists = Refusal<String, String, Bool>(
+    package let objectExists = ProblemType<String, String, Bool>(
         "object-exists",
         .nameTaken,
         "There is a {kind} {name} already.",
         hint: "[[{is_node}rota node list||rota {kind} edit {name}, or choose another name]]"
     )
-    package let changedMeanwhile = Refusal<String, String, Instant, Int, Int, String, Bool>(
+    package let changedMeanwhile = ProblemType<String, String, Instant, Int, Int, String, Bool>(
         "changed-meanwhile",
         .changed,
         "{name} was changed by {author} at {at} (version {seen} → {version}).",

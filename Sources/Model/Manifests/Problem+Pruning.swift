@@ -5,7 +5,7 @@ package import Vocabulary
 extension Problem {
     /// The refusal to delete a whole set, which guards against applying an empty folder by mistake.
     package static func wouldEmptySet(_ applySet: String) -> Self {
-        Refusals.manifests.wouldEmptySet(applySet).at("#/items", Refusals.manifests.noManifest())
+        Problems.manifests.wouldEmptySet(applySet).at("#/items", Problems.manifests.noManifest())
     }
 
     /// Returns the refusals for pruning the kinds `pruned`, given the manifests' `subjects`.
@@ -24,9 +24,9 @@ extension Problem {
     /// The refusal to prune a kind that no manifest names, which would delete all its objects.
     package static func wouldPruneAll(_ kind: ManifestKind) -> Self {
         let word = kind.rawValue
-        return Refusals.manifests.wouldPruneAll(word, kind.plural).at(
+        return Problems.manifests.wouldPruneAll(word, kind.plural).at(
             "#/items",
-            Refusals.manifests.noManifestOfKind(word)
+            Problems.manifests.noManifestOfKind(word)
         )
     }
 }

@@ -5,7 +5,7 @@ package import Vocabulary
 
 extension Problem {
     /// The refusal of a ledger write that was based on data that has changed concurrently.
-    package static let concurrentChange = Refusals.objects.concurrentChange()
+    package static let concurrentChange = Problems.objects.concurrentChange()
 
     /// The refusal for a run that does not exist or belongs to another tenant.
     package static func noSuchRun(_ id: RunID) -> Self {
@@ -17,16 +17,16 @@ extension Problem {
         switch error {
         case .unavailable, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed, .anotherStore,
             .corrupt, .incompatible:
-            self = Refusals.objects.storeUnavailable(error.description)
+            self = Problems.objects.storeUnavailable(error.description)
         case .ledgerChanged: self = .concurrentChange
         case .conflict(let conflict): self.init(conflict)
-        case .tooLarge: self = Refusals.objects.tooLargeForStore(error.description)
-        case .compacted: self = Refusals.objects.revisionCompacted(error.description)
+        case .tooLarge: self = Problems.objects.tooLargeForStore(error.description)
+        case .compacted: self = Problems.objects.revisionCompacted(error.description)
         case .noSuchJob(let key):
             self = .noSuch("job", key.name)
         case .jobBusy(let run):
-            self = Refusals.objects.jobBusy(run)
-        case .full: self = Refusals.objects.storeFull(error.description)
+            self = Problems.objects.jobBusy(run)
+        case .full: self = Problems.objects.storeFull(error.description)
         }
     }
 
@@ -37,13 +37,13 @@ extension Problem {
         let isNode = conflict.key.kind == .node
         switch conflict.expected {
         case .absent, .renaming:
-            self = Refusals.objects.objectExists(noun, name, isNode)
+            self = Problems.objects.objectExists(noun, name, isNode)
         case .version(let version):
             guard let current = conflict.current, !current.isDeleted else {
                 self = .noSuch(noun, name)
                 return
             }
-            self = Refusals.objects.changedMeanwhile(
+            self = Problems.objects.changedMeanwhile(
                 name,
                 current.author,
                 current.updatedAt,

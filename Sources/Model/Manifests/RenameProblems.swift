@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let renames = RenameProblems()
 }
 
@@ -24,34 +24,34 @@ package final class RenameProblems: Catalogue {
         "rename-source-missing",
         "there is no job {old} to rename, so this job is new"
     )
-    package let byAppToken = PlainRefusal(
+    package let byAppToken = PlainProblemType(
         "rename-by-app-token",
         .notAllowed,
         "A token that is limited to one app cannot rename jobs."
     )
-    package let declaredByCode = Refusal<String, String>(
+    package let declaredByCode = ProblemType<String, String>(
         "rename-declared-by-code",
         .conflict,
         "{job} is declared by the code of {app}, which would bring the old name back.",
         hint: "Take the job out of the code first"
     )
-    package let ofOtherScheduler = Refusal<String>(
+    package let ofOtherScheduler = ProblemType<String>(
         "rename-of-other-scheduler",
         .conflict,
         "{job} was made through another scheduler's API, whose clients rely on the old name."
     )
-    package let inWindow = Refusal<String, String>(
+    package let inWindow = ProblemType<String, String>(
         "rename-in-window",
         .conflict,
         "{job} is in the maintenance window {id}, which finds it by name.",
         hint: "Rename it after the window, or remove that first: rota window rm {id}"
     )
-    package let followerInvalid = Refusal<String, Reason>(
+    package let followerInvalid = ProblemType<String, Reason>(
         "rename-follower-invalid",
         .conflict,
         "The follower {job} cannot be changed to use the new name: {reason}"
     )
-    package let duringBackup = Refusal<String>(
+    package let duringBackup = ProblemType<String>(
         "rename-during-backup",
         .conflict,
         "{job} was renamed during the backup, which may therefore lack it.",
@@ -96,7 +96,7 @@ package final class RenameProblems: Catalogue {
         "rename-done-already",
         "{old} has been renamed to {new} already"
     )
-    package let nameTaken = Refusal<String>(
+    package let nameTaken = ProblemType<String>(
         "rename-name-taken",
         .nameTaken,
         "There is a job {new} already.",

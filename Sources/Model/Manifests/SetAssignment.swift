@@ -28,14 +28,14 @@ package struct SetAssignment: Equatable, Sendable {
         at pointer: String
     ) throws(Problem) -> String? {
         if let own = manifest.applySet, let applySet, own != applySet {
-            let reason = Refusals.manifests.otherSetNamed(own, applySet)
-            throw .fault(reason, at: "\(pointer)/\(Manifest.Key.set.rawValue)")
+            let reason = Problems.manifests.otherSetNamed(own, applySet)
+            throw .invalid(reason, at: "\(pointer)/\(Manifest.Key.set.rawValue)")
         }
         let wanted = manifest.applySet ?? applySet
         guard !takesOver else { return wanted }
         if let wanted, let present, wanted != present {
-            let reason = Refusals.manifests.inOtherSet(present, wanted)
-            throw .fault(reason, at: "\(pointer)/\(Manifest.Key.name.rawValue)")
+            let reason = Problems.manifests.inOtherSet(present, wanted)
+            throw .invalid(reason, at: "\(pointer)/\(Manifest.Key.name.rawValue)")
         }
         return wanted ?? present
     }

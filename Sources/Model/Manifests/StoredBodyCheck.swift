@@ -11,9 +11,9 @@ package enum StoredBodyCheck {
 
     /// Parses the edit's body and returns the faults, each with its location in the stored
     /// document.
-    package static func errors(of edit: ObjectEdit) -> [DocumentFault] {
+    package static func errors(of edit: ObjectEdit) -> [FieldError] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             switch edit.key.kind.origin {
             case .manifests(let kind):
                 if let type = kind.descriptor.body {
@@ -26,23 +26,23 @@ package enum StoredBodyCheck {
             }
             return []
         } catch {
-            return error.faults
+            return error.errors
         }
     }
 
-    private static func checkToken(_ body: [UInt8]) throws(DocumentFaults) {
+    private static func checkToken(_ body: [UInt8]) throws(FieldErrors) {
         let token = try mapping(body)
         let name = token["name"]?.string ?? ""
-        guard !name.isEmpty, name.utf8.count <= tokenNameBytes, name == name.plain else {
+        guard !name.isEmpty, name.utf8.count <= tokenNameBytes, name == name.sanitized else {
             let reason = Reasons.jobs.storedTokenNameInvalid(tokenNameBytes)
-            throw DocumentFaults([DocumentFault(pointer: "#/name", reason)])
+            throw FieldErrors([FieldError(pointer: "#/name", reason)])
         }
     }
 
-    private static func mapping(_ body: [UInt8]) throws(DocumentFaults) -> Value {
+    private static func mapping(_ body: [UInt8]) throws(FieldErrors) -> Value {
         let value = try Value(stored: body)
         guard value.object != nil else {
-            throw DocumentFaults([DocumentFault(pointer: "#", Reasons.jobs.notAMapping())])
+            throw FieldErrors([FieldError(pointer: "#", Reasons.jobs.notAMapping())])
         }
         return value
     }

@@ -21,8 +21,8 @@ package struct User: Equatable, Sendable {
         guard Self.isValid(name: name) else {
             throw .field(
                 "name",
-                Reasons.faults.wrongValue(
-                    Value.string(name).inMessage,
+                Reasons.validation.wrongValue(
+                    Value.string(name).forDisplay,
                     "up to 100 of a-z, 0-9 and . _ @ + -"
                 )
             )

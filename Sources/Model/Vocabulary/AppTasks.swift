@@ -11,7 +11,7 @@ package struct WorkerTask: Hashable, Sendable {
     package var payload = Value.null
     /// Whether the worker process exits if the handler ignores a cancellation beyond its grace
     /// period.
-    package var exitsIfDeaf = false
+    package var exitsIfUnresponsive = false
 
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
 }
@@ -54,7 +54,7 @@ package struct PingTask: Hashable, Sendable {
     package static let textInput = "ping.text"
     /// The names of run inputs for the reported exit code and the time since the start ping.
     package static let exitInput = "ping.exit"
-    package static let lengthInput = "ping.length"
+    package static let durationInput = "ping.length"
 
     package var period = Duration.seconds(86_400)
     /// Cron text in the job's time zone, in place of the period.

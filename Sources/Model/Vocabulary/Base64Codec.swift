@@ -56,9 +56,9 @@ package enum Base64Codec {
         while index < text.endIndex {
             let isLast = index + 4 == text.endIndex
             var word: UInt32 = 0
-            for place in 0..<4 {
-                let isPadding = isLast && place >= 4 - padding
-                let digit = isPadding ? 0 : digits[Int(text[index + place])]
+            for offset in 0..<4 {
+                let isPadding = isLast && offset >= 4 - padding
+                let digit = isPadding ? 0 : digits[Int(text[index + offset])]
                 guard digit < 64 else { return nil }
                 word = word << 6 | UInt32(digit)
             }

@@ -40,21 +40,21 @@ package struct BytePattern: Equatable, Sendable {
     ///
     /// - Complexity: O(bytes × steps).
     package func isFound(in bytes: some Collection<UInt8>) -> Bool {
-        var present = Threads(count: steps.count)
+        var current = Threads(count: steps.count)
         var next = Threads(count: steps.count)
         var rest = bytes.makeIterator()
         var gap: Gap = (nil, rest.next())
         while let byte = gap.after {
-            if add(0, to: &present, in: gap) { return true }
+            if add(0, to: &current, in: gap) { return true }
             gap = (byte, rest.next())
             next.removeAll()
-            for place in present.places {
-                guard case .bytes(let set) = steps[place], set.contains(byte) else { continue }
-                if add(place + 1, to: &next, in: gap) { return true }
+            for position in current.positions {
+                guard case .bytes(let set) = steps[position], set.contains(byte) else { continue }
+                if add(position + 1, to: &next, in: gap) { return true }
             }
-            swap(&present, &next)
+            swap(&current, &next)
         }
-        return add(0, to: &present, in: gap)
+        return add(0, to: &current, in: gap)
     }
 
     /// The bytes on both sides of a place in the text.
@@ -63,17 +63,17 @@ package struct BytePattern: Equatable, Sendable {
     /// Adds threads at `start` and at all steps reachable without input; returns `true` on a match.
     private func add(_ start: Int, to threads: inout Threads, in gap: Gap) -> Bool {
         var waiting = [start]
-        while let place = waiting.popLast() {
-            guard threads.insert(place) else { continue }
-            switch steps[place] {
+        while let position = waiting.popLast() {
+            guard threads.insert(position) else { continue }
+            switch steps[position] {
             case .match: return true
             case .bytes: break
-            case .atStart: if gap.before == nil { waiting.append(place + 1) }
-            case .atEnd: if gap.after == nil { waiting.append(place + 1) }
+            case .atStart: if gap.before == nil { waiting.append(position + 1) }
+            case .atEnd: if gap.after == nil { waiting.append(position + 1) }
             case .atBoundary:
                 let word = ByteSet.wordBytes
                 if word.contains(gap.before ?? 0) != word.contains(gap.after ?? 0) {
-                    waiting.append(place + 1)
+                    waiting.append(position + 1)
                 }
             case .jump(let other): waiting.append(other)
             case .either(let one, let other): waiting += [other, one]
@@ -85,23 +85,23 @@ package struct BytePattern: Equatable, Sendable {
 
 /// The set of pattern positions that are currently being tried.
 private struct Threads {
-    private(set) var places: [Int] = []
-    private var isIn: [Bool]
+    private(set) var positions: [Int] = []
+    private var isMember: [Bool]
 
     init(count: Int) {
-        isIn = [Bool](repeating: false, count: count)
+        isMember = [Bool](repeating: false, count: count)
     }
 
-    mutating func insert(_ place: Int) -> Bool {
-        guard !isIn[place] else { return false }
-        isIn[place] = true
-        places.append(place)
+    mutating func insert(_ position: Int) -> Bool {
+        guard !isMember[position] else { return false }
+        isMember[position] = true
+        positions.append(position)
         return true
     }
 
     mutating func removeAll() {
-        for place in places { isIn[place] = false }
-        places.removeAll(keepingCapacity: true)
+        for position in positions { isMember[position] = false }
+        positions.removeAll(keepingCapacity: true)
     }
 }
 
@@ -146,7 +146,7 @@ struct ByteSet: Equatable, Sendable {
 
 extension JobSpec {
     /// Whether any of its patterns has ``BytePattern/usesNewerSyntax``.
-    package var hasLaterPatterns: Bool {
+    package var hasNewerPatterns: Bool {
         var patterns = flow.parameters.values.map(\.pattern)
         if case .http(let request) = task { patterns.append(request.expectedBody) }
         return patterns.contains {

@@ -12,12 +12,12 @@ struct BytePatternReader {
         case atBoundary
         case sequence([Tree])
         case either([Tree])
-        case repeated(Tree, least: Int, most: Int?)
+        case repeated(Tree, minimum: Int, maximum: Int?)
     }
 
     private static let depthLimit = 20
     private let bytes: [UInt8]
-    private var place = 0
+    private var position = 0
     private var ignoresCase = false
     private(set) var usesNewerSyntax = false
 
@@ -28,10 +28,10 @@ struct BytePatternReader {
     mutating func steps() throws(BytePattern.ValidationError) -> [BytePattern.Step] {
         if bytes.starts(with: "(?i)".utf8) {
             ignoresCase = true
-            place = 4
+            position = 4
         }
         let tree = try alternatives(depth: 0)
-        guard place == bytes.count else {
+        guard position == bytes.count else {
             throw validationError("a ) too many; write \\) for the sign")
         }
         var steps: [Step] = []
@@ -42,15 +42,15 @@ struct BytePatternReader {
 
     // MARK: Reading
 
-    private var next: UInt8? { place < bytes.count ? bytes[place] : nil }
+    private var next: UInt8? { position < bytes.count ? bytes[position] : nil }
 
-    private func validationError(_ words: String) -> ValidationError {
-        ValidationError(detail: "character \(place + 1): \(words)")
+    private func validationError(_ message: String) -> ValidationError {
+        ValidationError(detail: "character \(position + 1): \(message)")
     }
 
     private mutating func accept(_ character: Character) -> Bool {
         guard next == character.asciiValue else { return false }
-        place += 1
+        position += 1
         return true
     }
 
@@ -73,8 +73,8 @@ struct BytePatternReader {
     }
 
     private mutating func atom(depth: Int) throws(ValidationError) -> Tree {
-        let byte = bytes[place]
-        place += 1
+        let byte = bytes[position]
+        position += 1
         switch Character(Unicode.Scalar(byte)) {
         case "(":
             if accept("?") {
@@ -96,7 +96,7 @@ struct BytePatternReader {
             usesNewerSyntax = true
             return .atBoundary
         case "*", "+", "?", "{":
-            place -= 1
+            position -= 1
             throw validationError("nothing to repeat here; write a \\ before the sign")
         case _: return .bytes(cased(ByteSet([byte])))
         }
@@ -107,11 +107,11 @@ struct BytePatternReader {
     private mutating func repetition(of atom: Tree) throws(ValidationError) -> Tree {
         let tree: Tree
         if accept("*") {
-            tree = .repeated(atom, least: 0, most: nil)
+            tree = .repeated(atom, minimum: 0, maximum: nil)
         } else if accept("+") {
-            tree = .repeated(atom, least: 1, most: nil)
+            tree = .repeated(atom, minimum: 1, maximum: nil)
         } else if accept("?") {
-            tree = .repeated(atom, least: 0, most: 1)
+            tree = .repeated(atom, minimum: 0, maximum: 1)
         } else if accept("{") {
             tree = try counted(atom)
         } else {
@@ -124,15 +124,15 @@ struct BytePatternReader {
     }
 
     private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
-        guard let least = number() else {
+        guard let minimum = number() else {
             throw validationError("write counts such as {3}, {2,} or {2,5}")
         }
-        var most: Int? = least
-        if accept(",") { most = number() }
-        guard accept("}"), most ?? least >= least else {
+        var maximum: Int? = minimum
+        if accept(",") { maximum = number() }
+        guard accept("}"), maximum ?? minimum >= minimum else {
             throw validationError("write counts such as {3}, {2,} or {2,5}")
         }
-        return .repeated(atom, least: least, most: most)
+        return .repeated(atom, minimum: minimum, maximum: maximum)
     }
 
     /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.
@@ -140,7 +140,7 @@ struct BytePatternReader {
         var value: Int?
         while let next, ByteSet.digits.contains(next) {
             value = min(1_000, (value ?? 0) * 10 + Int(next - 0x30))
-            place += 1
+            position += 1
         }
         return value
     }
@@ -149,7 +149,7 @@ struct BytePatternReader {
         guard let byte = next else {
             throw validationError("a \\ at the end; write \\\\ for the sign")
         }
-        place += 1
+        position += 1
         switch Character(Unicode.Scalar(byte)) {
         case "d": return .digits
         case "D": return ByteSet.digits.inverted
@@ -162,7 +162,7 @@ struct BytePatternReader {
         case "t": return ByteSet([0x09])
         case _:
             guard !ByteSet.wordBytes.contains(byte), byte < 0x80 else {
-                place -= 1
+                position -= 1
                 throw validationError(
                     "there is no such escape; letters are d w s and D W S, n, r, t"
                 )
@@ -183,26 +183,26 @@ struct BytePatternReader {
             guard byte < 0x80 else {
                 throw validationError("a set can hold ASCII only; write (ä|ö) instead")
             }
-            place += 1
+            position += 1
             if byte == UInt8(ascii: "\\") {
                 set.formUnion(try escaped())
                 continue
             }
             let isRange =
-                next == UInt8(ascii: "-") && place + 1 < bytes.count
-                && bytes[place + 1] != UInt8(ascii: "]")
+                next == UInt8(ascii: "-") && position + 1 < bytes.count
+                && bytes[position + 1] != UInt8(ascii: "]")
             guard isRange else {
                 set.insert(byte)
                 continue
             }
-            let last = bytes[place + 1]
+            let last = bytes[position + 1]
             guard byte <= last, last < 0x80, last != UInt8(ascii: "\\") else {
                 throw validationError("the range is backwards; write the lower sign first")
             }
-            place += 2
+            position += 2
             set.formUnion(ByteSet(byte...last))
         }
-        place += 1
+        position += 1
         return isInverted ? set.inverted : set
     }
 
@@ -222,15 +222,15 @@ struct BytePatternReader {
         case .sequence(let all):
             for part in all { try emit(part, into: &steps) }
         case .either(let all): try emit(all[...], into: &steps)
-        case .repeated(let part, let least, let most):
-            for _ in 0..<least {
+        case .repeated(let part, let minimum, let maximum):
+            for _ in 0..<minimum {
                 let count = steps.count
                 try emit(part, into: &steps)
                 // Repeating an empty expression emits nothing, so stop early.
                 if steps.count == count { break }
             }
-            guard let most else { return try emitLoop(part, into: &steps) }
-            for _ in least..<most {
+            guard let maximum else { return try emitLoop(part, into: &steps) }
+            for _ in minimum..<maximum {
                 let start = steps.count
                 steps.append(.match)
                 try emit(part, into: &steps)

@@ -9,9 +9,9 @@ package struct Candidate: Equatable, Sendable {
     /// Whether the node reports that its replica is too old to schedule from.
     package var isStale = false
     /// Whether the node reports that its wall clock is off by more than the allowed bound.
-    package var isClockOff = false
+    package var isClockSkewed = false
     /// Whether the node reports that its runner is not responding.
-    package var isRunnerSilent = false
+    package var isRunnerUnresponsive = false
     /// The release of the node's time zone data; empty if not reported.
     package var zoneData = ""
     /// The time zones that jobs use but the node's host lacks.
@@ -29,7 +29,7 @@ package struct Candidate: Equatable, Sendable {
         self.isDraining = isDraining
     }
 
-    package var served: ServedTenants { ServedTenants(tags: tags) }
+    package var servedTenants: ServedTenants { ServedTenants(tags: tags) }
 
     /// Whether the node can run Pods in the Kubernetes cluster of this name.
     package func reaches(_ cluster: String) -> Bool {
@@ -45,7 +45,7 @@ package struct Candidate: Equatable, Sendable {
 }
 
 /// A reason why a node is not eligible to run a job.
-package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
+package enum Ineligibility: Equatable, Sendable, CustomStringConvertible {
     /// The host rule does not include this tenant.
     case tenant(String)
     /// The node does not match the job's selector; the value is the unmet term, such as `gpu=1`.
@@ -53,7 +53,7 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
     /// The job's route names another node.
     case route(NodeName)
     case draining
-    case runnerSilent
+    case runnerUnresponsive
     /// The host lacks podman, or its rule allows no image.
     case containers
     /// The host rule allows no namespace of this Kubernetes cluster.
@@ -71,18 +71,18 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
 
     package var reason: Reason {
         switch self {
-        case .tenant(let name): Reasons.obstacles.nodeServesOthers(name)
-        case .selector(let lack): Reasons.obstacles.nodeNotSelected(lack)
-        case .route(let name): Reasons.obstacles.routeNamesOther(name)
-        case .draining: Reasons.obstacles.nodeDraining()
-        case .runnerSilent: Reasons.obstacles.nodeRunnerSilent()
-        case .cluster(let name): Reasons.obstacles.nodeLacksCluster(name)
-        case .containers: Reasons.obstacles.nodeRunsNoContainers()
+        case .tenant(let name): Reasons.ineligibility.nodeServesOthers(name)
+        case .selector(let unmetTerm): Reasons.ineligibility.nodeNotSelected(unmetTerm)
+        case .route(let name): Reasons.ineligibility.routeNamesOther(name)
+        case .draining: Reasons.ineligibility.nodeDraining()
+        case .runnerUnresponsive: Reasons.ineligibility.nodeRunnerSilent()
+        case .cluster(let name): Reasons.ineligibility.nodeLacksCluster(name)
+        case .containers: Reasons.ineligibility.nodeRunsNoContainers()
         case .worker(let app, let build, let lastSeen):
-            Reasons.obstacles.nodeHasNoWorker(app, build > 0 ? build : nil, lastSeen)
-        case .clock(let offset): Reasons.obstacles.nodeClockOff(offset?.magnitude)
-        case .stale: Reasons.obstacles.listTooOld()
-        case .zoneData(let own, let wanted): Reasons.obstacles.nodeHasOtherZoneData(own, wanted)
+            Reasons.ineligibility.nodeHasNoWorker(app, build > 0 ? build : nil, lastSeen)
+        case .clock(let offset): Reasons.ineligibility.nodeClockOff(offset?.magnitude)
+        case .stale: Reasons.ineligibility.listTooOld()
+        case .zoneData(let own, let wanted): Reasons.ineligibility.nodeHasOtherZoneData(own, wanted)
         case .zone(let name): ZonePackage.reason(lacking: name)
         }
     }
@@ -109,21 +109,21 @@ package struct Eligibility: Equatable, Sendable {
     /// With `shards: nodes` each gets a shard, so that no fault makes a host miss a run unnoticed.
     package private(set) var selected: [NodeName] = []
     /// The reason why each ineligible node is excluded.
-    package private(set) var obstacles: [NodeName: Obstacle] = [:]
+    package private(set) var ineligible: [NodeName: Ineligibility] = [:]
 
     /// A job's requirements on nodes, including whether it needs time zone data.
-    package struct Terms: Hashable, Sendable {
+    package struct Requirements: Hashable, Sendable {
         /// Requirements that every node meets, whichever tenants it serves.
-        package static let anybody = {
-            var terms = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
-            terms.tenant = nil
-            return terms
+        package static let anyNode = {
+            var requirements = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
+            requirements.tenant = nil
+            return requirements
         }()
 
         private(set) var tenant: String?
         package let tags: [String: String]
         package let nodes: Set<NodeName>
-        package let only: NodeName?
+        package let pinnedNode: NodeName?
         /// The time zone of the job's schedule; empty if it needs no time zone data.
         package let zone: String
         /// The app whose workers a node must have, at `build` or later.
@@ -135,7 +135,7 @@ package struct Eligibility: Equatable, Sendable {
         fileprivate var isZoned: Bool { !zone.isEmpty }
 
         package init(of spec: JobSpec, in tenant: String = "default") {
-            let need = WorkerNeed(of: spec.task, in: tenant)
+            let need = WorkerRequirement(of: spec.task, in: tenant)
             self.tenant = tenant
             app = need?.app
             build = need?.build ?? 0
@@ -143,17 +143,17 @@ package struct Eligibility: Equatable, Sendable {
             cluster = spec.pod?.site.cluster
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
-            if case .node(let name) = spec.route { only = name } else { only = nil }
+            if case .node(let name) = spec.route { pinnedNode = name } else { pinnedNode = nil }
             zone = spec.isZoned ? spec.timeZone : ""
         }
 
-        fileprivate func missingWorker(at node: Candidate) -> Obstacle? {
+        fileprivate func missingWorker(at node: Candidate) -> Ineligibility? {
             guard let app, node.tags[app.tag].flatMap({ Int($0) }) ?? -1 < build else { return nil }
             return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
         }
 
         /// Returns a selector term that `candidate` does not meet, or `nil` if it matches.
-        fileprivate func lack(of candidate: Candidate) -> String? {
+        fileprivate func unmetTerm(of candidate: Candidate) -> String? {
             if !nodes.isEmpty, !nodes.contains(candidate.name) {
                 return "nodes \(nodes.sorted().map(\.text).joined(separator: ", "))"
             }
@@ -163,36 +163,36 @@ package struct Eligibility: Equatable, Sendable {
     }
 
     /// - Complexity: O(members · log members).
-    package init(of terms: Terms, among members: [Candidate]) {
+    package init(of requirements: Requirements, among members: [Candidate]) {
         eligible = members.sorted { $0.name < $1.name }
-        let release = terms.isZoned ? Self.commonRelease(of: eligible) : ""
-        if let tenant = terms.tenant {
-            keepOut { $0.served.contains(tenant) ? nil : .tenant(tenant) }
+        let release = requirements.isZoned ? Self.commonRelease(of: eligible) : ""
+        if let tenant = requirements.tenant {
+            exclude { $0.servedTenants.contains(tenant) ? nil : .tenant(tenant) }
         }
-        keepOut { candidate in
-            terms.lack(of: candidate).map { .selector($0) }
+        exclude { candidate in
+            requirements.unmetTerm(of: candidate).map { .selector($0) }
         }
-        if let only = terms.only { keepOut { $0.name == only ? nil : .route(only) } }
-        if let cluster = terms.cluster {
-            keepOut { $0.reaches(cluster) ? nil : .cluster(cluster) }
+        if let pinnedNode = requirements.pinnedNode { exclude { $0.name == pinnedNode ? nil : .route(pinnedNode) } }
+        if let cluster = requirements.cluster {
+            exclude { $0.reaches(cluster) ? nil : .cluster(cluster) }
         }
-        if terms.hasContainer {
-            keepOut { $0.tags[ContainerTask.nodeTag] == nil ? .containers : nil }
+        if requirements.hasContainer {
+            exclude { $0.tags[ContainerTask.nodeTag] == nil ? .containers : nil }
         }
-        keepOut { $0.isDraining ? .draining : nil }
-        selected = eligible.filter { terms.missingWorker(at: $0) == nil }.map(\.name)
-        keepOut { $0.isRunnerSilent ? .runnerSilent : nil }
-        keepOut { $0.missingZones.contains(terms.zone) ? .zone(terms.zone) : nil }
-        keepOut(terms.missingWorker)
-        keepOutUnlessAll { $0.isClockOff ? .clock($0.clockOffset) : nil }
-        keepOutUnlessAll { $0.isStale ? .stale : nil }
-        guard terms.isZoned else { return }
-        let telling = eligible.filter { !$0.zoneData.isEmpty }
-        let isKnown = telling.contains { $0.zoneData == release }
+        exclude { $0.isDraining ? .draining : nil }
+        selected = eligible.filter { requirements.missingWorker(at: $0) == nil }.map(\.name)
+        exclude { $0.isRunnerUnresponsive ? .runnerUnresponsive : nil }
+        exclude { $0.missingZones.contains(requirements.zone) ? .zone(requirements.zone) : nil }
+        exclude(requirements.missingWorker)
+        excludeUnlessAll { $0.isClockSkewed ? .clock($0.clockOffset) : nil }
+        excludeUnlessAll { $0.isStale ? .stale : nil }
+        guard requirements.isZoned else { return }
+        let reporting = eligible.filter { !$0.zoneData.isEmpty }
+        let isKnown = reporting.contains { $0.zoneData == release }
         // Two releases may yield different scheduled times, so the remaining nodes must use just
         // one.
-        let chosen = isKnown ? release : Self.commonRelease(of: telling)
-        keepOutUnlessAll {
+        let chosen = isKnown ? release : Self.commonRelease(of: reporting)
+        excludeUnlessAll {
             $0.zoneData.isEmpty || $0.zoneData == chosen
                 ? nil : .zoneData($0.zoneData, wanted: chosen)
         }
@@ -200,17 +200,17 @@ package struct Eligibility: Equatable, Sendable {
 
     /// Returns the eligible members in claim order, followed by the others sorted by name.
     ///
-    /// If the order changes from run to run, as for a round robin, `question` selects the run.
+    /// If the order changes from run to run, as for a round robin, `context` selects the run.
     package static func order(
         of members: [Candidate],
         for spec: JobSpec,
         tenant: String = "default",
         in shard: VirtualShard,
-        _ question: RouteContext? = nil
-    ) -> [(name: NodeName, obstacle: Obstacle?)] {
-        let who = Eligibility(of: Terms(of: spec, in: tenant), among: members)
-        let first = shard.ranked(who.eligible, under: question ?? RouteContext(route: spec.route))
-        let rest = who.obstacles.sorted { $0.key < $1.key }.map { ($0.key, Optional($0.value)) }
+        _ context: RouteContext? = nil
+    ) -> [(name: NodeName, obstacle: Ineligibility?)] {
+        let eligibility = Eligibility(of: Requirements(of: spec, in: tenant), among: members)
+        let first = shard.ranked(eligibility.eligible, under: context ?? RouteContext(route: spec.route))
+        let rest = eligibility.ineligible.sorted { $0.key < $1.key }.map { ($0.key, Optional($0.value)) }
         return first.map { ($0, nil) } + rest
     }
 
@@ -223,17 +223,17 @@ package struct Eligibility: Equatable, Sendable {
         return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? ""
     }
 
-    private mutating func keepOut(_ obstacle: (Candidate) -> Obstacle?) {
+    private mutating func exclude(_ ineligibility: (Candidate) -> Ineligibility?) {
         eligible = eligible.filter { candidate in
-            guard let found = obstacle(candidate) else { return true }
-            obstacles[candidate.name] = found
+            guard let found = ineligibility(candidate) else { return true }
+            ineligible[candidate.name] = found
             return false
         }
     }
 
-    private mutating func keepOutUnlessAll(_ obstacle: (Candidate) -> Obstacle?) {
-        guard eligible.contains(where: { obstacle($0) == nil }) else { return }
-        keepOut(obstacle)
+    private mutating func excludeUnlessAll(_ ineligibility: (Candidate) -> Ineligibility?) {
+        guard eligible.contains(where: { ineligibility($0) == nil }) else { return }
+        exclude(ineligibility)
     }
 }
 
@@ -256,10 +256,10 @@ package struct RouteContext: Hashable, Sendable {
 extension VirtualShard {
     /// Returns `eligible` in claim order for a route, which is the same on every member that has
     /// the same view of these nodes.
-    package func ranked(_ eligible: [Candidate], under question: RouteContext) -> [NodeName] {
+    package func ranked(_ eligible: [Candidate], under context: RouteContext) -> [NodeName] {
         let plain = ranked(eligible.map(\.name))
         guard !plain.isEmpty else { return [] }
-        switch question.route {
+        switch context.route {
         case .spread, .node: return plain
         case .leastLoaded:
             let loads = eligible.reduce(into: [:]) { $0[$1.name] = $1.loadInEighths }
@@ -268,11 +268,11 @@ extension VirtualShard {
                 .sorted { ($0.load, $0.place) < ($1.load, $1.place) }
                 .map(\.name)
         case .sticky:
-            guard let last = question.last, plain.contains(last) else { return plain }
+            guard let last = context.last, plain.contains(last) else { return plain }
             return [last] + plain.filter { $0 != last }
         case .roundRobin:
             let count = Int64(plain.count)
-            let start = Int((question.ordinal % count + count) % count)
+            let start = Int((context.ordinal % count + count) % count)
             return Array(plain[start...] + plain[..<start])
         }
     }

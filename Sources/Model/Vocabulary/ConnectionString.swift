@@ -34,7 +34,7 @@ package struct ConnectionString: Hashable, Sendable {
         var reader = ConnectionReader(template, templates: true)
         pairs = try reader.read()
         try check()
-        guard !pairs.contains(where: { Self.passwords.contains($0.key) }) else {
+        guard !pairs.contains(where: { Self.passwordKeys.contains($0.key) }) else {
             throw ValidationError(
                 detail: "everybody who sees the list would see the password, and what is in it "
                     + "could be read as further keys; leave it out, and write "
@@ -44,8 +44,8 @@ package struct ConnectionString: Hashable, Sendable {
     }
 
     /// Whether the string has no keys other than a data source, a user and a password.
-    package var isSourceAlone: Bool {
-        pairs.allSatisfy { $0.key == "dsn" || $0.key == "uid" || Self.passwords.contains($0.key) }
+    package var isDataSourceOnly: Bool {
+        pairs.allSatisfy { $0.key == "dsn" || $0.key == "uid" || Self.passwordKeys.contains($0.key) }
     }
 
     /// The name of the data source; `nil` if the string names a driver instead.
@@ -53,13 +53,13 @@ package struct ConnectionString: Hashable, Sendable {
 
     // MARK: What may be in it
 
-    private static let passwords = ["pwd", "password"]
+    private static let passwordKeys = ["pwd", "password"]
     /// The keys that name files to be loaded, read or written with the node's permissions.
-    private static let files = ["filedsn", "savefile", "loadext"]
+    private static let fileKeys = ["filedsn", "savefile", "loadext"]
 
     private func check() throws(ValidationError) {
         for pair in pairs {
-            if Self.files.contains(pair.key) || pair.key.hasPrefix("trace") {
+            if Self.fileKeys.contains(pair.key) || pair.key.hasPrefix("trace") {
                 throw ValidationError(
                     detail: "\(pair.key) reaches files of the node; leave it out, or let the "
                         + "host's owner write it into /etc/odbc.ini"

@@ -5,14 +5,14 @@
 /// - SeeAlso: RFC 9110, 11.6.2 and 11.7.2.
 package enum CredentialHeader {
     /// Whether the header `name` carries credentials.
-    package static func isOne(_ name: String) -> Bool {
+    package static func matches(_ name: String) -> Bool {
         ["authorization", "proxy-authorization"].contains(name.lowercased())
     }
 
     /// Returns the credential headers in a job's `spec` that have literal values, sorted by name.
-    package static func inClear(in spec: Value) -> [(name: String, value: String)] {
+    package static func plaintextHeaders(in spec: Value) -> [(name: String, value: String)] {
         (spec["http"]?.pairs("headers") ?? []).filter { name, value in
-            isOne(name) && !value.isEmpty && ifValid { try TaskTemplate(value) }?.isPlain == true
+            matches(name) && !value.isEmpty && ifValid { try TaskTemplate(value) }?.isPlain == true
         }
     }
 }

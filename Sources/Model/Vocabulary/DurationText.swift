@@ -32,10 +32,10 @@ package enum DurationText {
     /// Parses a duration from the command line, which may begin with weeks, as in `1w2d`.
     ///
     /// Documents do not allow weeks, because earlier releases could not parse them.
-    package static func parseTyped(_ text: String) -> Duration? {
-        guard let mark = text.firstIndex(of: "w") else { return parse(text) }
-        let rest = text[mark...].dropFirst()
-        guard let weeks = UInt16(text[..<mark]), let days = parse("\(Int(weeks) * 7)d") else {
+    package static func parseArgument(_ text: String) -> Duration? {
+        guard let weekUnit = text.firstIndex(of: "w") else { return parse(text) }
+        let rest = text[weekUnit...].dropFirst()
+        guard let weeks = UInt16(text[..<weekUnit]), let days = parse("\(Int(weeks) * 7)d") else {
             return nil
         }
         return rest.isEmpty ? days : parse(String(rest)).map { days + $0 }

@@ -2,13 +2,13 @@
 
 /// The fields that make a scheduled time more than one independent run; see `docs/jobs/chains.md`.
 package struct FlowSpec: Hashable, Sendable {
-    package static let standardWait = Duration.seconds(3_600)
+    package static let defaultWait = Duration.seconds(3_600)
     package static let outageGraceLimit = Duration.seconds(3_600)
 
     /// The jobs that must have ended first, by name.
-    package var after: [String: WantedEnd] = [:]
+    package var after: [String: RequiredOutcome] = [:]
     /// How long a scheduled time of the job's own schedule waits for the jobs in `after`.
-    package var within = standardWait
+    package var within = defaultWait
     /// Whether the job's chain processes only one scheduled time at once.
     package var isSerial = false
     /// How long after the end of a run the next may start.
@@ -27,7 +27,7 @@ package struct FlowSpec: Hashable, Sendable {
 }
 
 /// How a job must have ended for another to follow it.
-package enum WantedEnd: String, CaseIterable, Sendable {
+package enum RequiredOutcome: String, CaseIterable, Sendable {
     case succeeded
     /// Failed, timed out or was lost, with no attempt left.
     case failed
@@ -36,7 +36,7 @@ package enum WantedEnd: String, CaseIterable, Sendable {
     package func isMet(by state: RunState) -> Bool {
         switch self {
         case .succeeded: state == .succeeded
-        case .failed: RunState.troubles.contains(state)
+        case .failed: RunState.failures.contains(state)
         case .ended: !state.isOpen
         }
     }
@@ -84,7 +84,7 @@ package struct JobLinks: Hashable, Sendable {
     package var after: [String: UID] = [:]
     package var followers: [String: UID] = [:]
     /// If this job has a schedule, maps each job in `after` to the first job of its chain.
-    package var firsts: [String: UID] = [:]
+    package var chainRoots: [String: UID] = [:]
 
     package init() {}
 
@@ -114,7 +114,7 @@ extension JobSpec {
     package var isFollower: Bool { schedule == nil && !flow.after.isEmpty }
 
     /// Whether the job has schedule bounds or a cooldown, which release 0.2.0 cannot parse.
-    package var hasBoundsOrCooldown: Bool { !rules.bounds.isOpen || flow.cooldown != nil }
+    package var hasBoundsOrCooldown: Bool { !rules.bounds.isUnbounded || flow.cooldown != nil }
 
     /// Whether the store keeps a step for each scheduled time, which release 0.1.0 does not
     /// support.

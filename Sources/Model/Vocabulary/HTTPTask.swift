@@ -16,7 +16,7 @@ package struct HTTPTask: Hashable, Sendable {
     /// How many redirects are followed; `nil`: 5 for GET and HEAD, none for others.
     package var redirectLimit: Int?
     /// The timeout for connecting, including name resolution and the TLS handshake.
-    package var connectTimeout = HTTPTask.standardConnectTimeout
+    package var connectTimeout = HTTPTask.defaultConnectTimeout
     /// Status codes that count as success; empty: 200 to 299.
     package var expectedStatus: [ClosedRange<Int>] = []
     /// Statuses by which the server says that there was nothing to do.
@@ -26,7 +26,7 @@ package struct HTTPTask: Hashable, Sendable {
     /// Whether a 202 response leaves the run open until a call to `Rota-Callback` ends it.
     package var isAsynchronous = false
 
-    package static let standardConnectTimeout = Duration.seconds(10)
+    package static let defaultConnectTimeout = Duration.seconds(10)
     package static let fallbackLimit = 15
 
     package init(url: String) {

@@ -64,7 +64,7 @@ package struct Beat: Hashable, Comparable, Sendable, CustomStringConvertible {
 }
 
 /// A fencing token, which grows with every claim of a job so that a stale holder can be refused.
-package struct Fence: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct FencingToken: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 
     package init(_ rawValue: Int64) {

@@ -16,19 +16,19 @@ package enum InputName {
     }
     package static func parameter(_ name: String) -> String { parameterPrefix + name }
 
-    package static func isOne(_ name: String) -> Bool {
+    package static func matches(_ name: String) -> Bool {
         name.hasPrefix(resultPrefix) || name.hasPrefix(parameterPrefix)
     }
 }
 
 extension [String: String] {
     /// The results that are passed to the next job: the shortest first, up to 4 KiB in total.
-    package var travelling: Self {
-        var room = InputName.resultByteLimit
+    package var forwardedResults: Self {
+        var remainingBytes = InputName.resultByteLimit
         let fitting = sorted { ($0.value.utf8.count, $0.key) < ($1.value.utf8.count, $1.key) }
             .prefix {
-                room -= $0.key.utf8.count + $0.value.utf8.count
-                return room >= 0
+                remainingBytes -= $0.key.utf8.count + $0.value.utf8.count
+                return remainingBytes >= 0
             }
         return Self(uniqueKeysWithValues: fitting.map { ($0.key, $0.value) })
     }
@@ -45,18 +45,18 @@ package struct JobParameter: Hashable, Sendable {
     package var kind = Kind.text
     package var description = ""
     /// The default value; with `nil`, every start must supply one.
-    package var standard: String?
+    package var defaultValue: String?
     package var choices: [String] = []
     /// A ``BytePattern`` that the whole value must match.
     package var pattern: String?
-    package var least: Int?
-    package var most: Int?
+    package var minimum: Int?
+    package var maximum: Int?
 
     package init() {}
 
     /// Describes the expected value if `value` is invalid; returns `nil` if it is valid.
     package func advice(on value: String) -> String? {
-        guard value.utf8.count <= Self.valueBytes, value == value.plain else {
+        guard value.utf8.count <= Self.valueBytes, value == value.sanitized else {
             return "one line of at most \(Self.valueBytes) bytes"
         }
         let number = Double(value).flatMap { $0.isFinite ? $0 : nil }
@@ -69,8 +69,8 @@ package struct JobParameter: Hashable, Sendable {
             return "a date such as 2026-12-01"
         case _: break
         }
-        if let least, number ?? -.infinity < Double(least) { return "\(least) or more" }
-        if let most, number ?? .infinity > Double(most) { return "\(most) or less" }
+        if let minimum, number ?? -.infinity < Double(minimum) { return "\(minimum) or more" }
+        if let maximum, number ?? .infinity > Double(maximum) { return "\(maximum) or less" }
         if !choices.isEmpty, !choices.contains(value) {
             return "one of \(choices.joined(separator: ", "))"
         }
@@ -87,7 +87,7 @@ package struct FieldTemplate: Sendable {
     package let field: String
     package let template: TaskTemplate
 
-    fileprivate var isOfMessage: Bool { field == "message" }
+    fileprivate var isInMessage: Bool { field == "message" }
 }
 
 extension JobSpec {
@@ -105,10 +105,10 @@ extension JobSpec {
     /// braces.
     package func possibleTemplate(in text: String) -> TaskTemplate? {
         TaskTemplate(data: text) { name in
-            if let fact = RunVariable(rawValue: name) { return !fact.isOfTimer || timers != nil }
+            if let variable = RunVariable(rawValue: name) { return !variable.isTimerVariable || timers != nil }
             // Release 0.1.0 had no inputs, and accepted any string in an environment.
             let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
-            return InputName.isOne(name) && (hasInputs || task.program == nil)
+            return InputName.matches(name) && (hasInputs || task.program == nil)
         }
     }
 
@@ -128,7 +128,7 @@ extension JobSpec {
         case .shell(let task): data("shell.environment", task.environment.values)
         case .pod(let task): data("pod.environment", task.environment.values)
         case .container(let task): data("container.environment", task.environment.values)
-        case .worker(let task): data("worker.payload", task.payload.allTexts)
+        case .worker(let task): data("worker.payload", task.payload.allStrings)
         case .executor(let task): data("executor.param", [task.param])
         case .http, .sql, .message, .approval, .ping: []
         }
@@ -137,7 +137,7 @@ extension JobSpec {
     /// The task's templates that are filled with a run's inputs.
     package var inputTemplates: [FieldTemplate] {
         func strict(_ field: String, _ texts: [String?], _ more: [String] = []) -> [FieldTemplate] {
-            texts.compactMap { text in ifValid { try TaskTemplate(text ?? "", knowing: more) } }
+            texts.compactMap { text in ifValid { try TaskTemplate(text ?? "", allowing: more) } }
                 .map { FieldTemplate(field: field, template: $0) }
         }
         return switch task {
@@ -148,7 +148,7 @@ extension JobSpec {
                 + strict("http.url", [task.url])
         case .sql(let task): strict("sql.parameters", task.parameters)
         case .message(let task):
-            strict("message", task.texts + task.template.allTexts, MessageTask.names)
+            strict("message", task.texts + task.template.allStrings, MessageTask.names)
                 + strict("sql.parameters", task.query?.parameters ?? [])
         case .approval, .ping: []
         }
@@ -156,14 +156,14 @@ extension JobSpec {
 
     /// All templates that are filled before the task starts; a message's are filled later.
     var taskTemplates: [TaskTemplate] {
-        inputTemplates.filter { !$0.isOfMessage }.map(\.template)
-            + task.loginTexts.compactMap { text in ifValid { try TaskTemplate(text ?? "") } }
+        inputTemplates.filter { !$0.isInMessage }.map(\.template)
+            + task.credentialTemplates.compactMap { text in ifValid { try TaskTemplate(text ?? "") } }
     }
 
     /// Whether the job uses a template name where release 0.3.0 cannot fill it.
-    package var hasLaterNames: Bool {
-        fillsNames || taskTemplates.flatMap(\.facts).contains(where: \.isOfLocalTime)
-            || inputTemplates.filter(\.isOfMessage).flatMap(\.template.facts).contains(
+    package var hasNewerNames: Bool {
+        fillsNames || taskTemplates.flatMap(\.runVariables).contains(where: \.isLocalTime)
+            || inputTemplates.filter(\.isInMessage).flatMap(\.template.runVariables).contains(
                 where: \.isNewInMessages
             )
     }
@@ -182,7 +182,7 @@ extension JobSpec {
     package func offersEmptyValue(for name: String) -> Bool {
         flow.parameters.contains { own, parameter in
             name == InputName.parameter(own)
-                && (parameter.standard == "" || parameter.choices.contains("")
+                && (parameter.defaultValue == "" || parameter.choices.contains("")
                     || flow.scheduleParameters.contains { $0[own] == "" })
         }
     }
@@ -190,7 +190,7 @@ extension JobSpec {
 
 extension TaskSpec {
     /// The templates for the task's credentials and connection string.
-    fileprivate var loginTexts: [String?] {
+    fileprivate var credentialTemplates: [String?] {
         switch self {
         case .http(let task):
             switch task.credentials {
@@ -209,7 +209,7 @@ extension String {
     /// Whether the string contains `{{after.` or `{{parameters.`, with or without a `json.` prefix.
     package var namesInput: Bool {
         filter { $0 != " " }.split(separator: "{{", omittingEmptySubsequences: false).dropFirst()
-            .contains { InputName.isOne(TaskTemplate.bare(String($0))) }
+            .contains { InputName.matches(TaskTemplate.bare(String($0))) }
     }
 }
 
@@ -218,16 +218,16 @@ extension JobSpec {
     ///
     /// The values that started a chain have not been validated against this job's rules, and the
     /// job may have been edited since a timer was set.
-    package func misfit(of inputs: [String: String], areOfTimer: Bool) -> String? {
+    package func validationError(of inputs: [String: String], fromTimer: Bool) -> String? {
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
             guard let value = inputs[InputName.parameter(name)] else {
-                guard areOfTimer, parameter.standard == nil else { continue }
+                guard fromTimer, parameter.defaultValue == nil else { continue }
                 return "the timer has no parameter \(name), and the job no default for it"
             }
             guard let advice = parameter.advice(on: value) else { continue }
             return "the parameter \(name) is \(value.quoted), and this job takes \(advice)"
         }
-        return areOfTimer && inputs[InputName.payload] != nil && !takesPayload
+        return fromTimer && inputs[InputName.payload] != nil && !takesPayload
             ? "the job's task does not take the timer's payload" : nil
     }
 }

@@ -17,11 +17,11 @@ extension Instant: CustomStringConvertible {
     ///   the third are dropped.
     package init?(rfc3339 text: String) {
         var scanner = DigitScanner(text)
-        guard let year = scanner.number(digits: 4), scanner.take("-"),
-            let month = scanner.number(digits: 2), scanner.take("-"),
-            let day = scanner.number(digits: 2), scanner.take("T") || scanner.take(" "),
-            let hour = scanner.number(digits: 2), hour < 24, scanner.take(":"),
-            let minute = scanner.number(digits: 2), minute < 60, scanner.take(":"),
+        guard let year = scanner.number(digits: 4), scanner.accept("-"),
+            let month = scanner.number(digits: 2), scanner.accept("-"),
+            let day = scanner.number(digits: 2), scanner.accept("T") || scanner.accept(" "),
+            let hour = scanner.number(digits: 2), hour < 24, scanner.accept(":"),
+            let minute = scanner.number(digits: 2), minute < 60, scanner.accept(":"),
             let second = scanner.number(digits: 2), second < 60,
             let date = CivilDate(year: year, month: month, day: day)
         else { return nil }
@@ -45,7 +45,7 @@ private struct DigitScanner {
 
     var isAtEnd: Bool { rest.isEmpty }
 
-    mutating func take(_ character: Unicode.Scalar) -> Bool {
+    mutating func accept(_ character: Unicode.Scalar) -> Bool {
         guard let first = rest.first, first | 0x20 == UInt8(ascii: character) | 0x20 else {
             return false
         }
@@ -64,7 +64,7 @@ private struct DigitScanner {
     }
 
     mutating func fractionInMilliseconds() -> Int? {
-        guard take(".") else { return 0 }
+        guard accept(".") else { return 0 }
         var value = 0
         var count = 0
         while let digit = rest.first, (0x30...0x39).contains(digit) {
@@ -79,10 +79,10 @@ private struct DigitScanner {
 
     /// The offset from UTC in seconds; `Z` is 0.
     mutating func offset() -> Int? {
-        if take("Z") { return 0 }
+        if accept("Z") { return 0 }
         let sign: Int
-        if take("+") { sign = 1 } else if take("-") { sign = -1 } else { return nil }
-        guard let hour = number(digits: 2), hour < 24, take(":"),
+        if accept("+") { sign = 1 } else if accept("-") { sign = -1 } else { return nil }
+        guard let hour = number(digits: 2), hour < 24, accept(":"),
             let minute = number(digits: 2), minute < 60
         else { return nil }
         return sign * (hour * 3_600 + minute * 60)
@@ -93,8 +93,8 @@ extension BinaryInteger {
     /// The decimal text with leading zeros up to `width`.
     package func padded(to width: Int) -> String {
         let digits = String(self)
-        let lack = width - digits.utf8.count
-        return lack > 0 ? String(repeating: "0", count: lack) + digits : digits
+        let padding = width - digits.utf8.count
+        return padding > 0 ? String(repeating: "0", count: padding) + digits : digits
     }
 }
 

@@ -9,14 +9,14 @@ package struct JitterChange: Hashable, Sendable {
     ///
     /// Nodes keep claiming under the previous definition between an edit's timestamp and its
     /// commit.
-    package static let notice = Duration.seconds(60)
+    package static let activationDelay = Duration.seconds(60)
 
     /// The era that the edit has ended, which has the former jitter.
     package let former: Era
     package let newJitter: Duration
 
     /// The last scheduled time that has the former jitter.
-    package var through: Instant { former.until.advanced(by: Self.notice) }
+    package var through: Instant { former.until.advanced(by: Self.activationDelay) }
 
     /// Whether forgetting this change at `now` could move a run that is still to start.
     package func isPending(at now: Instant) -> Bool {

@@ -28,16 +28,16 @@ extension Job {
     /// The maximum number of planned pauses per job.
     package static let plannedPauseLimit = 8
 
-    /// Returns the pause in force at `instant`; a pause with an end expires just after `until`.
+    /// Returns the pause in force at `time`; a pause with an end expires just after `until`.
     ///
     /// If several apply, it returns the one that lasts longest.
-    package func pause(at instant: Instant) -> Pause? {
-        Pause.inForce(pause, planned: plannedPauses, at: instant)
+    package func pause(at time: Instant) -> Pause? {
+        Pause.inForce(pause, planned: plannedPauses, at: time)
     }
 
-    /// Returns the end of the last pause begun by `instant`, unless an edit has since cleared it.
-    package func pauseEnd(by instant: Instant) -> Instant? {
-        ([pause?.until] + plannedPauses.filter { $0.since <= instant }.map(\.begun.until))
+    /// Returns the end of the last pause begun by `time`, unless an edit has since cleared it.
+    package func pauseEnd(by time: Instant) -> Instant? {
+        ([pause?.until] + plannedPauses.filter { $0.since <= time }.map(\.activated.until))
             .compactMap(\.self).max()
     }
 }

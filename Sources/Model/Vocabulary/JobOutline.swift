@@ -11,7 +11,7 @@ package struct JobOutline: Hashable, Sendable {
         self.tenant = tenant
         var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: job.spec.schedule)
         if case .worker(var task) = job.spec.task {
-            (task.payload, task.exitsIfDeaf) = (.null, false)
+            (task.payload, task.exitsIfUnresponsive) = (.null, false)
             spec.task = .worker(task)
         }
         if job.spec.hasContainer { spec.task = .container(ContainerTask(image: .placeholder)) }

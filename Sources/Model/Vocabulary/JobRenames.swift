@@ -32,7 +32,7 @@ package struct JobRenames: Sendable {
         let jobs = Set(spec.flow.after.keys)
         func isTemplate(_ text: String) -> Bool {
             [[], MessageTask.names].contains { names in
-                ifValid { try TaskTemplate(text, knowing: names) }.map(templates.contains) == true
+                ifValid { try TaskTemplate(text, allowing: names) }.map(templates.contains) == true
             }
         }
         func rewrite(_ value: Value) -> Value {

@@ -13,12 +13,12 @@ extension JobSpec {
         let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         var budget = ByteBudget(limit)
         for template in taskTemplates {
-            let room = budget.remaining
+            let remaining = budget.remaining
             do throws(TaskTemplate.ValidationError) {
-                let filled = try template.filled(with: values, limit: room)
+                let filled = try template.filled(with: values, limit: remaining)
                 if budget.spend(filled.utf8.count) { continue }
             } catch {
-                guard error == .exceeding(room) else { continue }
+                guard error == .exceeding(remaining) else { continue }
             }
             throw .exceeding(limit)
         }

@@ -24,7 +24,7 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
 /// The name of an object: `(tenant, kind, name)`.
 package struct ObjectKey: Hashable, Comparable, Sendable {
     /// The tenant used when none is specified.
-    package static let standardTenant = "default"
+    package static let defaultTenant = "default"
 
     package let tenant: String
     package let kind: ObjectKind

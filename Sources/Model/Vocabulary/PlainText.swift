@@ -3,7 +3,7 @@
 extension String {
     /// The string with control characters replaced, so that untrusted text cannot control the
     /// terminal.
-    package var plain: String {
+    package var sanitized: String {
         guard unicodeScalars.contains(where: \.isControl) else { return self }
         var text = ""
         for scalar in unicodeScalars {

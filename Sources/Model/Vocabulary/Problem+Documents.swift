@@ -2,18 +2,18 @@
 
 extension Problem {
     /// Creates the refusal of an invalid document, which is located at `pointer` in the request.
-    package init(_ faults: DocumentFaults, pointer: String = "#/spec") {
-        let placed = faults.faults.map { fault in
-            let start = fault.pointer.hasPrefix("#/spec") ? 6 : 1
-            let rest = fault.pointer.dropFirst(start)
-            return Fault(pointer: pointer + rest, fault.reason)
+    package init(_ errors: FieldErrors, pointer: String = "#/spec") {
+        let rebased = errors.errors.map { fieldError in
+            let start = fieldError.pointer.hasPrefix("#/spec") ? 6 : 1
+            let rest = fieldError.pointer.dropFirst(start)
+            return Fault(pointer: pointer + rest, fieldError.reason)
         }
-        let isSchedule = faults.faults.allSatisfy { $0.pointer.hasSuffix("/schedule") }
+        let isSchedule = errors.errors.allSatisfy { $0.pointer.hasSuffix("/schedule") }
         self.init(
             isSchedule ? .scheduleInvalid : .fieldInvalid,
-            faults.faults.first?.reason ?? Reasons.faults.documentWrong(),
+            errors.errors.first?.reason ?? Reasons.validation.documentInvalid(),
             hint: isSchedule ? "rota help schedules" : "",
-            faults: placed
+            errors: rebased
         )
     }
 }

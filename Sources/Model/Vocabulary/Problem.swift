@@ -33,42 +33,42 @@ package struct Problem: Error, Equatable, Sendable {
         package let reason: Reason
 
         package init(pointer: String, _ reason: Reason) {
-            self.pointer = pointer.cut(to: Problem.textBytes)
-            self.reason = reason.cut(to: Problem.textBytes)
+            self.pointer = pointer.truncated(to: Problem.textBytes)
+            self.reason = reason.truncated(to: Problem.textBytes)
         }
 
         package var detail: String { reason.text }
     }
 
     /// The maximum number of faults reported; validation stops after finding one more.
-    package static let faultLimit = 100
+    package static let errorLimit = 100
     /// The size limit in bytes for each string of a refusal, since it may quote the request.
     package static let textBytes = 4_096
-    private static let moreFaults = Fault(pointer: "#", Reasons.faults.moreFaults(faultLimit))
+    private static let moreErrors = Fault(pointer: "#", Reasons.validation.moreErrors(errorLimit))
 
     package let kind: Kind
     /// The explanation of the refusal, including the values involved.
     package let reason: Reason
     /// A suggested command or fix; empty if there is none.
     package let hint: String
-    package let faults: [Fault]
+    package let errors: [Fault]
     /// Extension members, such as the current version of an object that has changed.
     package let extra: [String: Value]
 
-    /// Creates a problem for a reason whose kind varies; otherwise use a ``Refusal``.
+    /// Creates a problem for a reason whose kind varies; otherwise use a ``ProblemType``.
     package init(
         _ kind: Kind,
         _ reason: Reason,
         hint: String = "",
-        faults: [Fault] = [],
+        errors: [Fault] = [],
         extra: [String: Value] = [:]
     ) {
         self.kind = kind
-        self.reason = reason.cut(to: Self.textBytes)
-        self.hint = hint.cut(to: Self.textBytes)
-        self.faults =
-            faults.count > Self.faultLimit
-            ? Array(faults.prefix(Self.faultLimit)) + [Self.moreFaults] : faults
+        self.reason = reason.truncated(to: Self.textBytes)
+        self.hint = hint.truncated(to: Self.textBytes)
+        self.errors =
+            errors.count > Self.errorLimit
+            ? Array(errors.prefix(Self.errorLimit)) + [Self.moreErrors] : errors
         self.extra = extra
     }
 
@@ -78,54 +78,54 @@ package struct Problem: Error, Equatable, Sendable {
 
 extension Problem {
     /// Returns a copy with its faults replaced.
-    package func with(faults: [Fault]) -> Self {
-        Self(kind, reason, hint: hint, faults: faults, extra: extra)
+    package func with(errors: [Fault]) -> Self {
+        Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
     /// Returns a copy with one fault at `pointer`; `fault` defaults to the refusal's own reason.
-    package func at(_ pointer: String, _ fault: Reason? = nil) -> Self {
-        with(faults: [Fault(pointer: pointer, fault ?? reason)])
+    package func at(_ pointer: String, _ cause: Reason? = nil) -> Self {
+        with(errors: [Fault(pointer: pointer, cause ?? reason)])
     }
 
     /// Returns a copy with its extension members replaced.
     package func with(extra: [String: Value]) -> Self {
-        Self(kind, reason, hint: hint, faults: faults, extra: extra)
+        Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
-    /// Returns a copy with fault pointers rebased from `place` to `other`, to match the caller's
+    /// Returns a copy with fault pointers rebased from `prefix` to `other`, to match the caller's
     /// input.
-    package func moved(from place: String, to other: String) -> Self {
+    package func rebased(from prefix: String, to other: String) -> Self {
         with(
-            faults: faults.map { fault in
-                guard fault.pointer.hasPrefix(place) else { return fault }
-                return Fault(pointer: other + fault.pointer.dropFirst(place.count), fault.reason)
+            errors: errors.map { cause in
+                guard cause.pointer.hasPrefix(prefix) else { return cause }
+                return Fault(pointer: other + cause.pointer.dropFirst(prefix.count), cause.reason)
             }
         )
     }
 
     /// The refusal of one field of a request.
-    package static func field(_ name: String, _ fault: Reason) -> Self {
-        Self(.fieldInvalid, Reasons.faults.atField(name, fault)).at("#/\(name)", fault)
+    package static func field(_ name: String, _ cause: Reason) -> Self {
+        Self(.fieldInvalid, Reasons.validation.atField(name, cause)).at("#/\(name)", cause)
     }
 
     /// Returns a refusal whose message is one fault, written as a full sentence.
-    package static func fault(
-        _ fault: Reason,
+    package static func invalid(
+        _ cause: Reason,
         at pointer: String,
         as kind: Kind = .fieldInvalid
     ) -> Self {
-        Self(kind, Reasons.faults.oneFault(fault)).at(pointer, fault)
+        Self(kind, Reasons.validation.singleError(cause)).at(pointer, cause)
     }
 
     /// Returns a rate limit refusal that asks the caller to retry after `wait`.
-    package static func tooOften(_ why: Reason, wait: Duration) -> Self {
+    package static func rateLimited(_ why: Reason, wait: Duration) -> Self {
         let seconds = Int(max(1, (wait.milliseconds + 999) / 1_000))
-        return Refusals.general.tooOften(why, seconds).with(extra: ["retry_after": .of(seconds)])
+        return Problems.general.rateLimited(why, seconds).with(extra: ["retry_after": .of(seconds)])
     }
 
     /// Returns a not-found refusal; `kind` is a noun of `rota`, such as `job` or `run`.
     package static func noSuch(_ kind: String, _ name: String) -> Self {
-        Refusals.general.noSuchObject(kind, name, nil, nil)
+        Problems.general.noSuchObject(kind, name, nil, nil)
     }
 }
 

@@ -4,7 +4,7 @@
 package enum ResultName {
     package static let byteLimit = 64
     /// The prefix for the name in `{{after.JOB.NAME}}` that selects the values of all shards.
-    package static let partsPrefix = "parts."
+    package static let shardsPrefix = "parts."
 
     /// Whether `name` has only lower-case letters, digits, `_`, `.` and `-`, and is not too long.
     package static func isValid(_ name: some StringProtocol) -> Bool {
@@ -37,11 +37,11 @@ package enum ResultLoss: String, CaseIterable, Sendable {
         switch self {
         case .name: Reasons.results.resultNameWrong(ResultName.byteLimit)
         case .length: Reasons.results.resultTooLong()
-        case .encoding: Reasons.results.resultNoText()
+        case .encoding: Reasons.results.resultNotUTF8()
         case .count: Reasons.results.resultsTooMany()
         case .total: Reasons.results.resultsTooLarge()
-        case .parts: Reasons.results.partResultsTooLarge()
-        case .forgotten: Reasons.results.resultForgotten()
+        case .parts: Reasons.results.shardResultsTooLarge()
+        case .forgotten: Reasons.results.resultExpired()
         case .store: Reasons.results.resultsTooLargeForStore()
         }
     }
@@ -57,7 +57,7 @@ package struct RunValues: Equatable, Sendable {
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]
     /// Whether nothing ran, and the outcome was set by a user or by a lost run's late report.
-    package var isMark = false
+    package var isMarkedOutcome = false
     package var origin: ChainOrigin?
     package var pod: PodReference?
     /// The job's `outage_grace` when the run was claimed.
@@ -66,7 +66,7 @@ package struct RunValues: Equatable, Sendable {
     package init() {}
 
     package var isEmpty: Bool {
-        inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMark
+        inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMarkedOutcome
             && origin == nil && pod == nil && outageGrace == .zero
     }
 }

@@ -65,8 +65,8 @@ package struct Digest: Hashable, Comparable, Sendable {
 extension Digest: CustomStringConvertible {
     /// 32 lower-case hexadecimal digits.
     package var description: String {
-        let digits = (0..<32).map { place in
-            let digit = UInt8((place < 16 ? high : low) >> (60 - place % 16 * 4) & 15)
+        let digits = (0..<32).map { index in
+            let digit = UInt8((index < 16 ? high : low) >> (60 - index % 16 * 4) & 15)
             return digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
         }
         return String(decoding: digits, as: UTF8.self)

@@ -13,10 +13,10 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
 
     /// The roles that users can have.
     package static let allCases: [Self] = [.reader, .operator, .editor, .admin]
-    package static let ofTokens = allCases + [.worker]
+    package static let tokenRoles = allCases + [.worker]
 
     package init?(tokenWord word: String) {
-        guard let role = Self.ofTokens.first(where: { $0.word == word }) else { return nil }
+        guard let role = Self.tokenRoles.first(where: { $0.word == word }) else { return nil }
         self = role
     }
 
@@ -32,7 +32,7 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
 
 extension Problem {
     /// Returns the refusal for the caller `name`, whose role is insufficient.
-    package static func needs(
+    package static func roleRequired(
         _ needed: Role,
         ofCluster isOfCluster: Bool,
         _ name: String,
@@ -40,8 +40,8 @@ extension Problem {
         in tenant: String
     ) -> Self {
         guard isOfCluster else {
-            return Refusals.general.roleTooLow(name, role.word, needed.word)
+            return Problems.general.roleTooLow(name, role.word, needed.word)
         }
-        return Refusals.general.clusterRoleNeeded(name, role.word, tenant, needed.word)
+        return Problems.general.clusterRoleNeeded(name, role.word, tenant, needed.word)
     }
 }

@@ -22,9 +22,9 @@ package struct LastNode: Hashable, Sendable {
     package let job: UID
     package let node: NodeName
     /// The fencing token of the run that started there; a job's highest token wins.
-    package let fence: Fence
+    package let fence: FencingToken
 
-    package init(job: UID, node: NodeName, fence: Fence) {
+    package init(job: UID, node: NodeName, fence: FencingToken) {
         self.job = job
         self.node = node
         self.fence = fence

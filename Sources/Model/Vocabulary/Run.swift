@@ -4,19 +4,19 @@
 package struct RunKey: Hashable, Sendable, CustomStringConvertible {
     package let job: UID
     /// The scheduled time, or the time of the request for a manual run.
-    package let instant: Instant
+    package let scheduledTime: Instant
     package let shard: Shard
     /// The attempt number, from 1; a retry is the same run's next attempt.
     package let attempt: Int
 
-    package init(job: UID, instant: Instant, shard: Shard = .whole, attempt: Int = 1) {
+    package init(job: UID, scheduledTime: Instant, shard: Shard = .whole, attempt: Int = 1) {
         self.job = job
-        self.instant = instant
+        self.scheduledTime = scheduledTime
         self.shard = shard
         self.attempt = attempt
     }
 
-    package var description: String { "\(job) \(instant) \(shard) #\(attempt)" }
+    package var description: String { "\(job) \(scheduledTime) \(shard) #\(attempt)" }
 }
 
 /// Why a run exists.
@@ -36,7 +36,7 @@ package enum Cause: Hashable, Sendable {
     /// The jobs in its `after` have ended.
     case after
     /// Any attempt at one shard of a scheduled time; a broadcast shard names its node.
-    case part(on: NodeName?)
+    case shard(on: NodeName?)
     /// Any attempt at a timer.
     case timer(TimerKey)
 }
@@ -54,7 +54,7 @@ extension Cause {
         case .replacement: "replacement"
         case .backfill: "backfill"
         case .after: "after"
-        case .part: "part"
+        case .shard: "part"
         case .timer: "timer"
         }
     }
@@ -64,7 +64,7 @@ extension Cause {
         switch self {
         case .manual(let author), .backfill(let author): author
         case .retry(let run), .nodeLoss(let run): run.text
-        case .part(let node): node?.text ?? ""
+        case .shard(let node): node?.text ?? ""
         case .timer(let key): key.text
         case .schedule, .catchUp, .queued, .replacement, .after: ""
         }
@@ -74,14 +74,14 @@ extension Cause {
     package var isFurtherAttempt: Bool {
         switch self {
         case .retry, .nodeLoss: true
-        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .part, .timer:
+        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .shard, .timer:
             false
         }
     }
 
     package var isBackfill: Bool { if case .backfill = self { true } else { false } }
     package var timer: TimerKey? { if case .timer(let key) = self { key } else { nil } }
-    package var isPart: Bool { if case .part = self { true } else { false } }
+    package var isShard: Bool { if case .shard = self { true } else { false } }
 
     package init?(word: String, detail: String) {
         switch word {
@@ -91,7 +91,7 @@ extension Cause {
         case "retry": self = .retry(of: RunID(detail))
         case "node-loss": self = .nodeLoss(of: RunID(detail))
         case "after": self = .after
-        case "part": self = .part(on: detail.isEmpty ? nil : NodeName(detail))
+        case "part": self = .shard(on: detail.isEmpty ? nil : NodeName(detail))
         case "timer": self = .timer(TimerKey(detail))
         case "queued": self = .queued
         case "replacement": self = .replacement
@@ -119,13 +119,13 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case returned
 
     package var isOpen: Bool { self == .open }
-    package var wentWell: Bool { self == .succeeded || self == .skipped }
+    package var isSuccessful: Bool { self == .succeeded || self == .skipped }
 
     /// The end states that need attention.
-    package static let troubles: Set<Self> = [.failed, .timedOut, .lost]
+    package static let failures: Set<Self> = [.failed, .timedOut, .lost]
 
     /// The display name for an open run whose session is alive.
-    package static let runningWord = "running"
+    package static let runningName = "running"
 }
 
 /// A task's exit code, signal or HTTP status.
@@ -146,13 +146,13 @@ package enum ExitStatus: Hashable, Sendable {
 /// One attempt at one run, as the store records it.
 package struct RunRecord: Equatable, Sendable {
     /// The suffix of a failure's reason when the handler has asked for no retry.
-    package static let finalNote = " (no retry)"
+    package static let noRetrySuffix = " (no retry)"
 
     package var id: RunID
     package var key: RunKey
     package var name: ObjectKey
     package var cause: Cause
-    package var fence: Fence
+    package var fence: FencingToken
     /// The job revision under which the run was claimed.
     package var revision: Revision
     package var node: NodeName
@@ -172,7 +172,7 @@ package struct RunRecord: Equatable, Sendable {
         key: RunKey,
         name: ObjectKey,
         cause: Cause,
-        fence: Fence,
+        fence: FencingToken,
         revision: Revision,
         node: NodeName,
         session: SessionID,

@@ -3,10 +3,10 @@
 /// The reason for a run's end, and whether its work is confirmed to have stopped.
 package struct RunEnding: Hashable, Sendable {
     /// The structured data that decisions use; releases up to 0.3.0 recorded only the message.
-    package struct Facts: Hashable, Sendable {
+    package struct Details: Hashable, Sendable {
         package let reason: Reason
         /// Why the end is unconfirmed; `nil` if it is confirmed.
-        package let doubt: UnconfirmedEnd?
+        package let unconfirmedEnd: UnconfirmedEnd?
     }
 
     /// For a run that is still open, or whose state needs no explanation.
@@ -15,31 +15,31 @@ package struct RunEnding: Hashable, Sendable {
     /// The sentence for people, and for members of earlier releases.
     package let text: String
     /// `nil` if the ending is ``unexplained``, or was recorded by an earlier release.
-    package let facts: Facts?
+    package let details: Details?
 
-    /// Creates an ending, which is confirmed unless there is a `doubt`.
-    package init(_ reason: Reason?, doubt: UnconfirmedEnd? = nil) {
+    /// Creates an ending, which is confirmed unless there is a `unconfirmedEnd`.
+    package init(_ reason: Reason?, unconfirmedEnd: UnconfirmedEnd? = nil) {
         text = reason?.text ?? ""
-        facts = reason.flatMap { $0.text.isEmpty ? nil : Facts(reason: $0, doubt: doubt) }
+        details = reason.flatMap { $0.text.isEmpty ? nil : Details(reason: $0, unconfirmedEnd: unconfirmedEnd) }
     }
 
     /// An ending of which only the sentence was recorded.
     package init(legacyText: String) {
         text = legacyText
-        facts = nil
+        details = nil
     }
 
     /// `nil` if the ending is ``unexplained``.
-    package var reason: Reason? { facts?.reason ?? LegacyEndings.reason(saying: text) }
+    package var reason: Reason? { details?.reason ?? LegacyEndings.reason(parsing: text) }
 
     /// Why the end is unconfirmed, if the ending's writer recorded that.
-    package var doubt: UnconfirmedEnd? {
-        if let facts { facts.doubt } else { LegacyEndings.doubt(notedIn: text) }
+    package var unconfirmedEnd: UnconfirmedEnd? {
+        if let details { details.unconfirmedEnd } else { LegacyEndings.unconfirmedEnd(recordedIn: text) }
     }
 
     /// The outcome that a lost run's node reported after the takeover, if any.
     package var lateState: RunState? {
-        guard let note = facts?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
+        guard let note = details?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
             return nil
         }
         let first = note.values["reason"].flatMap(Reason.init(decoding:)) ?? note
@@ -50,7 +50,7 @@ package struct RunEnding: Hashable, Sendable {
     /// Returns a copy with `note` appended to its reason.
     package func adding(note: Reason?) -> Self {
         guard let note else { return self }
-        return Self(reason?.adding(note: note) ?? note, doubt: doubt)
+        return Self(reason?.adding(note: note) ?? note, unconfirmedEnd: unconfirmedEnd)
     }
 
     /// Returns a copy with a masked or shortened message.
@@ -58,6 +58,6 @@ package struct RunEnding: Hashable, Sendable {
     /// If the message differs, the values are dropped, because they repeat what was removed.
     package func replacingText(with newText: String) -> Self {
         guard newText != text else { return self }
-        return facts == nil ? Self(legacyText: newText) : Self(.relaying(newText), doubt: doubt)
+        return details == nil ? Self(legacyText: newText) : Self(.relaying(newText), unconfirmedEnd: unconfirmedEnd)
     }
 }

@@ -17,25 +17,25 @@ extension RunID {
         let time = UInt64(clamping: now.unixMilliseconds)
         let alphabet = Self.alphabet
         let text = unsafe String(unsafeUninitializedCapacity: 26) { buffer in
-            for place in 0..<10 {
-                let digit = time >> UInt64(45 - 5 * place) & 31
-                unsafe buffer.initializeElement(at: place, to: alphabet[Int(digit)])
+            for index in 0..<10 {
+                let digit = time >> UInt64(45 - 5 * index) & 31
+                unsafe buffer.initializeElement(at: index, to: alphabet[Int(digit)])
             }
-            for place in 0..<16 {
-                let bits = place < 8 ? first : second
-                let digit = bits >> UInt64(59 - 5 * (place % 8)) & 31
-                unsafe buffer.initializeElement(at: 10 + place, to: alphabet[Int(digit)])
+            for index in 0..<16 {
+                let bits = index < 8 ? first : second
+                let digit = bits >> UInt64(59 - 5 * (index % 8)) & 31
+                unsafe buffer.initializeElement(at: 10 + index, to: alphabet[Int(digit)])
             }
             return 26
         }
         self.init(text)
     }
 
-    /// Decodes the characters at `places` as a number; returns `nil` if this is not a ULID.
-    func number(in places: Range<Int>) -> UInt64? {
+    /// Decodes the characters at `range` as a number; returns `nil` if this is not a ULID.
+    func number(in range: Range<Int>) -> UInt64? {
         guard text.utf8.count == 26 else { return nil }
         var number: UInt64 = 0
-        for byte in text.utf8.dropFirst(places.lowerBound).prefix(places.count) {
+        for byte in text.utf8.dropFirst(range.lowerBound).prefix(range.count) {
             guard let digit = Self.alphabet.firstIndex(of: byte) else { return nil }
             number = number << 5 | UInt64(digit)
         }

@@ -28,10 +28,10 @@ package enum RunVariable: String, CaseIterable, Sendable {
     }
 
     /// Whether the caller of a timer or a webhook chooses this variable's value.
-    package var isOfTimer: Bool { self == .timer || self == .payload }
+    package var isTimerVariable: Bool { self == .timer || self == .payload }
 
     /// Whether release 0.3.0 refuses this variable in a message template.
-    package var isNewInMessages: Bool { isOfTimer || isOfLocalTime }
+    package var isNewInMessages: Bool { isTimerVariable || isLocalTime }
 
-    var isOfLocalTime: Bool { [.scheduledDay, .scheduledTime, .timeZone].contains(self) }
+    var isLocalTime: Bool { [.scheduledDay, .scheduledTime, .timeZone].contains(self) }
 }

@@ -44,7 +44,7 @@ package struct ScheduleBounds: Hashable, Sendable {
 
     package init() {}
 
-    package var isOpen: Bool { first == nil && last == nil }
+    package var isUnbounded: Bool { first == nil && last == nil }
 }
 
 /// The words of cron text that make a schedule count from an anchor.

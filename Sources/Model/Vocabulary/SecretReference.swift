@@ -7,16 +7,16 @@ package enum SecretReference: Hashable, Sendable {
     /// The value of the tenant's secret of this name.
     case stored(String)
 
-    private static let fileMark = "file:"
-    private static let storedMark = "secret:"
+    private static let filePrefix = "file:"
+    private static let storedPrefix = "secret:"
     /// The prefixes with which a reference can begin.
-    package static let marks = [storedMark, fileMark]
+    package static let prefixes = [storedPrefix, filePrefix]
 
     /// The manifest form, such as `secret:db` or `file:/etc/rota/secrets/db`.
     package var text: String {
         switch self {
-        case .file(let path): Self.fileMark + path
-        case .stored(let name): Self.storedMark + name
+        case .file(let path): Self.filePrefix + path
+        case .stored(let name): Self.storedPrefix + name
         }
     }
 
@@ -27,21 +27,21 @@ package enum SecretReference: Hashable, Sendable {
     }
 
     /// Whether `text` begins like a reference, valid or not.
-    package static func isMeant(by text: String) -> Bool { marks.contains(where: text.hasPrefix) }
+    package static func isIndicated(by text: String) -> Bool { prefixes.contains(where: text.hasPrefix) }
 
     /// Parses `secret:` with a name, or `file:` with an absolute path without `..`; otherwise
     /// `nil`.
     package init?(text: String) {
-        if text.hasPrefix(Self.storedMark) {
-            let name = String(text.dropFirst(Self.storedMark.count))
+        if text.hasPrefix(Self.storedPrefix) {
+            let name = String(text.dropFirst(Self.storedPrefix.count))
             guard ObjectKey.isValid(name: name) else { return nil }
             self = .stored(name)
             return
         }
-        guard text.hasPrefix(Self.fileMark + "/") else { return nil }
-        let path = text.dropFirst(Self.fileMark.count)
-        let steps = path.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
-        guard !steps.contains(where: { $0.isEmpty || $0 == "." || $0 == ".." }),
+        guard text.hasPrefix(Self.filePrefix + "/") else { return nil }
+        let path = text.dropFirst(Self.filePrefix.count)
+        let segments = path.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
+        guard !segments.contains(where: { $0.isEmpty || $0 == "." || $0 == ".." }),
             !path.utf8.contains(0)
         else { return nil }
         self = .file(String(path))
@@ -56,7 +56,7 @@ extension [String: SecretReference] {
 /// One tenant's decrypted secrets by name, as passed from a node to its runner.
 ///
 /// Printing this value, or one that contains it, never shows the secrets.
-package struct OpenedSecrets: Equatable, Sendable, CustomReflectable {
+package struct DecryptedSecrets: Equatable, Sendable, CustomReflectable {
     package var values: [String: String]
 
     package init(_ values: [String: String] = [:]) { self.values = values }
@@ -64,7 +64,7 @@ package struct OpenedSecrets: Equatable, Sendable, CustomReflectable {
     package var customMirror: Mirror { Mirror(self, children: ["names": values.keys.sorted()]) }
 
     /// Returns the error message for a secret without a value, including the fix.
-    package static func lack(of name: String) -> String {
+    package static func missingValueMessage(of name: String) -> String {
         "the secret \(name) has no value here; rota secret set \(name)"
     }
 }

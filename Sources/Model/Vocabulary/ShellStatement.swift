@@ -17,19 +17,19 @@ struct ShellStatement {
 
     static func all(in script: String) -> [Self] {
         var statements: [Self] = []
-        var documentEnd: Substring?
-        var goesOn = false
+        var heredocEnd: Substring?
+        var continues = false
         for line in script.split(whereSeparator: \.isNewline) {
-            if let end = documentEnd {
+            if let end = heredocEnd {
                 // A here-document expands variables, and sets none.
-                statements.append(Self(text: line, isChained: goesOn, words: []))
-                if line.trimmed == end { documentEnd = nil }
+                statements.append(Self(text: line, isChained: continues, words: []))
+                if line.trimmed == end { heredocEnd = nil }
                 continue
             }
             let first = statements.count
             for list in line.split(separator: ";") {
                 for (index, text) in list.split(whereSeparator: "&|".contains).enumerated() {
-                    let isChained = index > 0 || goesOn && statements.count == first
+                    let isChained = index > 0 || continues && statements.count == first
                     statements.append(
                         Self(text: text, isChained: isChained, words: words(of: text))
                     )
@@ -37,14 +37,14 @@ struct ShellStatement {
             }
             let code = words(of: line)
             guard let last = code.last else { continue }
-            goesOn = last.hasSuffix("&&") || last.hasSuffix("|") || last == "\\"
-            documentEnd = endOfDocument(openedBy: code)
+            continues = last.hasSuffix("&&") || last.hasSuffix("|") || last == "\\"
+            heredocEnd = heredocDelimiter(openedBy: code)
         }
         return statements
     }
 
     /// The word that ends a here-document, if a line's `words` open one.
-    private static func endOfDocument(openedBy words: [Substring]) -> Substring? {
+    private static func heredocDelimiter(openedBy words: [Substring]) -> Substring? {
         for (word, next) in zip(words, words.dropFirst() + [""]) {
             guard let sign = word.firstRange(of: "<<"), !word.contains("<<<"),
                 !word[..<sign.lowerBound].contains(where: "\"'(".contains)
@@ -115,18 +115,18 @@ struct ShellScope {
         var names: [String] = []
     }
 
-    private var lasting: Set<String> = []
+    private var definite: Set<String> = []
     /// The stack of open blocks, beginning with the whole script.
     private var blocks = [Block()]
     /// How many subshells end with the statement that was entered last.
     private var endingSubshells = 0
     /// How many subshells begin within the statement that was entered last.
-    private var comingSubshells = 0
+    private var pendingSubshells = 0
     /// The variables set after `&&` or `|`, which count as set only for the rest of that list.
     private var chained: Set<String> = []
     private var isChained = false
 
-    func has(_ name: String) -> Bool { lasting.contains(name) || chained.contains(name) }
+    func has(_ name: String) -> Bool { definite.contains(name) || chained.contains(name) }
 
     mutating func enter(_ statement: ShellStatement) {
         isChained = statement.isChained
@@ -143,7 +143,7 @@ struct ShellScope {
         // In `X=$(a | b)` the subshell begins after the assigned name.
         let isInside = statement.words.contains { $0.first == "(" }
         if isInside { openSubshells(balance) }
-        comingSubshells = isInside ? 0 : balance
+        pendingSubshells = isInside ? 0 : balance
         endingSubshells = isPattern ? 0 : max(0, -balance)
         let command = statement.words.first { !["do", "else", "then"].contains($0) }
         if command.map(Self.openers.contains) == true || statement.words.last == "{" {
@@ -157,10 +157,10 @@ struct ShellScope {
         if isChained {
             chained.formUnion(names)
         } else {
-            blocks[blocks.count - 1].names += names.filter { !lasting.contains($0) }
-            lasting.formUnion(names)
+            blocks[blocks.count - 1].names += names.filter { !definite.contains($0) }
+            definite.formUnion(names)
         }
-        openSubshells(comingSubshells)
+        openSubshells(pendingSubshells)
         while endingSubshells > 0, blocks.last?.isSubshell == true {
             endingSubshells -= 1
             leaveBlock()
@@ -172,5 +172,5 @@ struct ShellScope {
         blocks += repeatElement(Block(isSubshell: true), count: max(0, count))
     }
 
-    private mutating func leaveBlock() { lasting.subtract(blocks.removeLast().names) }
+    private mutating func leaveBlock() { definite.subtract(blocks.removeLast().names) }
 }

@@ -15,7 +15,7 @@ extension ShellTask {
     package static func validationError(ofVariable name: String) -> String? {
         let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || isLetterOrDigit($0) }
         guard let first = name.utf8.first, isPlain, !(0x30...0x39).contains(first) else {
-            let shown = String(name.unicodeScalars.prefix(40)).showingTheInvisible
+            let shown = String(name.unicodeScalars.prefix(40)).escapingInvisibles
             let dots = name.unicodeScalars.count > 40 ? "…" : ""
             return """
                 "\(shown)\(dots)" cannot name a variable; write letters, \

@@ -69,15 +69,15 @@ package struct ShellTask: Hashable, ProcessTask {
     }
 
     /// The command as a script, if it begins with a `#!` line.
-    package var pastedScript: TaskFile? {
+    package var inlineScript: TaskFile? {
         guard case .line(let line) = form else { return nil }
         let text = line.drop { $0.isWhitespace || $0 == "\u{FEFF}" }
         return text.hasPrefix("#!") ? TaskFile(script: String(text)) : nil
     }
 
     /// The task as it is run: a command's `#!` line is honored unless the task sets `shell`.
-    package var asStarted: Self {
-        guard let pasted = pastedScript, shell == Self(command: "").shell,
+    package var effective: Self {
+        guard let pasted = inlineScript, shell == Self(command: "").shell,
             pasted.interpreter != [shell],
             pasted.interpreter.first?.hasPrefix("/") == true,
             !pasted.interpreter.joined().contains("\r")
@@ -94,7 +94,7 @@ package struct ShellTask: Hashable, ProcessTask {
     package var executable: String {
         switch form {
         case .line: shell
-        case .program(let words): words.first ?? ""
+        case .program(let argv): argv.first ?? ""
         case .script(let file): file.interpreter.first ?? ""
         }
     }
@@ -103,7 +103,7 @@ package struct ShellTask: Hashable, ProcessTask {
     package var arguments: [String] {
         switch form {
         case .line(let line): ["-c", line]
-        case .program(let words): Array(words.dropFirst())
+        case .program(let argv): Array(argv.dropFirst())
         case .script(let file): Array(file.interpreter.dropFirst())
         }
     }

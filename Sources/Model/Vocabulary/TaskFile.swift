@@ -54,7 +54,7 @@ package struct TaskFile: Hashable, Sendable {
     /// Splits `path` into components by bytes, as the kernel does.
     ///
     /// A slash with a combining accent is a different `Character`, but still a separator.
-    package static func steps(of path: String) -> [String] {
+    package static func segments(of path: String) -> [String] {
         path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }
     }
@@ -67,14 +67,14 @@ package struct TaskFile: Hashable, Sendable {
         guard !name.unicodeScalars.contains(where: \.isControl) else {
             return "\(name.quoted) has a control character; remove it"
         }
-        let steps = steps(of: name)
-        guard !steps.contains(where: ["", ".", ".."].contains) else {
+        let segments = segments(of: name)
+        guard !segments.contains(where: ["", ".", ".."].contains) else {
             return "\(name.quoted) is no path within the run's folder; write one such as "
                 + "conf/app.ini, without ., .. and a / at either end"
         }
-        guard steps.count <= Limits.depth else {
-            return "this name has \(steps.count) steps; at most \(Limits.depth) are allowed"
+        guard segments.count <= Limits.depth else {
+            return "this name has \(segments.count) steps; at most \(Limits.depth) are allowed"
         }
-        return steps[0] == scriptName ? "\(scriptName) is the script's name; choose another" : nil
+        return segments[0] == scriptName ? "\(scriptName) is the script's name; choose another" : nil
     }
 }

@@ -4,7 +4,7 @@ extension TaskTemplate {
     package static let jsonPrefix = "json."
 
     /// One placeholder in a JSON template.
-    package struct JSONPlace: Equatable, Sendable {
+    package struct JSONPlaceholder: Equatable, Sendable {
         /// The variable's name, without the `json.` prefix.
         package let name: String
         package let isEscaped: Bool
@@ -15,8 +15,8 @@ extension TaskTemplate {
     package var hasJSONNames: Bool { pieces.contains { $0 != $0.bare } }
 
     /// The placeholders other than secrets, with their context if the surrounding text is JSON.
-    package var jsonPlaces: [JSONPlace] {
-        var places: [JSONPlace] = []
+    package var jsonPlaceholders: [JSONPlaceholder] {
+        var placeholders: [JSONPlaceholder] = []
         var isInString = false
         var followsBackslash = false
         for piece in pieces {
@@ -27,13 +27,13 @@ extension TaskTemplate {
                     followsBackslash = byte == UInt8(ascii: "\\") && !followsBackslash
                 }
             case .name(let name):
-                places.append(
-                    JSONPlace(name: name, isEscaped: piece != piece.bare, isInString: isInString)
+                placeholders.append(
+                    JSONPlaceholder(name: name, isEscaped: piece != piece.bare, isInString: isInString)
                 )
             case .secret: break
             }
         }
-        return places
+        return placeholders
     }
 
     /// `value` as it is written between the quotes of a JSON string.
@@ -61,7 +61,7 @@ extension TaskTemplate {
         let inner = bare(name)
         let isSecret = inner.hasPrefix(secretPrefix) && inner != secretPrefix
         return inner != name
-            && (RunVariable(rawValue: inner) != nil || InputName.isOne(inner) || isSecret)
+            && (RunVariable(rawValue: inner) != nil || InputName.matches(inner) || isSecret)
     }
 
     /// `name` without a `json.` in front.

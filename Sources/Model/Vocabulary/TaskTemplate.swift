@@ -29,13 +29,13 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    /// Parses `text`; `more` lists additional allowed names, where one that ends in a dot is a
-    /// prefix.
-    package init(_ text: String, knowing more: [String] = []) throws(ValidationError) {
-        let (places, rest) = Self.split(text)
-        for place in places {
-            append(text: place.before)
-            try append(place.written.filter { $0 != " " }, more)
+    /// Parses `text`; `extraNames` lists additional allowed names, where one that ends in a dot is
+    /// a prefix.
+    package init(_ text: String, allowing extraNames: [String] = []) throws(ValidationError) {
+        let (placeholders, rest) = Self.split(text)
+        for placeholder in placeholders {
+            append(text: placeholder.before)
+            try append(placeholder.written.filter { $0 != " " }, extraNames)
         }
         guard rest.firstRange(of: "{{") == nil else {
             throw ValidationError(
@@ -50,18 +50,18 @@ package struct TaskTemplate: Hashable, Sendable {
     /// `isKnown` receives each name without its `json.`. Returns `nil` if `text` has no names at
     /// all.
     package init?(data text: String, isKnown: (String) -> Bool) {
-        let (places, rest) = Self.split(text)
-        guard !places.isEmpty else { return nil }
-        for place in places {
-            append(text: place.before)
-            let name = place.written.filter { $0 != " " }
+        let (placeholders, rest) = Self.split(text)
+        guard !placeholders.isEmpty else { return nil }
+        for placeholder in placeholders {
+            append(text: placeholder.before)
+            let name = placeholder.written.filter { $0 != " " }
             if name == Self.braces {
                 append(text: "{{")
             } else if isKnown(Self.bare(name)) {
                 pieces.append(.name(name))
             } else {
-                pieces.append(.text("{{\(place.written)}}"))
-                unknownNames.append(place.written)
+                pieces.append(.text("{{\(placeholder.written)}}"))
+                unknownNames.append(placeholder.written)
             }
         }
         append(text: rest)
@@ -70,42 +70,42 @@ package struct TaskTemplate: Hashable, Sendable {
     private static func split(
         _ text: String
     ) -> (places: [(before: Substring, written: String)], rest: Substring) {
-        var places: [(before: Substring, written: String)] = []
+        var placeholders: [(before: Substring, written: String)] = []
         var rest = text[...]
         while let start = rest.firstRange(of: "{{"),
             let end = rest[start.upperBound...].firstRange(of: "}}")
         {
             let written = String(rest[start.upperBound..<end.lowerBound])
-            places.append((rest[..<start.lowerBound], written))
+            placeholders.append((rest[..<start.lowerBound], written))
             rest = rest[end.upperBound...]
         }
-        return (places, rest)
+        return (placeholders, rest)
     }
 
     private mutating func append(text: Substring) {
         if !text.isEmpty { pieces.append(.text(String(text))) }
     }
 
-    private mutating func append(_ name: String, _ more: [String]) throws(ValidationError) {
+    private mutating func append(_ name: String, _ extraNames: [String]) throws(ValidationError) {
         // A channel's templates belong to no run, so they do not accept the newer run variables.
-        let isOfTask = more.isEmpty || more.contains(MessageTask.rowPrefix)
-        let facts = RunVariable.allCases.lazy.filter { isOfTask || !$0.isNewInMessages }.map(
+        let isOfTask = extraNames.isEmpty || extraNames.contains(MessageTask.rowPrefix)
+        let runVariables = RunVariable.allCases.lazy.filter { isOfTask || !$0.isNewInMessages }.map(
             \.rawValue
         )
         if name == Self.braces {
             pieces.append(.text("{{"))
-        } else if more.isEmpty, Self.isJSONName(name) {
+        } else if extraNames.isEmpty, Self.isJSONName(name) {
             // Only messages pass additional names, and for those each channel does its own
             // escaping.
             pieces.append(.name(name))
-        } else if facts.contains(name) || InputName.isOne(name)
-            || more.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
+        } else if runVariables.contains(name) || InputName.matches(name)
+            || extraNames.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
         {
             pieces.append(.name(name))
         } else if name.hasPrefix(Self.secretPrefix), name.count > Self.secretPrefix.count {
             pieces.append(.secret(String(name.dropFirst(Self.secretPrefix.count))))
         } else {
-            let known = (Array(facts) + more).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
+            let known = (Array(runVariables) + extraNames).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
                 .joined(separator: ", ")
             let shown = String(name.unicodeScalars.prefix(40))
             throw ValidationError(
@@ -125,13 +125,13 @@ package struct TaskTemplate: Hashable, Sendable {
     }
 
     /// The parameters and results that the template uses.
-    package var inputs: [String] { names.filter(InputName.isOne) }
+    package var inputs: [String] { names.filter(InputName.matches) }
 
     /// The built-in run variables that the template uses.
-    package var facts: [RunVariable] { names.compactMap(RunVariable.init) }
+    package var runVariables: [RunVariable] { names.compactMap(RunVariable.init) }
 
     /// Whether the template uses a parameter, a result, or a timer's key or payload.
-    package var namesInputOrTimer: Bool { !inputs.isEmpty || facts.contains(where: \.isOfTimer) }
+    package var namesInputOrTimer: Bool { !inputs.isEmpty || runVariables.contains(where: \.isTimerVariable) }
 
     /// All names that the template uses, except secrets.
     package var names: [String] {

@@ -25,7 +25,7 @@ package struct TextFields: Sendable {
         package var isText: Bool { self == .text || self == .textOrTexts }
     }
 
-    private var places: [String: Place] = [:]
+    private var contexts: [String: Place] = [:]
 
     private var heldName: String?
 
@@ -35,34 +35,34 @@ package struct TextFields: Sendable {
     /// Takes the names of fields that hold a `single` string, `several` strings, or application
     /// `data`.
     package init(single: Set<String>, several: Set<String>, data: Set<String>) {
-        for name in single { places[name] = .text }
-        for name in several { places[name] = single.contains(name) ? .textOrTexts : .texts }
-        for name in data { places[name] = .data }
+        for name in single { contexts[name] = .text }
+        for name in several { contexts[name] = single.contains(name) ? .textOrTexts : .texts }
+        for name in data { contexts[name] = .data }
     }
 
     /// Returns a copy in which the field `name` is data only within the field `holder`.
     package func with(data name: String, onlyIn holder: String) -> Self {
         var fields = self
-        fields.places[name] = nil
-        fields.places[holder] = .holder
+        fields.contexts[name] = nil
+        fields.contexts[holder] = .holder
         fields.heldName = name
         return fields
     }
 
     /// Returns how to interpret the field `name` in a mapping that is interpreted as `parent`.
-    package func place(of name: String, in parent: Place = .other) -> Place {
+    package func context(of name: String, in parent: Place = .other) -> Place {
         // Most documents are parsed without string fields, so skip hashing each name.
-        if places.isEmpty { return .other }
+        if contexts.isEmpty { return .other }
         return switch parent {
         case .texts, .textOrTexts: .text
         case .data: .data
         case .holder where name == heldName: .data
-        case .text, .other, .holder: places[name] ?? .other
+        case .text, .other, .holder: contexts[name] ?? .other
         }
     }
 
     /// Returns how to interpret the elements of a list that is interpreted as `list`.
-    package func place(ofElementsIn list: Place) -> Place {
+    package func context(ofElementsIn list: Place) -> Place {
         switch list {
         case .texts, .textOrTexts: .text
         case .data: .data

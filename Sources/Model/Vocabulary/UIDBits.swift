@@ -15,8 +15,8 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         let bytes = uid.text.utf8.span
         guard bytes.count == 32 else { return nil }
         var (high, low): (UInt64, UInt64) = (0, 0)
-        for place in 0..<32 {
-            let byte = bytes[place]
+        for index in 0..<32 {
+            let byte = bytes[index]
             let digit: UInt8
             switch byte {
             case 0x30...0x39: digit = byte - 0x30
@@ -63,9 +63,9 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         return digits &+ 0x3030_3030_3030_3030 &+ letters &* (0x61 - 10 - 0x30)
     }
 
-    private func digit(at place: Int) -> UInt8 {
-        let word = place < 16 ? high : low
-        let digit = UInt8(truncatingIfNeeded: word >> UInt64(60 - 4 * (place & 15))) & 15
+    private func digit(at index: Int) -> UInt8 {
+        let word = index < 16 ? high : low
+        let digit = UInt8(truncatingIfNeeded: word >> UInt64(60 - 4 * (index & 15))) & 15
         return digit < 10 ? 0x30 + digit : 0x61 - 10 + digit
     }
 

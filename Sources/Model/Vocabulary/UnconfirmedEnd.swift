@@ -33,12 +33,12 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     ///   - task: The job's task; `nil` if the job is gone.
     package init?(of run: RunRecord, isLost: Bool, task: TaskSpec?) {
         let ending = run.ending
-        let doubt =
-            ending.facts == nil
-            ? LegacyEndings.doubt(ofReason: ending.text, isLost: isLost, task: task) : ending.doubt
-        guard let doubt else { return nil }
+        let unconfirmed =
+            ending.details == nil
+            ? LegacyEndings.unconfirmedEnd(ofReason: ending.text, isLost: isLost, task: task) : ending.unconfirmedEnd
+        guard let unconfirmed else { return nil }
         // The store does not record whether a lost node's run was executing in an application.
-        self = doubt == .nodeSilent && task?.app != nil ? .handlerSilent : doubt
+        self = unconfirmed == .nodeSilent && task?.app != nil ? .handlerSilent : unconfirmed
     }
 
     /// Returns a message that explains what is unconfirmed about a run on `node`.

@@ -3,10 +3,10 @@
 extension Value {
     /// The value for an error message: a string is shortened and quoted, and a non-scalar is shown
     /// as its kind.
-    package var inMessage: String {
+    package var forDisplay: String {
         switch self {
-        case .string(let text): "\"\(text.inMessage)\""
-        case .integer, .number, .verbatim, .bool, .null, .array, .object: scalarText ?? kindInWords
+        case .string(let text): "\"\(text.forDisplay)\""
+        case .integer, .number, .verbatim, .bool, .null, .array, .object: scalarText ?? kindDescription
         }
     }
 
@@ -36,9 +36,9 @@ extension String {
 
 extension String {
     /// The text as a refusal shows it between quotes: shortened, and in one line.
-    package var inMessage: String {
+    package var forDisplay: String {
         let start = String(unicodeScalars.prefix(40))
         let line = start.map { $0.isNewline ? " " : String($0) }.joined()
-        return line.showingTheInvisible + (start == self ? "" : "…")
+        return line.escapingInvisibles + (start == self ? "" : "…")
     }
 }

@@ -14,7 +14,7 @@ package enum Value: Hashable, Sendable {
     case verbatim(String)
 
     /// The kind of value in words, for messages.
-    package var kindInWords: String {
+    package var kindDescription: String {
         switch self {
         case .null: "null"
         case .bool: "true or false"
@@ -88,8 +88,8 @@ extension Value {
     package var instant: Instant? { string.flatMap { Instant(rfc3339: $0) } }
 
     /// Every string in this value, at any depth and in no particular order.
-    package var allTexts: [String] {
-        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allTexts)
+    package var allStrings: [String] {
+        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allStrings)
     }
 
     /// Returns the string value of the member `name`, or an empty string.

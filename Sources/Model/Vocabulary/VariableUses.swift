@@ -6,7 +6,7 @@
 /// many.
 package struct VariableUses: Sendable {
     /// Shells and Rota set these for every task.
-    private static let given: Set = [
+    private static let predefined: Set = [
         "HOME", "HOSTNAME", "IFS", "LANG", "LINENO", "LOGNAME", "OLDPWD", "PATH", "PIPESTATUS",
         "PPID", "PWD", "RANDOM", "SECONDS", "SHELL", "UID", "USER", "_",
     ]
@@ -34,11 +34,11 @@ package struct VariableUses: Sendable {
         self.text = text
         let bytes = Array(text.utf8)
         var isInArithmetic = false
-        var place = 0
+        var position = 0
         var former = (word: "", end: 0)
-        while place < bytes.count {
-            let rest = bytes[place...]
-            let word = rest.prefix(while: Self.isOfName)
+        while position < bytes.count {
+            let rest = bytes[position...]
+            let word = rest.prefix(while: Self.isNameByte)
             if let first = word.first, !Self.isDigit(first) {
                 let name = String(decoding: word, as: UTF8.self)
                 words.insert(name)
@@ -46,8 +46,8 @@ package struct VariableUses: Sendable {
                 if !after.starts(with: "=".utf8) || after.starts(with: "==".utf8) {
                     mentioned.insert(name)
                 }
-                if isInArithmetic || Self.beginsExpansion(bytes[..<place])
-                    || Self.isLookedUp(name, by: former.word, over: bytes[former.end..<place])
+                if isInArithmetic || Self.beginsExpansion(bytes[..<position])
+                    || Self.isLookedUp(name, by: former.word, over: bytes[former.end..<position])
                 {
                     expanded.insert(name)
                 }
@@ -61,7 +61,7 @@ package struct VariableUses: Sendable {
             } else if let name = Self.nameInParentheses(beginning: rest) {
                 expanded.insert(name)
             }
-            place += max(1, word.count)
+            position += max(1, word.count)
         }
     }
 
@@ -97,7 +97,7 @@ package struct VariableUses: Sendable {
     /// The variables that are expanded or looked up before any assignment, except those that every
     /// task gets.
     package var inherited: [String] {
-        var own = Self.given
+        var own = Self.predefined
         var found: Set<String> = []
         for statement in ShellStatement.all(in: text) {
             found.formUnion(Self(in: String(statement.text)).expanded.filter { !own.contains($0) })
@@ -128,14 +128,14 @@ package struct VariableUses: Sendable {
     /// Parses a leading `$(NAME)`, allowing dots and dashes in the name as Kubernetes does.
     private static func nameInParentheses(beginning rest: ArraySlice<UInt8>) -> String? {
         guard rest.starts(with: "$(".utf8) else { return nil }
-        let name = rest.dropFirst(2).prefix { isOfName($0) || ".-".utf8.contains($0) }
+        let name = rest.dropFirst(2).prefix { isNameByte($0) || ".-".utf8.contains($0) }
         guard !name.isEmpty, rest.dropFirst(2 + name.count).first == UInt8(ascii: ")") else {
             return nil
         }
         return String(decoding: name, as: UTF8.self)
     }
 
-    private static func isOfName(_ byte: UInt8) -> Bool {
+    private static func isNameByte(_ byte: UInt8) -> Bool {
         isDigit(byte) || byte == UInt8(ascii: "_") || (0x61...0x7A).contains(byte | 0x20)
     }
 

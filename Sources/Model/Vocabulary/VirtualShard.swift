@@ -49,14 +49,14 @@ package struct StableHash: Sendable {
 
     /// Adds the bytes of `word`, the lowest first.
     mutating func add(eight word: UInt64) {
-        for place in UInt64(0)..<8 { add(UInt8(truncatingIfNeeded: word >> (8 * place))) }
+        for index in UInt64(0)..<8 { add(UInt8(truncatingIfNeeded: word >> (8 * index))) }
     }
 
     /// As ``add(eight:)``, for four hashes and a word for each.
     static func add(_ words: InlineArray<4, UInt64>, to hashes: inout InlineArray<4, Self>) {
-        for place in UInt64(0)..<8 {
+        for index in UInt64(0)..<8 {
             for lane in 0..<4 {
-                hashes[lane].add(UInt8(truncatingIfNeeded: words[lane] >> (8 * place)))
+                hashes[lane].add(UInt8(truncatingIfNeeded: words[lane] >> (8 * index)))
             }
         }
     }

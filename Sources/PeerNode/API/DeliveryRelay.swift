@@ -108,7 +108,7 @@ struct DeliveryRelay: Sendable {
                 let bytes = node.vault.open(encrypted, for: Self.path),
                 let value = ifValid({ try JSON.parse(bytes, limit: bytes.count) }),
                 let delivery = Delivery(value, arrivingAt: SystemClock.monotonic)
-            else { throw Refusals.nodes.deliveryInvalid() }
+            else { throw Problems.nodes.deliveryInvalid() }
             return .json(await node.runner.deliver(delivery).value)
         }
     }

@@ -92,7 +92,7 @@ struct NodeAPI: Sendable {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isPassing }.map(\.name)
         guard failing.isEmpty else {
-            throw Refusals.nodes.notReady(failing)
+            throw Problems.nodes.notReady(failing)
         }
         return checks.map(\.name)
     }
@@ -106,16 +106,16 @@ struct NodeAPI: Sendable {
         do throws(CallbackOutcome.ValidationError) {
             outcome = try CallbackOutcome(body: request.call.request.body)
         } catch {
-            throw Refusals.nodes.callbackMalformed(.relaying(error.detail))
+            throw Problems.nodes.callbackMalformed(.relaying(error.detail))
         }
         let path = request.path
         switch await node.runner.callback(path.run, token: path.token, outcome: outcome) {
         case true?: return .other(.text("noted\n"))
         // Every wrong token gets the same response, so that callers cannot discover which runs
         // exist.
-        case false?: throw Refusals.nodes.noSuchCallback()
+        case false?: throw Problems.nodes.noSuchCallback()
         case nil:
-            throw Refusals.nodes.callbackRunnerSilent()
+            throw Problems.nodes.callbackRunnerSilent()
         }
     }
 
@@ -179,7 +179,7 @@ struct NodeAPI: Sendable {
 
     /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
     private func storeCopy(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let copyStore = node.copies else { throw Refusals.nodes.noCopiesHere() }
+        guard let copyStore = node.copies else { throw Problems.nodes.noCopiesHere() }
         let offset = Int64(try call.number("from", default: 0, in: 0...Int.max))
         var keep = Retention()
         keep.logBytes = try call.number("bytes", default: 0, in: 0...Int.max)
@@ -187,27 +187,27 @@ struct NodeAPI: Sendable {
         keep.age = .seconds(min(seconds, LogCopies.ageInSeconds))
         guard let page = LogPage(try call.document()), let job = call.request.parameter("job")
         else {
-            throw Refusals.nodes.logPageMalformed()
+            throw Problems.nodes.logPageMalformed()
         }
         let run = RunID(call.capture("id"))
         let end: Int64?
         do throws(LogError) {
             end = try await copyStore.store(page, from: offset, of: run, job: UID(job), keep: keep)
         } catch {
-            throw Refusals.nodes.logsUnavailable("\(error)")
+            throw Problems.nodes.logsUnavailable("\(error)")
         }
-        guard let end else { throw Refusals.nodes.logPageImpossible() }
+        guard let end else { throw Problems.nodes.logPageImpossible() }
         return .json(["end": .integer(end)])
     }
 
     /// Stores a batch of a neighbour's short logs; the request is safe to repeat.
     private func storeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let copyStore = node.copies else { throw Refusals.nodes.noCopiesHere() }
+        guard let copyStore = node.copies else { throw Problems.nodes.noCopiesHere() }
         let items = try call.document()["logs"]?.array
         let logs = (items ?? []).compactMap { WholeLog($0) }
-        guard logs.count == items?.count else { throw Refusals.nodes.logPageMalformed() }
+        guard logs.count == items?.count else { throw Problems.nodes.logPageMalformed() }
         do throws(LogError) { try await copyStore.store(logs) } catch {
-            throw Refusals.nodes.logsUnavailable("\(error)")
+            throw Problems.nodes.logsUnavailable("\(error)")
         }
         return .json([:])
     }

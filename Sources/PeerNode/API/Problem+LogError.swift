@@ -9,9 +9,9 @@ extension Problem {
     /// node.
     init(_ error: LogError) {
         switch error {
-        case .noSuchLog: self = Refusals.nodes.noSuchLog("\(error)")
+        case .noSuchLog: self = Problems.nodes.noSuchLog("\(error)")
         case .closed, .full, .unavailable, .gap, .misconfigured:
-            self = Refusals.nodes.logsUnavailable("\(error)")
+            self = Problems.nodes.logsUnavailable("\(error)")
         }
     }
 }

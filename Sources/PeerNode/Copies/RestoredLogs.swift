@@ -33,12 +33,12 @@ struct RestoredLogs: Sendable {
     var route: Route {
         Route("POST", LogRestore.path, .cluster, body: .bytes) { call async throws(Problem) in
             guard let logs = SavedLog.all(in: try call.document()["logs"] ?? .null) else {
-                throw Refusals.nodes.restoredLogsMalformed()
+                throw Problems.nodes.restoredLogsMalformed()
             }
             do throws(LogError) {
                 for log in logs { try await add(log) }
             } catch {
-                throw Refusals.nodes.logsUnavailable("\(error)")
+                throw Problems.nodes.logsUnavailable("\(error)")
             }
             return .json([:])
         }

@@ -165,7 +165,7 @@ package actor Completions {
         let outcome = try await store.timers(TimerOrder(.finish(ends), of: job), posting: [])
         for (end, verdict) in zip(ends, outcome.ends) {
             // Stale ends are not logged: most were only sent in case the run had been forgotten.
-            if !end.completion.state.wentWell, case .recorded = verdict {
+            if !end.completion.state.isSuccessful, case .recorded = verdict {
                 logOutcome(verdict, of: end.completion)
             }
             waiting.remove(end.completion.run)
@@ -181,7 +181,7 @@ package actor Completions {
             completions: batch.map(\.completion)
         )
         if batch.contains(where: \.isAwaited) { onTriggered() }
-        if batch.contains(where: { RunState.troubles.contains($0.completion.state) }) { onFailed() }
+        if batch.contains(where: { RunState.failures.contains($0.completion.state) }) { onFailed() }
         for (item, outcome) in zip(batch, outcomes) {
             logOutcome(outcome, of: item.completion)
             if outcome.closesSpan(after: item.completion) { onRunEnded(item.completion.run) }

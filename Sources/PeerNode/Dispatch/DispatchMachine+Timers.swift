@@ -236,7 +236,7 @@ extension DispatchMachine {
         for var grant in outcome.grants {
             for (name, parameter) in definition.spec.flow.parameters
             where grant.inputs[InputName.parameter(name)] == nil {
-                grant.inputs[InputName.parameter(name)] = parameter.standard
+                grant.inputs[InputName.parameter(name)] = parameter.defaultValue
             }
             if let why = isTrusted
                 ? (grant.digest == definition.digest ? nil : .differs) : Refusal.untrusted

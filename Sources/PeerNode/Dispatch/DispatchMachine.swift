@@ -178,7 +178,7 @@ package struct DispatchMachine: Sendable {
             return schedule(.slots(free: freeSlots), at: now)
         case .ended(let reports):
             let unwritable = Reasons.endings.journalUnwritable.code
-            if reports.contains(where: { $0.ending.facts?.reason.code == unwritable }) {
+            if reports.contains(where: { $0.ending.details?.reason.code == unwritable }) {
                 isDiskWritable = false
             }
             let ends = reports.compactMap { close($0) }
@@ -371,8 +371,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Lanes of flows
 
-    /// Queues `subrequest` of the request `id` as a claim in its lane, or merges it into a waiting
-    /// one.
+    /// Queues `part` of the request `id` as a claim in its lane, or merges it into a waiting one.
     private mutating func enqueue(
         _ subrequest: Request,
         of tenant: String,
@@ -483,7 +482,7 @@ package struct DispatchMachine: Sendable {
     /// Returns why this node cannot start a run that it has won, or `nil` if it can.
     private func refusal(of grant: Grant, at now: MonotonicInstant) -> Refusal? {
         guard let known = granted[grant.key.job] else { return .notInList }
-        if case .part(let owner?) = grant.cause, owner != me { return .ownerAway }
+        if case .shard(let owner?) = grant.cause, owner != me { return .ownerAway }
         // Forged or stale gossip starts nothing: the store names the body that may run.
         guard known.digest == grant.digest else { return .differs }
         return isTrusted(at: now) ? nil : .untrusted

@@ -321,7 +321,7 @@ package actor Dispatcher: JobListConsumer {
             "run.started",
             [
                 "job": order.name.name, "run": grant.run.text,
-                "instant": "\(grant.key.instant)", "attempt": "\(grant.key.attempt)",
+                "instant": "\(grant.key.scheduledTime)", "attempt": "\(grant.key.attempt)",
                 "fence": "\(grant.fence.rawValue)",
             ]
         )

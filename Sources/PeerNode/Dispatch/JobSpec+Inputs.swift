@@ -11,7 +11,7 @@ extension JobSpec {
     func failure(ofInputsOf grant: Grant) -> RunReport? {
         guard !grant.inputs.isEmpty || !grant.withheld.isEmpty || grant.cause.timer != nil,
             let why = withheldInput(of: grant)
-                ?? misfit(of: grant.inputs, areOfTimer: grant.cause.timer != nil)
+                ?? validationError(of: grant.inputs, fromTimer: grant.cause.timer != nil)
         else { return nil }
         var report = RunReport(grant, .failed, nil, RunEnding(Reasons.endings.notStarted(why)))
         report.retry = .seconds(-1)

@@ -69,12 +69,12 @@ extension [Member] {
         aliveNodes.map { member in
             var candidate = Candidate(member)
             // Other nodes distrust their clocks too, but their flags may not have arrived yet.
-            if conditions.areClocksSplit { candidate.isClockOff = true }
+            if conditions.areClocksSplit { candidate.isClockSkewed = true }
             guard member.name == me else { return candidate }
             candidate.isDraining = isDraining
             candidate.isStale = conditions.isStale
-            candidate.isClockOff = conditions.isClockSkewed
-            candidate.isRunnerSilent = conditions.isRunnerUnresponsive
+            candidate.isClockSkewed = conditions.isClockSkewed
+            candidate.isRunnerUnresponsive = conditions.isRunnerUnresponsive
             candidate.clockOffset = .zero
             return candidate
         }

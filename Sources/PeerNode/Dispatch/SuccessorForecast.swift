@@ -125,7 +125,7 @@ struct SuccessorForecast: Sendable {
         switch event {
         case .triggers(let triggers, let counts):
             waiting = counts
-            due = Set(triggers.filter { !$0.cause.isPart && counts[$0.key.job] == 1 }.map(\.key))
+            due = Set(triggers.filter { !$0.cause.isShard && counts[$0.key.job] == 1 }.map(\.key))
             return revise(&scheduler, now)
         case .surveyed(let survey):
             apply(from: survey)
@@ -221,7 +221,7 @@ struct SuccessorForecast: Sendable {
     private func entry(of order: RunOrder, cursor: Instant?) -> Entry {
         Entry(
             grant: order.grant,
-            cursorAtStart: cursor ?? order.grant.key.instant,
+            cursorAtStart: cursor ?? order.grant.key.scheduledTime,
             successorAt: order.successorAt
         )
     }
@@ -246,11 +246,11 @@ struct SuccessorForecast: Sendable {
                 return .epoch
             }
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
-            next = scheduler.nextStart(of: chain.first, after: max(key.instant, decided), at: now)
+            next = scheduler.nextStart(of: chain.first, after: max(key.scheduledTime, decided), at: now)
         case .ownJob(let queues):
             // This node may see an advanced cursor before it sees the starts that were queued with
             // it.
-            var decided = entry.grant.cause == .catchUp ? key.instant : entry.cursorAtStart
+            var decided = entry.grant.cause == .catchUp ? key.scheduledTime : entry.cursorAtStart
             if !queues, let cursor = scheduler.cursor(of: key.job), cursor > entry.cursorAtStart {
                 decided = cursor
             }

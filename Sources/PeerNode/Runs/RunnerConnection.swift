@@ -128,7 +128,7 @@ package actor RunnerConnection {
         let isTooNew =
             !supportsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
-            || version < 4 && order.spec.hasLaterNames
+            || version < 4 && order.spec.hasNewerNames
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is of an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))

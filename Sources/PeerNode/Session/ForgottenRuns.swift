@@ -98,7 +98,7 @@ struct ForgottenRuns: Sendable {
             state: why == nil ? .lost : .returned,
             exit: nil,
             ending: why.map { RunEnding(Reasons.endings.notStarted($0)) }
-                ?? RunEnding(Reasons.endings.unknownToNode(), doubt: .nodeSilent),
+                ?? RunEnding(Reasons.endings.unknownToNode(), unconfirmedEnd: .nodeSilent),
             retryDelay: .zero
         )
         // A record does not show whether its job has followers, so assume that it does.

@@ -25,13 +25,13 @@ struct Collector: Sendable {
         let base = endpoint.hasSuffix("/") ? String(endpoint.dropLast()) : endpoint
         url = base.hasSuffix(Self.path) ? base : base + Self.path
         headers = FileSetting(try Self.headers(in: headerLines), path: file) {
-            try Self.headers(in: SavedText.read($0))
+            try Self.headers(in: TextFileDecoder.read($0))
         }
     }
 
     private static func headers(in headerLines: String) throws(MemberError) -> Headers {
         var headers = [(name: "Content-Type", value: "application/json")]
-        for (number, line) in zip(1..., SavedText.lines(in: headerLines))
+        for (number, line) in zip(1..., TextFileDecoder.lines(in: headerLines))
         where !line.allSatisfy(\.isWhitespace) && !line.hasPrefix("#") {
             guard let match = line.wholeMatch(of: #/([A-Za-z0-9_-]+):\s*([ -~]+?)\s*/#) else {
                 throw MemberError(

@@ -36,7 +36,7 @@ enum SpanDocument {
         members["parentSpanId"] = span.parent.map {
             .string(TraceContext(of: $0, in: context.trace).spanID)
         }
-        if !run.state.wentWell, run.state != .returned {
+        if !run.state.isSuccessful, run.state != .returned {
             let message = run.reason.isEmpty ? run.state.rawValue : run.reason
             members["status"] = ["code": errorStatus, "message": .string(message)]
         }
@@ -48,7 +48,7 @@ enum SpanDocument {
             "rota.tenant": run.name.tenant,
             "rota.job": run.name.name,
             "rota.run": run.id.text,
-            "rota.instant": run.key.instant.description,
+            "rota.instant": run.key.scheduledTime.description,
             "rota.shard": run.key.shard.description,
             "rota.cause": run.cause.word,
             "rota.timer": run.cause.timer?.text,

@@ -59,7 +59,7 @@ final class WorkRoutes: Sendable {
 
     private func report(_ call: Call) async throws(Problem) -> HTTPResponse {
         guard call.request.body.count <= WorkReport.byteLimit else {
-            throw Refusals.nodes.reportTooLarge(call.request.body.count)
+            throw Problems.nodes.reportTooLarge(call.request.body.count)
         }
         let report = try WorkReport(call.document(), tenant: call.tenant)
         try node.caller(call).requireWorkerAccess(of: report.worker.app.name)
@@ -129,7 +129,7 @@ final class WorkRoutes: Sendable {
         let call = request.call
         let app = request.query.app
         guard AppName.isValid(app) else {
-            throw Refusals.nodes.declaredJobsOnly()
+            throw Problems.nodes.declaredJobsOnly()
         }
         guard let items = request.body.manifests else { throw .noManifests }
         let tag = AppName(app, in: call.tenant).tag
@@ -164,7 +164,7 @@ final class WorkRoutes: Sendable {
                 token: CallbackAddress.preauthenticated,
                 outcome: outcome
             ) != nil
-        else { throw Refusals.nodes.runnerSilent() }
+        else { throw Problems.nodes.runnerSilent() }
         return .json([:])
     }
 }

@@ -75,7 +75,7 @@ actor WorkerBroker {
 
     /// Offers `order` to workers if it has a worker task.
     func offer(_ order: RunOrder) {
-        guard let need = WorkerNeed(of: order.spec.task, in: order.name.tenant) else { return }
+        guard let need = WorkerRequirement(of: order.spec.task, in: order.name.tenant) else { return }
         if let offer = order.offer {
             machine.add(order.grant.run, need, offer, at: SystemClock.monotonic)
         }

@@ -248,7 +248,7 @@ struct DeltaWriter {
         guard !unwatched.isEmpty else { return }
         add(
             "UPDATE open_run SET session=$1 WHERE id=ANY($2)",
-            [.integer(SessionID.nobody), .texts(unwatched)]
+            [.integer(SessionID.unowned), .texts(unwatched)]
         )
     }
 

@@ -10,8 +10,8 @@ internal import Vocabulary
 /// rows. The partitions inherit from it, so every statement of every release still sees their rows.
 /// Then rows move up a batch at a time, and each partition is dropped when it is empty.
 struct HistoryTables {
-    /// SQL for the states in ``RunState/failureStates``.
-    static let failureStates = RunState.troubles.map { "'\($0.rawValue)'" }.sorted().joined(
+    /// SQL for the states in ``RunState/failures``.
+    static let failureStates = RunState.failures.map { "'\($0.rawValue)'" }.sorted().joined(
         separator: ", "
     )
     /// SQL for whether no run is left in a partition.

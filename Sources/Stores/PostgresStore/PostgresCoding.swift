@@ -120,7 +120,7 @@ extension JobCursor {
         )
         let digest = columns.digest()
         let at = columns.instant()
-        let fence = Fence(columns.integer())
+        let fence = FencingToken(columns.integer())
         let open = Int(columns.integer())
         let deletedAt = columns.optionalInteger().map(Instant.init(unixMilliseconds:))
         self.init(
@@ -166,7 +166,7 @@ extension StoredRun {
         let word = columns.text()
         guard let cause = Cause(word: word, detail: columns.text()) else { return nil }
         let lineage = Lineage(&columns)
-        let fence = Fence(columns.integer())
+        let fence = FencingToken(columns.integer())
         let revision = columns.revision()
         let node = NodeName(columns.text())
         let session = SessionID(columns.integer())
@@ -229,7 +229,7 @@ extension RunKey {
         let attempt = Int(columns.integer())
         self.init(
             job: job,
-            instant: instant,
+            scheduledTime: instant,
             shard: Shard(index: index, of: count),
             attempt: attempt
         )

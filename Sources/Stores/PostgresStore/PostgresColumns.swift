@@ -156,7 +156,7 @@ extension PendingTrigger {
     var row: [Parameter] {
         let (key, name, cause) = (trigger.key, trigger.name, trigger.cause)
         return [
-            .integer(trigger.id.rawValue), .text(key.job), .instant(key.instant),
+            .integer(trigger.id.rawValue), .text(key.job), .instant(key.scheduledTime),
             .integer(key.shard.index), .integer(key.shard.count), .integer(key.attempt),
             .text(name.tenant), .text(name.name), .text(cause.word), .text(cause.detail),
             .flag(lineage.isManual), .integer(lineage.retries), .integer(lineage.losses),
@@ -189,7 +189,7 @@ extension StoredRun {
     var opening: [Parameter] {
         let (key, name, cause) = (record.key, record.name, record.cause)
         return [
-            .text(record.id.text), .text(key.job), .instant(key.instant),
+            .text(record.id.text), .text(key.job), .instant(key.scheduledTime),
             .integer(key.shard.index), .integer(key.shard.count), .integer(key.attempt),
             .text(name.tenant), .text(name.name), .text(cause.word), .text(cause.detail),
             .flag(lineage.isManual), .integer(lineage.retries), .integer(lineage.losses),

@@ -84,7 +84,7 @@ extension PostgresLeaseStore {
         slice.model.head = Position(revision: revision, digest: columns.digest())
         slice.model.epoch = UInt32(clamping: columns.integer())
         slice.model.compactedThrough = UInt64(clamping: columns.integer())
-        slice.model.counters.minimumFence = Fence(columns.integer())
+        slice.model.counters.minimumFence = FencingToken(columns.integer())
         return slice
     }
 

@@ -116,7 +116,7 @@ extension Rows {
         }
     }
 
-    fileprivate func timerPositions() throws(StoreError) -> [TimerPlace] {
-        try all("a timer") { TimerPlace(at: $0.instant(), mark: TimerHash($0.integer())) }
+    fileprivate func timerPositions() throws(StoreError) -> [TimerPosition] {
+        try all("a timer") { TimerPosition(at: $0.instant(), keyHash: TimerHash($0.integer())) }
     }
 }

@@ -35,7 +35,7 @@ enum TimerStatements {
             Step(
                 "\(select) WHERE (mark, job, key)>($1, $2, $3) ORDER BY mark, job, key LIMIT $4",
                 [
-                    .integer(after?.mark.rawValue ?? -1), .text(after?.job.text ?? ""),
+                    .integer(after?.keyHash.rawValue ?? -1), .text(after?.job.text ?? ""),
                     .text(after?.key.text ?? ""), .integer(max(0, limit)),
                 ]
             )
@@ -68,7 +68,7 @@ enum TimerStatements {
         case .change, .finish, .kill, .restore:
             Step(
                 "\(select) WHERE mark=ANY($1) AND job||''=$2 ORDER BY mark, job, key FOR UPDATE",
-                [.integers(order.ids.map(\.mark.rawValue)), .text(order.job)]
+                [.integers(order.ids.map(\.keyHash.rawValue)), .text(order.job)]
             )
         }
     }
@@ -91,12 +91,12 @@ enum TimerStatements {
     private static func values(
         _ job: UID,
         _ state: TimerState,
-        after: TimerPlace?,
+        after: TimerPosition?,
         limit: Int
     ) -> [Parameter] {
         [
             .text(job), .integer(state.code), .instant(after?.at ?? .startOfTime),
-            .integer(after?.mark.rawValue ?? -1), .integer(max(0, limit)),
+            .integer(after?.keyHash.rawValue ?? -1), .integer(max(0, limit)),
         ]
     }
 }
@@ -130,7 +130,7 @@ extension StoreDelta {
             let rows = timers.put.filter { $0.isNew == isNew }.map(\.value)
             guard !rows.isEmpty else { continue }
             let columns: [Parameter] = [
-                .integers(rows.map(\.id.mark.rawValue)), .texts(rows.map(\.id.key.text)),
+                .integers(rows.map(\.id.keyHash.rawValue)), .texts(rows.map(\.id.key.text)),
                 .integers(rows.map(\.state.code)), .integers(rows.map(\.at.unixMilliseconds)),
                 .blobs(rows.map(\.bytes)),
             ]
@@ -142,7 +142,7 @@ extension StoreDelta {
                 Step(
                     "DELETE FROM timer WHERE mark=ANY($1) AND job||''=$2 AND key||''=ANY($3)",
                     [
-                        .integers(gone.map(\.mark.rawValue)), .text(job),
+                        .integers(gone.map(\.keyHash.rawValue)), .text(job),
                         .texts(gone.map(\.key.text)),
                     ]
                 )

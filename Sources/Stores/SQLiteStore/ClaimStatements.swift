@@ -45,7 +45,7 @@ struct ClaimStatements {
         try open.run { values in
             values.put(record.id.text)
             values.put(record.key.job.text)
-            values.put(record.key.instant.unixMilliseconds)
+            values.put(record.key.scheduledTime.unixMilliseconds)
             values.put(record.key.shard.index)
             values.put(record.key.shard.count)
             values.put(record.key.attempt)

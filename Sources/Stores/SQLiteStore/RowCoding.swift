@@ -131,7 +131,7 @@ extension JobCursor {
         )
         guard let digest = columns.digest(row) else { return nil }
         let at = columns.instant(row)
-        let fence = Fence(columns.integer(row))
+        let fence = FencingToken(columns.integer(row))
         let open = Int(columns.integer(row))
         let deletedAt = columns.optionalInteger(row).map(Instant.init(unixMilliseconds:))
         guard gate.readFlow(columns.blob(row)) else { return nil }
@@ -236,7 +236,7 @@ extension RunKey {
         let attempt = Int(columns.integer(row))
         self.init(
             job: job,
-            instant: instant,
+            scheduledTime: instant,
             shard: Shard(index: index, of: count),
             attempt: attempt
         )
@@ -244,7 +244,7 @@ extension RunKey {
 
     var values: [SQLValue] {
         [
-            .text(job.text), .instant(instant), .integer(shard.index), .integer(shard.count),
+            .text(job.text), .instant(scheduledTime), .integer(shard.index), .integer(shard.count),
             .integer(attempt),
         ]
     }
@@ -266,7 +266,7 @@ extension StoredRun {
         let word = columns.text(row)
         guard let cause = Cause(word: word, detail: columns.text(row)) else { return nil }
         let lineage = Lineage(&columns, row)
-        let fence = Fence(columns.integer(row))
+        let fence = FencingToken(columns.integer(row))
         let revision = columns.revision(row)
         let node = NodeName(columns.text(row))
         let session = SessionID(columns.integer(row))

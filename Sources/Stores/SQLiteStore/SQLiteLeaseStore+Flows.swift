@@ -39,7 +39,7 @@ extension StoreFile {
         for key in facts.historyKeys {
             try loadRuns(
                 where: "uid=? AND instant=?",
-                [.text(key.job.text), .instant(key.instant)],
+                [.text(key.job.text), .instant(key.scheduledTime)],
                 into: &model
             )
         }

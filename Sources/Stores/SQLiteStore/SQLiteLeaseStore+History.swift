@@ -90,7 +90,7 @@ extension StoreFile {
 
     fileprivate func dropTriggers(at now: Instant) throws(StoreError) {
         for waiting in try triggers(where: "1", []) where waiting.trigger.cause.isOfSchedule {
-            let skip = SkipRange.single(waiting.trigger.key.instant, because: .history)
+            let skip = SkipRange.single(waiting.trigger.key.scheduledTime, because: .history)
             try put(StoredSkip(range: skip, at: now), of: waiting.trigger.key.job)
         }
         try run("DELETE FROM pending")

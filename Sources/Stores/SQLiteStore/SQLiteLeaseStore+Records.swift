@@ -48,7 +48,7 @@ extension SQLiteLeaseStore {
     private static func indexes(for filter: RunFilter) -> [(name: String?, condition: String)] {
         let open = (name: Optional("run_open"), condition: "state='open'")
         if filter.states == [.open] { return [open] }
-        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
+        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures) {
             return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isFailure)]
         }
         if filter.job == nil, filter.node != nil || filter.tenant != nil {

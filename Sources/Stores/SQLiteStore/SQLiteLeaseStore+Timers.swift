@@ -58,7 +58,7 @@ extension StoreFile {
         try load(job: order.job, into: &model)
         model.ledger[HistoryAcceptance.key] = try ledger(HistoryAcceptance.key)
         var found: [TimerRecord] = []
-        for id in order.ids { found += try timers(.withHash(id.mark)) }
+        for id in order.ids { found += try timers(.withHash(id.keyHash)) }
         if case .purge(let state, _, let limit) = order.action {
             found = try timers(.page(order.job, state, after: nil, limit: limit))
         }
@@ -86,7 +86,7 @@ extension StoreFile {
                 "\(Self.inOrder) AND (at, mark)>(?, ?) ORDER BY at, mark LIMIT ?",
                 [
                     .text(job.text), .integer(state.code), .instant(after?.at ?? .startOfTime),
-                    .integer(after?.mark.rawValue ?? -1), .integer(max(0, limit)),
+                    .integer(after?.keyHash.rawValue ?? -1), .integer(max(0, limit)),
                 ]
             )
         }
@@ -115,12 +115,12 @@ extension StoreFile {
         of claim: TimerClaim,
         _ job: UID,
         at now: Instant
-    ) throws(StoreError) -> [TimerPlace] {
+    ) throws(StoreError) -> [TimerPosition] {
         let sql = """
             SELECT at, mark FROM timer \(Self.inOrder) AND at>? AND at<=? AND \(Self.isInLanes)
             ORDER BY at, mark LIMIT 1
             """
-        var positions: [TimerPlace] = []
+        var positions: [TimerPosition] = []
         for probe in claim.probes(at: now) {
             let values: [SQLValue] = [
                 .text(job.text), .integer(TimerState.waiting.code), .instant(probe.after),
@@ -128,9 +128,9 @@ extension StoreFile {
                 .integer(Int64(probe.lanes.rawValue)),
             ]
             positions += try rows(sql, values) {
-                TimerPlace(
+                TimerPosition(
                     at: Instant(unixMilliseconds: $0.integer(0)),
-                    mark: TimerHash($0.integer(1))
+                    keyHash: TimerHash($0.integer(1))
                 )
             }
         }
@@ -175,6 +175,6 @@ extension StoreFile {
 
 extension TimerID {
     fileprivate var values: [SQLValue] {
-        [.integer(mark.rawValue), .text(job.text), .text(key.text)]
+        [.integer(keyHash.rawValue), .text(job.text), .text(key.text)]
     }
 }

@@ -112,7 +112,7 @@ extension SQLiteLeaseStore {
                 model.add(run)
                 try file.loadTriggers(
                     where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual')",
-                    [.text(run.record.key.job.text), .instant(run.record.key.instant)],
+                    [.text(run.record.key.job.text), .instant(run.record.key.scheduledTime)],
                     into: &model
                 )
             } call: { model in

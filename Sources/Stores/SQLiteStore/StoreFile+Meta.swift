@@ -17,7 +17,7 @@ struct StoreMeta {
     /// The newest batch that pruning removed.
     var prunedThrough: Revision
     /// The highest fencing token of any job that pruning removed.
-    var fenceFloor: Fence
+    var fenceFloor: FencingToken
 }
 
 extension StoreFile {
@@ -41,7 +41,7 @@ extension StoreFile {
                 triggers: columns.integer(row),
                 kills: columns.integer(row),
                 prunedThrough: Revision(epoch: epoch, sequence: UInt64(clamping: columns.integer(row))),
-                fenceFloor: Fence(columns.integer(row))
+                fenceFloor: FencingToken(columns.integer(row))
             )
         }
         guard let meta = found ?? nil else { throw .corrupt("\(path) has lost its own row") }

@@ -43,7 +43,7 @@ extension FileSetting where Value == String {
     /// A setting of one line, such as a URL or a token.
     package convenience init(_ initial: String, path: String? = nil) {
         self.init(initial, path: path) { bytes in
-            let line = try SavedText.oneLine(bytes)
+            let line = try TextFileDecoder.oneLine(bytes)
             return line.isEmpty ? nil : line
         }
     }

@@ -106,9 +106,9 @@ import Vocabulary
         let instant = Instant(unixSeconds: 1_780_272_060)
         return Grant(
             run: RunID("run \(job.text)"),
-            key: RunKey(job: job, instant: instant, shard: .whole, attempt: 1),
+            key: RunKey(job: job, scheduledTime: instant, shard: .whole, attempt: 1),
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             digest: digest
         )
     }
@@ -209,7 +209,7 @@ import Vocabulary
         let name = ObjectKey(tenant: "default", kind: .job, name: Self.a.text)
         let start = Trigger(
             id: TriggerID(1),
-            key: RunKey(job: Self.a, instant: time),
+            key: RunKey(job: Self.a, scheduledTime: time),
             name: name,
             cause: .manual(by: "ann"),
             notBefore: time
@@ -305,10 +305,10 @@ import Vocabulary
         #expect(told(after: .scheduler(.put([entry]))) == [0])
     }
 
-    @Test(arguments: WantedEnd.allCases, WantedEnd.allCases)
+    @Test(arguments: RequiredOutcome.allCases, RequiredOutcome.allCases)
     func `a job that would start after a loss is a successor`(
-        second: WantedEnd,
-        third: WantedEnd
+        second: RequiredOutcome,
+        third: RequiredOutcome
     ) throws {
         var node = Node()
         _ = node.at(1, .triggers([], waiting: [:]))

@@ -16,7 +16,7 @@ import Vocabulary
                 version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             )
         }
-        let terms = Eligibility.Terms(of: JobSpec(task: .shell(ShellTask(command: "true"))))
+        let terms = Eligibility.Requirements(of: JobSpec(task: .shell(ShellTask(command: "true"))))
         func eligible(_ doubts: NodeHealth.Conditions) -> [String] {
             let candidates = members.candidates(NodeName("b"), isDraining: false, conditions: doubts)
             return Eligibility(of: terms, among: candidates).eligible.map(\.name.text)

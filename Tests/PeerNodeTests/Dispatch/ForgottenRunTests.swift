@@ -147,7 +147,7 @@ private final class HeldStore: PartialStore {
             key: order.grant.key,
             name: order.name,
             cause: .schedule,
-            fence: Fence(1),
+            fence: FencingToken(1),
             revision: revision,
             node: order.node,
             session: session,
@@ -165,12 +165,12 @@ private final class HeldStore: PartialStore {
             guard case .scheduledTimes(_, _, let runs, _) = item.subject else { return ClaimOutcome.gone }
             return .won(
                 runs.map { run in
-                    let key = RunKey(job: item.job, instant: run.scheduledTime, shard: .whole, attempt: 1)
+                    let key = RunKey(job: item.job, scheduledTime: run.scheduledTime, shard: .whole, attempt: 1)
                     return Grant(
                         run: run.run,
                         key: key,
                         cause: run.cause,
-                        fence: Fence(1),
+                        fence: FencingToken(1),
                         digest: .zero
                     )
                 }

@@ -87,12 +87,12 @@ import Vocabulary
 
     private func win(_ claim: Claim) -> DispatchMachine.Event {
         let outcomes = claim.jobs.enumerated().map { index, job in
-            let key = RunKey(job: UID(job), instant: start)
+            let key = RunKey(job: UID(job), scheduledTime: start)
             let grant = Grant(
                 run: RunID("\(job)/\(index)"),
                 key: key,
                 cause: .schedule,
-                fence: Fence(1),
+                fence: FencingToken(1),
                 digest: .zero
             )
             return ClaimOutcome.won([grant])
@@ -104,9 +104,9 @@ import Vocabulary
         numbers.map { number in
             Trigger(
                 id: TriggerID(Int64(number)),
-                key: RunKey(job: UID(job), instant: start, shard: Shard(index: number, of: 99)),
+                key: RunKey(job: UID(job), scheduledTime: start, shard: Shard(index: number, of: 99)),
                 name: ObjectKey(tenant: String(job.dropLast(2)), kind: .job, name: job),
-                cause: .part(on: nil),
+                cause: .shard(on: nil),
                 notBefore: start
             )
         }
@@ -176,8 +176,8 @@ import Vocabulary
         #expect(at(3, .scheduler(.triggers(waiting))) == [])
         let end = RunReport(
             run: RunID("plain-1/0"),
-            key: RunKey(job: UID("plain-1"), instant: start),
-            fence: Fence(1),
+            key: RunKey(job: UID("plain-1"), scheduledTime: start),
+            fence: FencingToken(1),
             state: .succeeded,
             exit: nil,
             ending: .unexplained
@@ -208,7 +208,7 @@ import Vocabulary
     ) -> Completions.Item {
         var completion = Completion(
             run: RunID(run),
-            fence: Fence(1),
+            fence: FencingToken(1),
             state: state,
             exit: nil,
             ending: .unexplained,

@@ -43,8 +43,8 @@ import Vocabulary
         #expect(race.map(\.name.text) == ["n1", "n2"])
         #expect(race.map(\.isDraining) == [true, false])
         #expect(race.map(\.isStale) == [true, false])
-        #expect(race.map(\.isRunnerSilent) == [true, false])
-        #expect(race.map(\.isClockOff) == [true, false])
+        #expect(race.map(\.isRunnerUnresponsive) == [true, false])
+        #expect(race.map(\.isClockSkewed) == [true, false])
         // Half the way there and back is doubt; of its own clock it has none.
         #expect(race.map(\.clockOffset) == [.zero, .seconds(2)])
     }

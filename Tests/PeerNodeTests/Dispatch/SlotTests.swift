@@ -47,9 +47,9 @@ private final class DoubtfulStore: PartialStore {
                 runs.map { run in
                     Grant(
                         run: run.run,
-                        key: RunKey(job: item.job, instant: run.scheduledTime),
+                        key: RunKey(job: item.job, scheduledTime: run.scheduledTime),
                         cause: run.cause,
-                        fence: Fence(1),
+                        fence: FencingToken(1),
                         digest: digest
                     )
                 }

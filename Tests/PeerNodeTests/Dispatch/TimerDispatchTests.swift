@@ -166,7 +166,7 @@ import Vocabulary
 
     @Test func `gives defaults, and fails one that lacks a parameter which has none`() throws {
         var optional = JobParameter()
-        optional.standard = "north"
+        optional.defaultValue = "north"
         var node = try TimerNode { $0.spec.flow.parameters = ["shop": optional] }
         try node.set(in: .zero)
         #expect(node.started.map(\.grant.inputs) == [["parameters.shop": "north"]])

@@ -26,8 +26,8 @@ import Vocabulary
             limit: 9
         )
         _ = queues.send(draft, of: job, at: now)
-        let key = RunKey(job: job, instant: now.wall)
-        let grant = Grant(run: RunID("R"), key: key, cause: .after, fence: Fence(1), digest: .zero)
+        let key = RunKey(job: job, scheduledTime: now.wall)
+        let grant = Grant(run: RunID("R"), key: key, cause: .after, fence: FencingToken(1), digest: .zero)
         var outcome = TimerOutcome(obstacle, at: now.wall)
         outcome.next = later
         outcome.grants = wins ? [grant] : []

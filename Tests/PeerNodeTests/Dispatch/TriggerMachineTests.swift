@@ -11,7 +11,7 @@ import Vocabulary
     private let clock = Instant(unixSeconds: 1_000)
     private let trigger = Trigger(
         id: TriggerID(1),
-        key: RunKey(job: UID("job"), instant: .epoch),
+        key: RunKey(job: UID("job"), scheduledTime: .epoch),
         name: ObjectKey(tenant: "t", kind: .job, name: "job"),
         cause: .manual(by: "ann"),
         notBefore: .epoch

@@ -66,7 +66,7 @@ private final class ManyTriggers: PartialStore {
             (1...count).map { number in
                 Trigger(
                     id: TriggerID(number),
-                    key: RunKey(job: UID("job-\(number)"), instant: .epoch),
+                    key: RunKey(job: UID("job-\(number)"), scheduledTime: .epoch),
                     name: ObjectKey(tenant: "t", kind: .job, name: "job-\(number)"),
                     cause: .manual(by: "ann"),
                     notBefore: .epoch

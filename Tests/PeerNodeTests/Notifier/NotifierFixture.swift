@@ -106,10 +106,10 @@ final class NotifierFixture {
     func run(_ state: RunState, of name: String = "etl") -> RunRecord {
         RunRecord(
             id: RunID("R\(batches.count)"),
-            key: RunKey(job: UID(name), instant: now),
+            key: RunKey(job: UID(name), scheduledTime: now),
             name: ObjectKey(tenant: "default", kind: .job, name: name),
             cause: .schedule,
-            fence: Fence(Int64(batches.count)),
+            fence: FencingToken(Int64(batches.count)),
             revision: .zero,
             node: NodeName("n2"),
             session: SessionID(1),

@@ -362,7 +362,7 @@ import Vocabulary
     }
 
     @Test func `finds one late after a quarter of an hour without a policy, and no backfill`() {
-        var causes = [Cause.backfill(by: "ada"), .part(on: nil)]
+        var causes = [Cause.backfill(by: "ada"), .shard(on: nil)]
         let fixture = fixture(nil) { causes }
         fixture.pass(seconds: 1_000)
         #expect(fixture.incidents.isEmpty)

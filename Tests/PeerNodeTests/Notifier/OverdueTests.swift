@@ -64,7 +64,7 @@ import Vocabulary
     }
 
     @Test func `is neither a queue that moves, nor what an outage has held up`() {
-        owe { .start(RunKey(job: UID("etl"), instant: Instant(unixSeconds: $0.unixSeconds / 30))) }
+        owe { .start(RunKey(job: UID("etl"), scheduledTime: Instant(unixSeconds: $0.unixSeconds / 30))) }
         fixture.pass(seconds: 300)
         owe { _ in .kill(RunID("R")) }
         for (isAway, seconds) in [(false, 10), (true, 300), (false, 10)] {
@@ -144,8 +144,8 @@ import Vocabulary
         let table: [(cause: Cause, isRunning: Bool, hasFreeSlot: Bool, isExcused: Bool)] = [
             (.after, false, true, false), (.after, false, false, false),
             (.catchUp, true, true, true), (.catchUp, false, true, false),
-            (.part(on: nil), true, false, true), (.part(on: nil), true, true, false),
-            (.part(on: NodeName("n1")), true, true, true), (.part(on: nil), false, false, false),
+            (.shard(on: nil), true, false, true), (.shard(on: nil), true, true, false),
+            (.shard(on: NodeName("n1")), true, true, true), (.shard(on: nil), false, false, false),
         ]
         for row in table {
             var start = DueStart(run.key, row.cause, of: run.name, NotifierFixture.job)

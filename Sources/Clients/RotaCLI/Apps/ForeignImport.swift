@@ -125,13 +125,13 @@ enum ForeignImport {
 
     private static func read(_ session: Session) throws(Failure) -> ImportKind.Plan {
         let path = session.invocation.argument("FILE") ?? "-"
-        let shown = path == "-" ? "standard input" : path.plain
+        let shown = path == "-" ? "standard input" : path.sanitized
         let disk = session.world.files
         let kind = kind(session)
         let options = try options(kind, session)
         var files = UnitFiles()
         if path != "-" {
-            files.text = { path in ifSuccessful { try SavedText.read(disk.read(path)) } }
+            files.text = { path in ifSuccessful { try TextFileDecoder.read(disk.read(path)) } }
             files.names = { disk.names(in: $0) ?? (disk.isFolder($0) ? nil : []) }
         }
         // An instance of a systemd template unit has no file of its own.
@@ -141,7 +141,7 @@ enum ForeignImport {
         let bytes = isInPlace ? nil : try session.world.input(path)
         let plan: ImportKind.Plan
         do {
-            let text = try bytes.map { try SavedText.read($0) }
+            let text = try bytes.map { try TextFileDecoder.read($0) }
             plan = try kind.plan(
                 of: text,
                 at: absolutePath(path),
@@ -151,7 +151,7 @@ enum ForeignImport {
             )
         } catch {
             let why = (error as? Problem)?.detail ?? "\(error)"
-            throw Failure(.failed, "\(shown) cannot be read", why: why.plain)
+            throw Failure(.failed, "\(shown) cannot be read", why: why.sanitized)
         }
         guard !plan.jobs.isEmpty else {
             throw Failure(

@@ -12,7 +12,7 @@ struct ImportReport {
 
     /// Returns a sentence that lists the skipped `items`, or an empty string if there are none.
     static func sentence(skipping items: [String]) -> String {
-        items.isEmpty ? "" : "Passed over: \(items.map(\.plain).listed(atMost: 10))."
+        items.isEmpty ? "" : "Passed over: \(items.map(\.sanitized).listed(atMost: 10))."
     }
 
     /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
@@ -61,11 +61,11 @@ struct ImportReport {
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
         let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
             switch fate {
-            case .refused(let why): (0, path.plain, styler.apply(.bad, "refused: ") + why.plain)
+            case .refused(let why): (0, path.sanitized, styler.apply(.bad, "refused: ") + why.sanitized)
             case .changed(let kind, let how):
-                (1, path.plain, styler.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
-            case .ignored(let why): (2, path.plain, "no effect: " + why.plain)
-            case .imported(let target): showsAllFields ? (3, path.plain, "→ " + target.plain) : nil
+                (1, path.sanitized, styler.apply(.bad, "changes \(kind.rawValue): ") + how.sanitized)
+            case .ignored(let why): (2, path.sanitized, "no effect: " + why.sanitized)
+            case .imported(let target): showsAllFields ? (3, path.sanitized, "→ " + target.sanitized) : nil
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }
@@ -77,7 +77,7 @@ struct ImportReport {
     }
 
     private func heading(of job: ImportedJob) -> String {
-        guard job.refusal == nil else { return styler.apply(.bad, "✕") + " \(job.title.plain)" }
+        guard job.refusal == nil else { return styler.apply(.bad, "✕") + " \(job.title.sanitized)" }
         let sign = job.differences.isEmpty ? styler.apply(.good, "+") : styler.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")
         let pause =
@@ -88,7 +88,7 @@ struct ImportReport {
             case (_, true): "(stays on; its original is off)"
             case (_, false): ""
             }
-        return ["\(sign) job/\(job.name)", schedule.plain, pause].filter { !$0.isEmpty }.joined(
+        return ["\(sign) job/\(job.name)", schedule.sanitized, pause].filter { !$0.isEmpty }.joined(
             separator: "  "
         )
     }

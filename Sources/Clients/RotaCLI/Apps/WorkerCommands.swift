@@ -26,7 +26,7 @@ enum WorkerCommands {
             ifEmpty: "No worker is there. Make a token: rota token create --role worker --app APP",
             columns: columns
         )
-        for app in Set(workers.filter(\.isAppPaused).map(\.app.plain)).sorted() {
+        for app in Set(workers.filter(\.isAppPaused).map(\.app.sanitized)).sorted() {
             session.printNote("The app \(app) is paused. To end that: rota worker resume \(app)")
         }
         return .done

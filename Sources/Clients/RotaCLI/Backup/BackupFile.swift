@@ -58,7 +58,7 @@ struct BackupWriter {
         Failure(
             .failed,
             "The backup cannot be written",
-            why: "\(error)".plain,
+            why: "\(error)".sanitized,
             next: "name a file in a folder that you may write to, and that has room"
         )
     }
@@ -83,7 +83,7 @@ struct BackupReader {
     ///
     /// - Throws: If the file is not a backup, is from a newer release, or is truncated or corrupt.
     init(path: String) throws(Failure) {
-        self.path = path.plain
+        self.path = path.sanitized
         do throws(SystemError) { file = try LineFile(path: path) } catch {
             throw Self.failure(error)
         }
@@ -172,7 +172,7 @@ struct BackupReader {
         Failure(
             .failed,
             "The backup cannot be read",
-            why: "\(error)".plain,
+            why: "\(error)".sanitized,
             next: "name a file that rota cluster backup has written"
         )
     }

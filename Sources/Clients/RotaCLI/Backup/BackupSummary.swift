@@ -45,7 +45,7 @@ struct BackupSummary {
     /// The logs that could not be fetched, in a few lines; `nil` if there are none.
     var warning: String? {
         guard let count = counts["logs_missing"] else { return nil }
-        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.why.plain }
+        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.why.sanitized }
         let more = count > shown.count ? "\n  -o json names more of them." : ""
         return "The backup lacks \(count.counted("log")), wholly or in part:" + shown.joined()
             + more

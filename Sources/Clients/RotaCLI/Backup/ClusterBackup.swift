@@ -63,7 +63,7 @@ enum ClusterBackup {
     static func restore(_ session: Session) async throws(Failure) -> ExitCode {
         let path = try path(session)
         defer { session.showProgress("") }
-        session.showProgress("Checking \(path.plain)")
+        session.showProgress("Checking \(path.sanitized)")
         let file = try BackupReader(path: path)
         let summary = file.summary
         try await checkSizes(in: file, session)
@@ -85,7 +85,7 @@ enum ClusterBackup {
         if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
-            session.warn("\(name.plain) is not restored: this cluster has its own of that name.")
+            session.warn("\(name.sanitized) is not restored: this cluster has its own of that name.")
         }
         return .done
     }
@@ -115,8 +115,8 @@ enum ClusterBackup {
         throw Failure(
             .failed,
             "The backup has more than this store takes at once, so nothing was changed",
-            why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".plain,
-            next: "\(hint.plain), or restore into a cluster on SQLite or PostgreSQL"
+            why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".sanitized,
+            next: "\(hint.sanitized), or restore into a cluster on SQLite or PostgreSQL"
         )
     }
 
@@ -145,7 +145,7 @@ enum ClusterBackup {
                 "The restore is not finished",
                 why: "\(error.what). \(error.why)",
                 next: remedy
-                    + "rota cluster restore \(path.plain) once more; it keeps what is back already"
+                    + "rota cluster restore \(path.sanitized) once more; it keeps what is back already"
             )
         }
     }

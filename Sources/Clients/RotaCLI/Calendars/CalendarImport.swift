@@ -33,7 +33,7 @@ enum CalendarImport {
         guard !classifier.isEmpty else {
             throw Failure(
                 .failed,
-                "\(file.plain) has no events that last whole days",
+                "\(file.sanitized) has no events that last whole days",
                 why: "\(source.timedEventCount) have a time of day."
             )
         }
@@ -88,9 +88,9 @@ enum CalendarImport {
         do throws(ICalendarError) {
             source = try ICalendar(parsing: bytes)
         } catch {
-            throw Failure(.failed, "\(file.plain) cannot be read", why: error.description.plain)
+            throw Failure(.failed, "\(file.sanitized) cannot be read", why: error.description.sanitized)
         }
-        for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".plain) }
+        for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".sanitized) }
         let further = source.notes.count + source.furtherNoteCount - shownNotes
         if further > 0 { session.printNote("and \(further.counted("note")) more") }
         return source

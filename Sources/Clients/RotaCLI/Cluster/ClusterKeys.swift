@@ -131,5 +131,5 @@ enum ClusterKeys {
         try await session.api.get(Endpoints.keys()).items.map(\.content)
     }
 
-    private static func names(_ members: [NodeName]) -> [String] { members.map(\.text.plain) }
+    private static func names(_ members: [NodeName]) -> [String] { members.map(\.text.sanitized) }
 }

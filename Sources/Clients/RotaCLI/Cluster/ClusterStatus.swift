@@ -10,7 +10,7 @@ enum ClusterStatus {
         let cluster = try await allMembers(session)
         let members = cluster.items.map(\.content)
         let warnings = members.flatMap { member in
-            member.incidents.map { (name: member.name.text.plain, words: $0.plain) }
+            member.incidents.map { (name: member.name.text.sanitized, words: $0.sanitized) }
         }
         let code: ExitCode = warnings.isEmpty ? .done : .failed
         let format = session.settings.format
@@ -72,7 +72,7 @@ enum ClusterStatus {
             "revision \(observer.revision)", "key \(observer.activeKey)",
         ]
         let verdict = warnings == 0 ? "all are well" : warnings.counted("trouble")
-        return facts.joined(separator: " · ").plain + " · "
+        return facts.joined(separator: " · ").sanitized + " · "
             + session.settings.styler.apply(warnings == 0 ? .good : .warning, verdict) + "\n"
     }
 }

@@ -61,10 +61,10 @@ enum Doctor {
         // The worst comes last, where it stays on the screen.
         for status in FindingView.Status.allCases {
             let groups = Dictionary(grouping: results.filter { $0.status == status }) {
-                [$0.check.text, $0.detail, $0.fix].map(\.plain)
+                [$0.check.text, $0.detail, $0.fix].map(\.sanitized)
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-                let names = group.map { $0.member.plain }.filter { !$0.isEmpty }
+                let names = group.map { $0.member.sanitized }.filter { !$0.isEmpty }
                 let isBrief = status == .ok && names.count > 3 && settings.format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =

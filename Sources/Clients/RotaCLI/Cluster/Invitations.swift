@@ -31,7 +31,7 @@ enum Invitations {
                 "Run this on the other machine, with a token from rota-master token create."
             )
         }
-        session.print(invitation.command.plain + "\n")
+        session.print(invitation.command.sanitized + "\n")
         return .done
     }
 
@@ -59,7 +59,7 @@ enum Invitations {
             throw Failure(
                 .unreachable,
                 "The master that invites cannot be reached",
-                why: error.reason.plain
+                why: error.reason.sanitized
             )
         } catch {
             throw Failure(

@@ -35,7 +35,7 @@ enum NodeNotice {
         let isMet = nodes.contains { node in tags.allSatisfy { node.tags[$0.key] == $0.value } }
         if !tags.isEmpty, !isMet {
             let pairs = tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-            session.printNote("note: no node has \(pairs.joined(separator: " and ").plain) now")
+            session.printNote("note: no node has \(pairs.joined(separator: " and ").sanitized) now")
         }
     }
 }

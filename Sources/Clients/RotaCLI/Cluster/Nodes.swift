@@ -86,7 +86,7 @@ enum Nodes {
         )
         if lost > 0 { session.printNote("Their processes may live on: end them on its host.") }
         for other in node.sameHostMembers.map(\.text) {
-            session.printNote("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
+            session.printNote("Its host still gets keys as \(other.sanitized): rota node rm \(other.sanitized)")
         }
         session.printNote("If others have its disk, change the store's password and the secrets it had.")
         if node.hadAuthorityKey {

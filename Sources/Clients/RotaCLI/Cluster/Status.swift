@@ -24,7 +24,7 @@ enum Status {
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(
-                "\(incidentCountText(count)) in \(tenant.plain): rota status --tenant \(tenant.plain)\n"
+                "\(incidentCountText(count)) in \(tenant.sanitized): rota status --tenant \(tenant.sanitized)\n"
             )
         }
         guard cluster.tenant != "*" else { return .done }
@@ -50,8 +50,8 @@ enum Status {
             "revision \(cluster.revision)", "\(cluster.running) running",
         ]
         let isAllGood = cluster.aliveNodes == cluster.allNodes && isHealthy && hasTenant
-        return settings.styler.apply(.bold, location.joined(separator: " @ ").plain) + "    "
-            + facts.joined(separator: " · ").plain + " · "
+        return settings.styler.apply(.bold, location.joined(separator: " @ ").sanitized) + "    "
+            + facts.joined(separator: " · ").sanitized + " · "
             + settings.styler.apply(isAllGood ? .good : .warning, health) + "\n"
     }
 
@@ -81,17 +81,17 @@ enum Status {
         let styler = session.settings.styler
         let names = cluster.attention.map { item in
             let tenant = cluster.tenant == "*" ? item.tenant.map { $0 + ": " } : nil
-            return ((tenant ?? "") + item.job).plain
+            return ((tenant ?? "") + item.job).sanitized
         }
         let width = names.map(\.displayWidth).max() ?? 0
         return zip(names, cluster.attention).map { name, item in
-            let annotations = annotations(of: item, session.times).joined(separator: "; ").plain
+            let annotations = annotations(of: item, session.times).joined(separator: "; ").sanitized
             let other =
                 cluster.tenant == "*" ? item.tenant : session.invocation.text(GlobalOption.tenant)
-            let hint = item.hint.plain.inTenant(other)
-            let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.plain)\n" } ?? "\n"
+            let hint = item.hint.sanitized.inTenant(other)
+            let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
-                + name.rightPadded(to: width) + "  " + session.times.localized(item.summary.plain)
+                + name.rightPadded(to: width) + "  " + session.times.localized(item.summary.sanitized)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()

@@ -67,14 +67,14 @@ enum CrontabImport {
             isFile: { files.mode(of: $0) != nil }
         )
         let bytes = try session.world.input(path)
-        do throws(SavedTextError) {
+        do throws(TextFileError) {
             return try CrontabFile(
                 reading: bytes,
                 layout: given.flag("user-field") ? .system : .user,
                 on: host
             )
         } catch {
-            throw Failure(.failed, "\(path.plain) cannot be read", why: error.sentence)
+            throw Failure(.failed, "\(path.sanitized) cannot be read", why: error.sentence)
         }
     }
 

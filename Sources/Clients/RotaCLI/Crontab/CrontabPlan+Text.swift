@@ -13,17 +13,17 @@ extension CrontabPlan {
             let number = "\(line.number)"
             let lead = String(repeating: " ", count: width - number.count)
             let margin = String(repeating: " ", count: width + 7)
-            // Tabs are valid field separators, but `plain` would not show them as whitespace.
-            let source = line.text.replacing("\t", with: " ").plain
+            // Tabs are valid field separators, but `sanitized` would not show them as whitespace.
+            let source = line.text.replacing("\t", with: " ").sanitized
             let start = "line \(lead)\(number)  \(source)\n\(margin)"
             switch line.outcome {
             case .noted(let note):
-                return start + styler.apply(.dim, "→ \(note.plain)") + "\n"
+                return start + styler.apply(.dim, "→ \(note.sanitized)") + "\n"
             case .refused(let reason):
-                return start + styler.apply(.bad, "✕") + " \(reason.plain)\n"
+                return start + styler.apply(.bad, "✕") + " \(reason.sanitized)\n"
             case .job(let name, let summary, let notes):
-                let more = notes.map { "\(margin)  note: \($0.plain)\n" }.joined()
-                return start + styler.apply(.good, "→") + " job \(name)  \(summary.plain)\n" + more
+                let more = notes.map { "\(margin)  note: \($0.sanitized)\n" }.joined()
+                return start + styler.apply(.good, "→") + " job \(name)  \(summary.sanitized)\n" + more
             }
         }.joined()
     }
@@ -32,7 +32,7 @@ extension CrontabPlan {
     var refusals: String {
         lines.map { line in
             guard case .refused(let reason) = line.outcome else { return "" }
-            return "✕ line \(line.number): \(reason.plain)\n"
+            return "✕ line \(line.number): \(reason.sanitized)\n"
         }.joined()
     }
 
@@ -43,7 +43,7 @@ extension CrontabPlan {
         let users = Set(jobs.compactMap { $0.spec["shell"]?["user"]?.string })
         if !users.isEmpty {
             let list = users.sorted().joined(separator: " ")
-            text += "Hosts run them only if their rule has the line: user \(list.plain)\n"
+            text += "Hosts run them only if their rule has the line: user \(list.sanitized)\n"
         }
         text += "Not as under cron:\n"
         if users.isEmpty {

@@ -107,7 +107,7 @@ struct Dev: Sendable {
         guard DevPlan.mayUseFolder(with: names) else {
             throw Failure(
                 .conflict,
-                "The folder \(folder.plain) has other things in it",
+                "The folder \(folder.sanitized) has other things in it",
                 next: "rota dev --data \((folder + "/rota-dev").shellQuoted)"
             )
         }
@@ -148,7 +148,7 @@ struct Dev: Sendable {
 
     /// Prints a labelled event while the cluster runs.
     private func printEvent(_ label: String, _ text: String) {
-        session.printNote("\(session.settings.stderrStyler.apply(.warning, label))  \(text.plain)")
+        session.printNote("\(session.settings.stderrStyler.apply(.warning, label))  \(text.sanitized)")
     }
 
     private func printBanner() async throws(Failure) {

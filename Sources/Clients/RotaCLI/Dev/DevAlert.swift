@@ -10,7 +10,7 @@ package enum DevAlert {
         let data = body["data"] ?? .null
         let message = MessageDocument(data)
         let text = message.title.isEmpty ? message.text : message.title
-        guard let tenant = data["tenant"]?.string, tenant != ObjectKey.standardTenant else {
+        guard let tenant = data["tenant"]?.string, tenant != ObjectKey.defaultTenant else {
             return text
         }
         return "\(tenant): \(text)"

@@ -60,7 +60,7 @@ struct DevCluster {
         guard conflicts.isEmpty else {
             throw Failure(
                 .conflict,
-                "The examples would replace your \(conflicts.joined(separator: ", "))".plain,
+                "The examples would replace your \(conflicts.joined(separator: ", "))".sanitized,
                 next: "rota dev without --examples, or with --data and another folder"
             )
         }

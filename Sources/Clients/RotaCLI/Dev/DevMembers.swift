@@ -104,7 +104,7 @@ actor DevMembers {
                 plan.processFile(of: member),
                 with: Array("\(child.processID)\n".utf8)
             )
-        } catch { throw Failure(.failed, "\(member.name) cannot be started: \(error)".plain) }
+        } catch { throw Failure(.failed, "\(member.name) cannot be started: \(error)".sanitized) }
     }
 
     private func handleExit(_ exit: ChildExit, of member: DevPlan.Member) {
@@ -135,7 +135,7 @@ actor DevMembers {
         return Failure(
             .failed,
             "\(member.name) has not become ready",
-            why: String(decoding: lines.last ?? [], as: UTF8.self).plain,
+            why: String(decoding: lines.last ?? [], as: UTF8.self).sanitized,
             next: "tail \(path.shellQuoted)"
         )
     }

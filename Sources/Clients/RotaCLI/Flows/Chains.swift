@@ -94,7 +94,7 @@ enum Chains {
             )
         }
         let message = "job/\(job) \(state.rawValue) without a run: \(step.note ?? "")"
-        guard state.wentWell else { throw Failure(.runFailed, message) }
+        guard state.isSuccessful else { throw Failure(.runFailed, message) }
         return .nothingToRun(step: step.value, message: message)
     }
 

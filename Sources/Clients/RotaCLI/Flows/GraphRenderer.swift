@@ -15,14 +15,14 @@ struct GraphRenderer {
     }
 
     /// The default outcome that a dependent job waits for, which is not labelled in the graph.
-    private static let defaultOutcome = WantedEnd.succeeded.word
+    private static let defaultOutcome = RequiredOutcome.succeeded.word
 
     let jobs: [Job]
     private let scheduledTime: String
 
     init(_ graph: GraphView) {
         // Valid names contain no markup characters, but do not rely on the server for that.
-        func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
+        func safe(_ text: String) -> String { text.sanitized.filter { !"<>&\"\\".contains($0) } }
         scheduledTime = graph.scheduledTime?.description ?? ""
         jobs = graph.items.map { item in
             let run = item.run ?? nil
@@ -35,7 +35,7 @@ struct GraphRenderer {
                 name: safe(item.name),
                 after: item.after.map { (safe($0), safe($1.text)) }.sorted { $0 < $1 },
                 state: approval == nil ? safe(item.state?.text ?? "") : RunView.approvalWord,
-                notes: notes.compactMap { $0?.plain }.filter { !$0.isEmpty },
+                notes: notes.compactMap { $0?.sanitized }.filter { !$0.isEmpty },
                 column: item.column,
                 row: item.row
             )
@@ -128,9 +128,9 @@ struct GraphRenderer {
 extension GraphRenderer.Job {
     fileprivate var colour: String {
         guard let ended = RunState(rawValue: state) else {
-            return [RunState.runningWord, RunView.approvalWord].contains(state)
+            return [RunState.runningName, RunView.approvalWord].contains(state)
                 ? "#cfe1f8" : "#f5f6f7"
         }
-        return ended.wentWell ? "#d5efe3" : "#fbd9d6"
+        return ended.isSuccessful ? "#d5efe3" : "#fbd9d6"
     }
 }

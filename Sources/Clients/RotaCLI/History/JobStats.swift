@@ -29,7 +29,7 @@ enum JobStats {
         }
         session.print(stats.value, as: "job/\(name)", facts: facts)
         if stats.omitsTimers {
-            session.printNote("The runs of timers are not counted. See: rota timer list \(name.plain)")
+            session.printNote("The runs of timers are not counted. See: rota timer list \(name.sanitized)")
         }
         return .done
     }

@@ -23,10 +23,10 @@ enum RunDiffCommand {
         if diff.other == nil {
             session.printNote(
                 "No good run before it is kept, or it is a timer's. "
-                    + "Name another: rota run diff \(id.plain) OTHER"
+                    + "Name another: rota run diff \(id.sanitized) OTHER"
             )
         } else if !diff.hasAllLines {
-            session.printNote("The logs were not compared in full. See: rota run logs \(id.plain)")
+            session.printNote("The logs were not compared in full. See: rota run logs \(id.sanitized)")
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
             session.printNote("Version, node and values are the same, and the log has no new line.")
         }
@@ -44,7 +44,7 @@ enum RunDiffCommand {
             facts.add(change.kind.text, "\(name)\(change.before ?? none) → \(change.after ?? none)")
         }
         for edit in diff.edits { facts.add("edit", edit) }
-        let lines = diff.lines.map { "+ \($0.text.plain)\n" }.joined()
+        let lines = diff.lines.map { "+ \($0.text.sanitized)\n" }.joined()
         return facts.text(styler: session.settings.styler) + (lines.isEmpty ? "" : "\n" + lines)
     }
 }

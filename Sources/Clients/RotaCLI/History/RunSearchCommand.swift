@@ -86,7 +86,7 @@ enum RunSearchCommand {
     private static func lines(of item: RunSearchView.Item, _ session: Session) -> String {
         let styler = session.settings.styler
         var lines = [styler.apply(.bold, item.run.headline(session.times))]
-        lines += item.hits.map { "  " + $0.text.plain }
+        lines += item.hits.map { "  " + $0.text.sanitized }
         if item.count > item.hits.count {
             lines.append(styler.apply(.dim, "  and \(item.count - item.hits.count) more"))
         }
@@ -98,6 +98,6 @@ extension RunView {
     /// Returns the run's id, job, state and start time, sanitized for a terminal.
     func headline(_ times: TimeText) -> String {
         let shardSuffix = shard == Shard.whole.description ? "" : " \(shard)"
-        return [id.text, job + shardSuffix, stateWord, times.relative(claimed)].joined(separator: " · ").plain
+        return [id.text, job + shardSuffix, stateWord, times.relative(claimed)].joined(separator: " · ").sanitized
     }
 }

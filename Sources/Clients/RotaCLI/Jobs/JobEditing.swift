@@ -38,7 +38,7 @@ enum JobEditing {
         if let zone = session.invocation.text(GlobalOption.zone), zone != jobZone,
             scheduleDependsOnZone(session), !session.invocation.has(SpecDocument.zoneOption)
         {
-            let edit = "\(JobSpec.name(of: \.timeZone))=\(zone.plain)"
+            let edit = "\(JobSpec.name(of: \.timeZone))=\(zone.sanitized)"
             session.warn(
                 "--zone only says how times are shown; the job runs in \(jobZone). "
                     + "Use --tz, or now: rota job set \(name) \(edit)"

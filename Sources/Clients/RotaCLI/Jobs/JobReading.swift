@@ -141,7 +141,7 @@ extension JobView {
     fileprivate var state: String {
         if status.pause != nil { return "paused" }
         if status.last?.approval != nil { return RunView.approvalWord }
-        if status.openRuns > 0 || status.pingStart != nil { return RunState.runningWord }
+        if status.openRuns > 0 || status.pingStart != nil { return RunState.runningName }
         // Timer runs are stored with their timers, so a job without a last run may not be new.
         return status.last?.combinedStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }

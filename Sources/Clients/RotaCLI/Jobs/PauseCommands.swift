@@ -70,7 +70,7 @@ enum PauseCommands {
         let text =
             "The times were read in \(own), but \(noun.title(job.head.name)) runs in \(zone). "
             + "If you meant that zone: \(undo), then pause with --zone \(zone)"
-        session.warn(text.plain)
+        session.warn(text.sanitized)
     }
 
     static func resume(_ session: Session) async throws(Failure) -> ExitCode {
@@ -106,7 +106,7 @@ enum PauseCommands {
         let more = interrupted.count > shownLimit ? ["and \(interrupted.count - shownLimit) more"] : []
         let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(separator: ", ")
         let count = interrupted.count.counted("instant")
-        session.printNote("The pause has cut the chain at job/\(job.plain) in \(count): \(list)")
+        session.printNote("The pause has cut the chain at job/\(job.sanitized) in \(count): \(list)")
         let isWanted =
             isContinuing
             || session.canPrompt && ifSuccessful { try session.confirm("Go on with them") } != nil
@@ -117,7 +117,7 @@ enum PauseCommands {
             }
             guard overtaken < interrupted.count else { return }
             let rest = overtaken == 0 ? "them" : "the rest"
-            return session.printNote("  To go on with \(rest): rota job resume \(job.plain) --continue")
+            return session.printNote("  To go on with \(rest): rota job resume \(job.sanitized) --continue")
         }
         var failure: Failure?
         var done = 0
@@ -126,12 +126,12 @@ enum PauseCommands {
                 try await continueChain(with: time, from: job, session)
                 done += 1
             } catch  where error.code == .conflict {
-                session.warn("\(session.times.iso(time)) stays cut. \(error.why)".plain)
+                session.warn("\(session.times.iso(time)) stays cut. \(error.why)".sanitized)
                 _ = await adviseIfOvertaken(time, at: job, session)
                 failure = error
             }
         }
-        session.printNote("job/\(job.plain) goes on with \(done.counted("instant"))")
+        session.printNote("job/\(job.sanitized) goes on with \(done.counted("instant"))")
         if let failure { throw failure }
     }
 
@@ -152,7 +152,7 @@ enum PauseCommands {
         let command =
             run.job == first
             ? "run retry \(run.id)"
-            : "job backfill \(first.plain) --from \(time) --to \(time)"
+            : "job backfill \(first.sanitized) --from \(time) --to \(time)"
         var query = RetryPlanQuery()
         query.includesChain = true
         do throws(Failure) {

@@ -91,15 +91,15 @@ enum SpecDocument {
         }
         if let length = given.text(interval) {
             let sentence = "every \(length)"
-            if !isSchedule("@\(sentence)", session), DurationText.parseTyped(length) == nil,
+            if !isSchedule("@\(sentence)", session), DurationText.parseArgument(length) == nil,
                 length.contains(" ") || length.first?.isLetter == true
             {
                 throw .usage(
                     "--every takes a duration such as 5m. For words, write "
-                        + "--schedule \(sentence.plain.shellQuoted)"
+                        + "--schedule \(sentence.sanitized.shellQuoted)"
                 )
             }
-            let inDays = length.contains("w") ? DurationText.parseTyped(length) : nil
+            let inDays = length.contains("w") ? DurationText.parseArgument(length) : nil
             return "@every \(inDays.map(DurationText.format) ?? length)"
         }
         return try singleStart(session)

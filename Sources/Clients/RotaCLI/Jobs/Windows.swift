@@ -90,12 +90,12 @@ enum Windows {
             + "\(window.starts.counted("start")) to \(body.catchesUp ? "catch up" : "skip")"
         if given.has(plan) {
             let text = session.settings.format.text(of: window.value, as: names.map { "job/\($0)" })
-            session.print(text ?? "It would pause \(effect.plain)\n")
+            session.print(text ?? "It would pause \(effect.sanitized)\n")
         } else {
             let message = "\(window.title) pauses \(effect)"
             session.report(message, revision: nil, object: window.value, as: [window.title])
         }
-        for warning in window.warnings { session.warn(warning.text.plain) }
+        for warning in window.warnings { session.warn(warning.text.sanitized) }
         if body.catchesUp {
             session.printNote("Where a regular start meets the catch-up, the job's overlap decides.")
         }

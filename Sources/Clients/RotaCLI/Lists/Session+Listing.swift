@@ -19,7 +19,7 @@ extension Session {
         let wanted = all.filter(try filter(over: table) ?? { _ in true })
         let items = Array(wanted.prefix(invocation.number(RotaTable.limit) ?? .max))
         if settings.format == .name {
-            print(items.map { title($0).plain + "\n" }.joined())
+            print(items.map { title($0).sanitized + "\n" }.joined())
         } else if let text = settings.format.text(ofAll: items.map(value), as: { _ in "" }) {
             print(text)
         } else if items.isEmpty {

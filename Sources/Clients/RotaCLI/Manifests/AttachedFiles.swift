@@ -55,7 +55,7 @@ struct AttachedFiles {
         guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
             throw Failure(
                 .failed,
-                "\(path.plain) is not text in UTF-8",
+                "\(path.sanitized) is not text in UTF-8",
                 why: "A job brings only such text. Save it so, or install it on the nodes."
             )
         }
@@ -64,28 +64,28 @@ struct AttachedFiles {
 
     private func path(of reference: FileReference) throws(Failure) -> String {
         func refusal(_ why: String) -> Failure {
-            let source = manifest == "-" ? "standard input" : manifest.plain
+            let source = manifest == "-" ? "standard input" : manifest.sanitized
             return Failure(.failed, "\(source) cannot bring \(reference.path.quoted)", why: why)
         }
         guard manifest != "-", let folder = files.realFolder(ofRegular: manifest) else {
             throw refusal("It has no folder to look in. Give the manifest by its path: -f FILE.")
         }
-        let steps = TaskFile.steps(of: reference.path).filter { $0 != "." }
+        let steps = TaskFile.segments(of: reference.path).filter { $0 != "." }
         guard !steps.isEmpty, !steps.contains(""), !steps.contains("..") else {
             throw refusal("Write the path of a file in the manifest's folder or below it.")
         }
         guard !steps.contains(where: { $0.utf8.first == UInt8(ascii: ".") }) else {
             throw refusal("Hidden files often hold secrets. Give it a name without the dot.")
         }
-        let top = (TaskFile.steps(of: folder) + steps).first { !$0.isEmpty }
+        let top = (TaskFile.segments(of: folder) + steps).first { !$0.isEmpty }
         if let top, Self.systemFolders.contains(top) {
             throw refusal("No file is read below /\(top). Save the manifest in another folder.")
         }
-        var walked = Array(TaskFile.steps(of: manifest).dropLast())
+        var walked = Array(TaskFile.segments(of: manifest).dropLast())
         for step in steps {
             walked.append(step)
             guard files.link(at: walked.joined(separator: "/")) == nil else {
-                throw refusal("\(step.plain) is a link, which may lead anywhere. Copy it there.")
+                throw refusal("\(step.sanitized) is a link, which may lead anywhere. Copy it there.")
             }
         }
         return walked.joined(separator: "/")
@@ -98,7 +98,7 @@ struct AttachedFiles {
         guard let bytes else {
             throw Failure(
                 .failed,
-                "\(path.plain) is too large",
+                "\(path.sanitized) is too large",
                 why: "A job's script and files have at most \(TaskFile.Limits.bytes) bytes "
                     + "together. Install what is larger on the nodes."
             )

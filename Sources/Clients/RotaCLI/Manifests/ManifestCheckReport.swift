@@ -31,7 +31,7 @@ struct ManifestCheckReport {
             // An error about a whole file or document already names the file.
             let location = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
             return (location + [detail]).compactMap(\.self)
-                .filter { !$0.isEmpty }.joined(separator: ": ").plain
+                .filter { !$0.isEmpty }.joined(separator: ": ").sanitized
         }
     }
 
@@ -112,6 +112,6 @@ struct ManifestCheckReport {
             session.print(errors.map { "\(sign) \($0.line)\n" }.joined())
             session.printNote("\(errors.count.counted("fault")); \(count) read.")
         }
-        for check in unchecked { session.printNote("Not checked: \(check.plain).") }
+        for check in unchecked { session.printNote("Not checked: \(check.sanitized).") }
     }
 }

@@ -132,7 +132,7 @@ extension Invocation {
     func applySet() throws(Failure) -> String? {
         guard let name = text("set") else { return nil }
         guard ObjectKey.isValid(name: name) else {
-            throw .usage("--set is \"\(name.plain)\". Write a name of a-z and 0-9, such as shop")
+            throw .usage("--set is \"\(name.sanitized)\". Write a name of a-z and 0-9, such as shop")
         }
         return name
     }
@@ -164,13 +164,13 @@ extension AppliedView {
             case .unchanged?: continue
             case nil: sign = styler.apply(.warning, "?")
             }
-            var line = "  \(sign) \(result.title.plain)"
+            var line = "  \(sign) \(result.title.sanitized)"
             if let first = result.diff.first, !first.isEmpty {
-                line += String(repeating: " ", count: width - result.title.count + 2) + first.plain
+                line += String(repeating: " ", count: width - result.title.count + 2) + first.sanitized
             }
             text += line + "\n"
             for more in result.diff.dropFirst() {
-                text += String(repeating: " ", count: width + 6) + more.plain + "\n"
+                text += String(repeating: " ", count: width + 6) + more.sanitized + "\n"
             }
         }
         let unchanged = count(of: .unchanged)

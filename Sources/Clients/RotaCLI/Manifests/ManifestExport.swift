@@ -61,7 +61,7 @@ struct ManifestExport {
         else {
             throw Failure(
                 .failed,
-                "\(folder.plain) is not empty",
+                "\(folder.sanitized) is not empty",
                 why: "What is there would be applied with the parts. Name a new folder."
             )
         }
@@ -73,7 +73,7 @@ struct ManifestExport {
         }
         session.printNote(
             "Wrote \(batches.count.counted("part")). To apply them in turn: for part in "
-                + "\(folder.plain)/*.yaml; do rota apply -f \"$part\" || break; done"
+                + "\(folder.sanitized)/*.yaml; do rota apply -f \"$part\" || break; done"
         )
     }
 
@@ -105,7 +105,7 @@ struct ManifestExport {
         settings = tenant.read()
         if !settings.quotas.isEmpty {
             session.printNote(
-                "Not exported: quotas. To see them: rota tenant show \(name.plain) -o yaml"
+                "Not exported: quotas. To see them: rota tenant show \(name.sanitized) -o yaml"
             )
         }
         let own = (tenant.value.object ?? [:]).filter {

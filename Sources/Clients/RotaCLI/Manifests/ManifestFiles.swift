@@ -71,7 +71,7 @@ struct ManifestFiles {
     }
 
     private func noManifestsFailure(in path: String) -> Failure {
-        let source = path == "-" ? "standard input" : path.plain
+        let source = path == "-" ? "standard input" : path.sanitized
         let isPruning = session.invocation.flag("prune")
         let pruneWarning = isPruning ? ", and --prune would delete every job that is not named" : ""
         return Failure(
@@ -105,14 +105,14 @@ struct ManifestFiles {
         }
         let title = OutputFormat.title(of: manifest)
         if let earlier = sources[title] {
-            throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".plain)
+            throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".sanitized)
         }
         sources[title] = path
         var beside = AttachedFiles(beside: path, in: session.world)
         let (spec, failures) = beside.tryResolve(manifest[.spec] ?? .null)
         attached.formUnion(beside.paths)
         for failure in failures {
-            let what = "\(title.plain): \(failure.what)"
+            let what = "\(title.sanitized): \(failure.what)"
             refusals.append(
                 (path, Failure(failure.code, what, why: failure.why, next: failure.next))
             )
@@ -126,7 +126,7 @@ struct ManifestFiles {
         for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
                 .failed,
-                "\(path.plain) is a manifest, and a job brings it too",
+                "\(path.sanitized) is a manifest, and a job brings it too",
                 why: "It can be only one of the two. Let the job bring a copy that ends in .txt."
             )
             refusals.append((path, failure))
@@ -165,9 +165,9 @@ struct ManifestFiles {
         guard let names = files.names(in: path) else {
             throw Failure(
                 .failed,
-                "The folder \(path.plain) cannot be read",
+                "The folder \(path.sanitized) cannot be read",
                 why: "What is in it would seem not to be there.",
-                next: "ls -ld \(path.plain)"
+                next: "ls -ld \(path.sanitized)"
             )
         }
         guard depth < 16 else {
@@ -214,7 +214,7 @@ struct ManifestFiles {
     }
 
     private static func list(_ paths: [String]) -> String {
-        paths.map(\.plain).listed(atMost: shownNames)
+        paths.map(\.sanitized).listed(atMost: shownNames)
     }
 }
 

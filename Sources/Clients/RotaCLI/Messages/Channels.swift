@@ -126,7 +126,7 @@ enum Channels {
             await ifAvailable { try await session.api.list(Endpoints.incidents()) } ?? []
         for incident in incidents where incident.kind == OpenEnum(.channelTrouble) {
             session.warn(
-                "\(incident.reason.plain). Try: rota channel test \(incident.subject.plain)"
+                "\(incident.reason.sanitized). Try: rota channel test \(incident.subject.sanitized)"
             )
         }
     }

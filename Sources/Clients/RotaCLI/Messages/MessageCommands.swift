@@ -164,7 +164,7 @@ extension String {
         isEmpty
             ? ""
             : split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map {
-                prefix + String($0).plain + "\n"
+                prefix + String($0).sanitized + "\n"
             }.joined()
     }
 }

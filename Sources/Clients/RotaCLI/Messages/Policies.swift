@@ -40,7 +40,7 @@ extension PolicySpec: CommandCustomizingSpec {
         session.printNote("By the failures and losses among \(runs), if nobody had acknowledged.")
         if simulation.uncoveredCount > 0 {
             let more = simulation.uncoveredCount > simulation.uncoveredJobs.count ? ", …" : ""
-            let names = simulation.uncoveredJobs.joined(separator: ", ").plain + more
+            let names = simulation.uncoveredJobs.joined(separator: ", ").sanitized + more
             let jobs = simulation.uncoveredCount.counted("job")
             session.printNote("Nobody is told of the failures of \(jobs): \(names)")
         }

@@ -26,7 +26,7 @@ enum PolicyOffer {
         ]
         session.printNote(
             "This policy tells of no dead node, store or start that waits. To hear of all:\n"
-                + "  rota policy set \(policy.head.name.plain) \(edits.joined(separator: " "))"
+                + "  rota policy set \(policy.head.name.sanitized) \(edits.joined(separator: " "))"
         )
     }
 }

@@ -37,8 +37,8 @@ package enum RunChoice: CaseIterable, Sendable {
             if await ifAvailable({ try await session.job(word) })?.spec.read().timers != nil {
                 throw Failure(
                     .notFound,
-                    "The runs of job/\(word.plain) belong to its timers. Give the id of one",
-                    next: "rota timer list \(word.plain), then rota timer show \(word.plain) KEY"
+                    "The runs of job/\(word.sanitized) belong to its timers. Give the id of one",
+                    next: "rota timer list \(word.sanitized), then rota timer show \(word.sanitized) KEY"
                 )
             }
             let run = self == .waiting ? "waiting run" : "run"
@@ -50,7 +50,7 @@ package enum RunChoice: CaseIterable, Sendable {
         }
         guard runs.count == 1 else {
             let ids = runs.map(\.id.text).joined(separator: ", ")
-            throw .usage("several runs of job/\(word.plain) wait. Name one, such as \(ids)")
+            throw .usage("several runs of job/\(word.sanitized) wait. Name one, such as \(ids)")
         }
         // For a sharded run, the user means the shard that failed.
         return (run.state == .open ? run.id : run.shards?.failedRun ?? run.id).text

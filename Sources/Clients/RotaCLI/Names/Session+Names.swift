@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension Session {
-    /// Returns the session with names normalized by ``bareName(_:of:)``, and runs resolved to ids.
+    /// Returns the session with names normalized by ``plain(_:of:)``, and runs resolved to ids.
     func resolvingNames() async throws(Failure) -> Self {
         var resolved: [NameArgument: String] = [:]
         for (given, noun) in nameArguments {
@@ -67,7 +67,7 @@ extension Session {
                 !names.contains(where: { $0.word == name })
             else { continue }
             if let near = name.nearest(among: names.map(\.word)) {
-                return failure.withHint("\(Self.suggestionPrefix) \(near.plain)?")
+                return failure.withHint("\(Self.suggestionPrefix) \(near.sanitized)?")
             }
             if failure.next.isEmpty { return failure.withHint(noun.listCommand) }
         }

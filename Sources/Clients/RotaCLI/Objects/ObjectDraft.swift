@@ -46,9 +46,9 @@ struct ObjectDraft {
         else {
             throw Failure(
                 .notFound,
-                "No text of \(kind.rawValue)/\(name.plain) is kept",
+                "No text of \(kind.rawValue)/\(name.sanitized) is kept",
                 why: "It would be \(path), of the same masters and tenant.",
-                next: "rota \(kind.rawValue) edit \(name.plain)"
+                next: "rota \(kind.rawValue) edit \(name.sanitized)"
             )
         }
         self.base = base
@@ -99,7 +99,7 @@ struct ObjectDraft {
         guard theirs != base, let mine = ifSuccessful({ try spec() }) else { return }
         var merge = SpecMerge()
         let merged = merge.merge(base: base, mine: mine, theirs: theirs) ?? .null
-        let author = object.head.author.isEmpty ? "somebody" : object.head.author.plain
+        let author = object.head.author.isEmpty ? "somebody" : object.head.author.sanitized
         var text = header(object)
         text += "# \(author) has changed it since; what you left alone is as they made it.\n"
         for line in try conflictLines() where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
@@ -121,7 +121,7 @@ struct ObjectDraft {
         throw Failure(
             .conflict,
             "Both of you changed \(conflictLines.count.counted("member")) of \(kind.rawValue)/\(name)",
-            why: "Delete the lines on it in \(path) once you have decided: \(first.plain)",
+            why: "Delete the lines on it in \(path) once you have decided: \(first.sanitized)",
             next: resumeCommand
         )
     }
@@ -134,7 +134,7 @@ struct ObjectDraft {
     private func conflictLines() throws(Failure) -> [String] {
         let bytes = try session.world.input(path)
         // `spec()` has already rejected a file that is not valid text.
-        let lines = ifValid { try SavedText.lines(of: bytes) } ?? []
+        let lines = ifValid { try TextFileDecoder.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.
         let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
         return (opening.map { String($0.trimmed) } + lines[opening.endIndex...].map { String($0) })
@@ -162,13 +162,13 @@ struct SpecMerge {
         let theirs: Value?
 
         /// Whether `line` is an earlier conflict marker for the same field.
-        func hasMarker(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.plain): ") }
+        func hasMarker(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.sanitized): ") }
 
         /// Describes the field's value on each side.
         func describe(_ author: String) -> String {
             let other = theirs.map { "made it \(Wire.json($0))" } ?? "took it away"
             let own = mine.map { "here it is \(Wire.json($0))" } ?? "here it is gone"
-            return "\(path): \(author) \(other); \(own).".plain
+            return "\(path): \(author) \(other); \(own).".sanitized
         }
     }
 

@@ -82,7 +82,7 @@ extension ObjectNoun {
 
     private static func indented(_ spec: Value) -> String {
         Wire.yaml(spec).split(separator: "\n", omittingEmptySubsequences: false).dropLast()
-            .map { $0.isEmpty ? "\n" : "  \(String($0).plain)\n" }.joined()
+            .map { $0.isEmpty ? "\n" : "  \(String($0).sanitized)\n" }.joined()
     }
 }
 

@@ -73,7 +73,7 @@ extension SecretSpec: CommandCustomizingSpec {
             let code: ExitCode
             do throws(Failure) { code = try await noun.set(session) } catch {
                 throw error.code == .notFound
-                    ? error.withHint("rota secret add \(name.plain)") : error
+                    ? error.withHint("rota secret add \(name.sanitized)") : error
             }
             // Reading a value here would consume the standard input of a calling script's loop.
             if !session.world.terminal.isTerminal(.input) {

@@ -173,7 +173,7 @@ extension Shape {
         }
         if let word = word(typedAs: text) { return .string(word) }
         // Durations in documents cannot use weeks, so convert them.
-        if text.contains("w"), let length = DurationText.parseTyped(text),
+        if text.contains("w"), let length = DurationText.parseArgument(text),
             choices.contains(where: { if case .duration = $0 { true } else { false } })
         {
             return .string(DurationText.format(length))

@@ -80,10 +80,10 @@ extension Session {
     func printChange(at time: Instant, _ summary: String, aside: String, diff: [String]) {
         let styler = settings.styler
         let head = [
-            times.absolute(time), styler.apply(.bold, summary.plain),
-            styler.apply(.dim, "(\(aside.plain))"),
+            times.absolute(time), styler.apply(.bold, summary.sanitized),
+            styler.apply(.dim, "(\(aside.sanitized))"),
         ]
         print(head.joined(separator: "  ") + "\n")
-        for line in diff { print("    \(line.plain)\n") }
+        for line in diff { print("    \(line.sanitized)\n") }
     }
 }

@@ -14,7 +14,7 @@ enum Users {
         ]
         let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
         let title = "\(me.kind.text)/\(me.name)"
-        session.print(session.settings.format.text(of: me.value, as: [title]) ?? summary.plain + "\n")
+        session.print(session.settings.format.text(of: me.value, as: [title]) ?? summary.sanitized + "\n")
         return .done
     }
 
@@ -85,21 +85,21 @@ enum Users {
         guard body != UserChangeRequest() else {
             throw .usage(
                 "say what to change",
-                next: "rota user set \(name(session).plain) --role editor"
+                next: "rota user set \(name(session).sanitized) --role editor"
             )
         }
         let title = title(session)
         let user = try await session.api.change(Endpoints.changeUser(name(session), body: body))
             .response
         if user.isUnchanged, session.settings.format.isForPeople {
-            session.printNote("\(title) is unchanged, and still \(user.rights.summary)".plain)
+            session.printNote("\(title) is unchanged, and still \(user.rights.summary)".sanitized)
             return .done
         }
         let change = "\(title) is \(user.rights.summary)"
         session.report(change, revision: nil, object: user.value, as: [title])
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
-        session.printNote("Ended, since they may come from somebody with fewer rights: \(ended.plain).")
+        session.printNote("Ended, since they may come from somebody with fewer rights: \(ended.sanitized).")
         if let link = user.link, session.settings.format.isForPeople {
             session.print(alone: link, of: user.value, as: title, message: linkHint)
         }
@@ -141,15 +141,15 @@ enum Users {
             by: Endpoints.removeUser(name(session), query: query)
         ).tokens
         if let elsewhere {
-            session.printNote("\(name(session).plain) is no longer \(elsewhere) either.")
+            session.printNote("\(name(session).sanitized) is no longer \(elsewhere) either.")
         }
         guard !tokens.isEmpty else { return .done }
         let outcome = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
-        session.printNote("These tokens that \(name(session).plain) has made \(outcome):")
+        session.printNote("These tokens that \(name(session).sanitized) has made \(outcome):")
         for token in tokens {
             let scope = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
             let role = token.role?.text ?? ""
-            session.printNote("  \(token.id)  \(token.name ?? ""), \(role) \(scope)".plain)
+            session.printNote("  \(token.id)  \(token.name ?? ""), \(role) \(scope)".sanitized)
         }
         return .done
     }
@@ -159,7 +159,7 @@ enum Users {
         guard let tenant = session.invocation.text(GlobalOption.tenant) else { return nil }
         var rights = try await session.api.get(Endpoints.user(name(session))).rights
         rights.roles[tenant] = nil
-        return rights == RightsView() ? nil : rights.summary.plain
+        return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
     private static let linkHint = "Send this link; it works once, within three days:"

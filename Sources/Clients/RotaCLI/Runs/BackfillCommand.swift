@@ -85,12 +85,12 @@ enum BackfillCommand {
             let paused = total.pause == nil ? "" : " once it is resumed"
             let message = "job/\(name) will run for \(total.starts.counted("instant"))\(paused)"
             if let id = total.id, session.invocation.has(Backfills.wait) {
-                session.printNote("\(message): backfill/\(id)".plain)
+                session.printNote("\(message): backfill/\(id)".sanitized)
                 return try await Backfills.follow(id, session)
             }
             session.report(message, revision: nil, object: total.value, as: ["job/\(name)"])
             if let id = total.id, session.settings.format.isForPeople {
-                session.printNote("To follow it: rota backfill show \(id.plain) --wait")
+                session.printNote("To follow it: rota backfill show \(id.sanitized) --wait")
             }
             return .done
         }
@@ -110,10 +110,10 @@ enum BackfillCommand {
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
     private static func table(_ plan: BackfillView, _ session: Session) -> String {
         guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime else {
-            return "job/\(plan.job.plain): nothing was due then\n"
+            return "job/\(plan.job.sanitized): nothing was due then\n"
         }
         let range = "\(session.times.iso(first)) … \(session.times.iso(last))"
-        var text = "job/\(plan.job.plain)  \(plan.items.count) due in \(range)\n"
+        var text = "job/\(plan.job.sanitized)  \(plan.items.count) due in \(range)\n"
         for outcome in BackfillView.Outcome.allCases {
             let count = plan.counts[outcome.word] ?? 0
             if count > 0 { text += "  \(count)".rightPadded(to: 8) + "\(outcome.meaning)\n" }
@@ -122,7 +122,7 @@ enum BackfillCommand {
             text += "  --limit ends it there; the next is \(session.times.iso(next))\n"
         }
         if !plan.preconditions.isEmpty {
-            let jobs = plan.preconditions.joined(separator: ", ").plain
+            let jobs = plan.preconditions.joined(separator: ", ").sanitized
             text += "  each runs only if its precondition was met: \(jobs)\n"
         }
         if let isSerial = plan.isSerial {
@@ -130,7 +130,7 @@ enum BackfillCommand {
             text += "  the jobs after it run too, \(order)\n"
         }
         if !plan.pausedFollowers.isEmpty {
-            let jobs = plan.pausedFollowers.joined(separator: ", ").plain
+            let jobs = plan.pausedFollowers.joined(separator: ", ").sanitized
             text += "  paused: each instant stops at \(jobs), and the next does not wait for it\n"
         }
         if plan.pause != nil { text += "  paused: nothing starts before it resumes\n" }

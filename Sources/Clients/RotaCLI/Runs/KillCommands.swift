@@ -23,7 +23,7 @@ enum KillCommands {
         while let next = run.successor { run = try await session.api.get(Endpoints.run(next)) }
         guard isOpen(run.content) else {
             if UnconfirmedEndWarning(run.content) == nil {
-                session.printNote("run \(id) has ended already: \(run.state.text.plain)")
+                session.printNote("run \(id) has ended already: \(run.state.text.sanitized)")
             }
             print(run, session)
             try warnIfUnconfirmed(of: run, session)

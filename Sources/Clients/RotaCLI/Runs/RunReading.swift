@@ -84,7 +84,7 @@ enum RunReading {
     /// Returns the filter for `--state`, `--failed` and the time options.
     static func statesAndTimes(_ session: Session) throws(Failure) -> RunFilterQuery {
         let given = session.invocation
-        let failedStates = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
+        let failedStates = given.has(failed) ? RunState.failures.map(\.word).sorted() : []
         var query = RunFilterQuery()
         query.states = (given.texts(states) + failedStates).map { word in
             word == RunView.approvalWord ? OpenEnum(.open) : OpenEnum(text: word)

@@ -119,7 +119,7 @@ enum StartCommands {
                 throw error
             }
             let job = order.job ?? start.job
-            for warning in start.warnings { session.warn("job/\(job): \(warning.text)".plain) }
+            for warning in start.warnings { session.warn("job/\(job): \(warning.text)".sanitized) }
             if order.job == nil, let time = start.content.scheduledTime,
                 session.settings.format.isForPeople
             {
@@ -171,7 +171,7 @@ enum StartCommands {
                 try await follower.follow(writer, .reached)
             }
             let run = try await waitForEnd(of: id, deadline, session)
-            let isShard = run.origin.cause?.isPart == true
+            let isShard = run.origin.cause?.isShard == true
             if given.has(follow), isShard {
                 session.printNote("that was one part; the others: rota run list --job \(name) --parts")
             }
@@ -230,7 +230,7 @@ enum StartCommands {
                 }
             case .start(let start) where start.waits != lastReason:
                 lastReason = start.waits
-                session.printNote("it waits \(start.waits.plain)")
+                session.printNote("it waits \(start.waits.sanitized)")
             case .start, .unknown: break
             }
             if polls == 1 { session.printNote("waiting for it to start") }
@@ -261,7 +261,7 @@ enum StartCommands {
             case .notFound: return nil
             case .start(let start) where !hasPrinted:
                 let end = "\(run.state.text), \(run.exitText)"
-                session.printNote("attempt \(number) \(end); waiting \(start.waits)".plain)
+                session.printNote("attempt \(number) \(end); waiting \(start.waits)".sanitized)
                 hasPrinted = true
             case .start, .unknown: break
             }

@@ -25,7 +25,7 @@ enum StartOutcome {
         let isForPeople = session.settings.format.isForPeople
         switch self {
         case .run(let run) where isForPeople:
-            let prefix = report.isSingle ? "" : "job/\(job.plain) "
+            let prefix = report.isSingle ? "" : "job/\(job.sanitized) "
             Self.printResult(run.content, prefix: prefix, session)
         case .run(let run): report.add("", revision: nil, object: run.value, as: run.title)
         case .chain(let tree, _) where isForPeople || report.isSingle: Chains.show(tree, session)
@@ -39,9 +39,9 @@ enum StartOutcome {
     private static func printResult(_ run: RunView, prefix: String, _ session: Session) {
         let isGood = run.wentWell
         var line = session.settings.stderrStyler.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
-        line += " \(prefix)\(run.state.text.plain) in \(run.durationText)"
-        if !isGood, run.exit != nil { line += ", \(run.exitText.plain)" }
-        session.printNote(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))
+        line += " \(prefix)\(run.state.text.sanitized) in \(run.durationText)"
+        if !isGood, run.exit != nil { line += ", \(run.exitText.sanitized)" }
+        session.printNote(line + (run.reason.isEmpty ? "" : ": \(run.reason.sanitized)"))
         if let doubt = UnconfirmedEndWarning(run) { session.printNote(doubt.warning) }
     }
 }

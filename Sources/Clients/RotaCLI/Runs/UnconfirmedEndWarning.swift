@@ -13,14 +13,14 @@ struct UnconfirmedEndWarning {
     /// Returns `nil` if `run`, from `GET /v1/runs/ID`, is still running or confirmed to have ended.
     init?(_ run: RunView) {
         // A master of release 0.2.0 does not report which lost runs are confirmed.
-        let legacy = run.ending == nil ? LegacyEndings.doubt(notedIn: run.reason) : nil
+        let legacy = run.ending == nil ? LegacyEndings.unconfirmedEnd(recordedIn: run.reason) : nil
         let cause = legacy ?? (run.state == .lost ? .nodeSilent : nil)
         let reported: RunView.Doubt? = run.unconfirmedEnd ?? cause.map { RunView.Doubt($0, on: run.node) }
         guard let unconfirmedEnd = reported else { return nil }
-        id = run.id.text.plain
-        state = run.state.text.plain
-        detail = unconfirmedEnd.detail.plain
-        hint = unconfirmedEnd.hint.plain
+        id = run.id.text.sanitized
+        state = run.state.text.sanitized
+        detail = unconfirmedEnd.detail.sanitized
+        hint = unconfirmedEnd.hint.sanitized
     }
 
     /// The warning for a command that does not wait for the run to end.

@@ -99,14 +99,14 @@ enum JobExplainCommand {
             return session.print(text)
         }
         let schedule = explanation.schedule
-        session.print(schedule.sentence.plain + "\n")
+        session.print(schedule.sentence.sanitized + "\n")
         if let use = explanation.calendar {
             let only = use.only.map { ["only on days of \($0)"] } ?? []
             let except = use.except.map { "not on \($0)" }
-            session.print("  \((only + except).joined(separator: ", ").plain)\n")
+            session.print("  \((only + except).joined(separator: ", ").sanitized)\n")
         }
         let times = session.times(in: schedule.timeZone)
         for fire in schedule.items { session.print("  \(times.withWeekday(fire))\n") }
-        for note in schedule.notes { session.print("note: \(note.plain)\n") }
+        for note in schedule.notes { session.print("note: \(note.sanitized)\n") }
     }
 }

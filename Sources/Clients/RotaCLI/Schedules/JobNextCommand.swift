@@ -96,7 +96,7 @@ enum JobNextCommand {
             }
         } else {
             let bytes = try session.world.input(path)
-            let utf8 = ifValid { try SavedText.utf8(bytes) } ?? bytes
+            let utf8 = ifValid { try TextFileDecoder.utf8(bytes) } ?? bytes
             session.world.terminal.write(batch.evaluate(utf8), to: .output)
         }
         session.world.terminal.write(batch.finish(), to: .output)
@@ -130,7 +130,7 @@ enum JobNextCommand {
             throw Failure(
                 .failed,
                 "\(text.quoted) is no schedule",
-                why: error.reason.text.plain + (namesFields ? options : ""),
+                why: error.reason.text.sanitized + (namesFields ? options : ""),
                 next: "rota help schedules"
             )
         }
@@ -161,7 +161,7 @@ enum JobNextCommand {
             throw Failure(
                 .failed,
                 "\(text.quoted) is no schedule",
-                why: error.description.plain,
+                why: error.description.sanitized,
                 next: "rota help schedules"
             )
         }

@@ -75,7 +75,7 @@ struct ScheduleBatchQuery {
             let like = names.first { $0.count > 3 && plain.editDistance(to: $0) == 1 }
             if let meant = synonyms[plain] ?? (names.contains(plain) ? plain : like) {
                 throw ValidationError(
-                    "there is no \(name.showingTheInvisible): did you mean \(meant)?"
+                    "there is no \(name.escapingInvisibles): did you mean \(meant)?"
                 )
             }
         }

@@ -57,7 +57,7 @@ enum Upcoming {
         let verdict = try await session.api.get(Endpoints.why(name, query: query))
         session.print(
             session.settings.format.text(of: verdict.value, as: ["job/\(name)"])
-                ?? verdict.lines.map { session.times.localized($0.plain) + "\n" }.joined()
+                ?? verdict.lines.map { session.times.localized($0.sanitized) + "\n" }.joined()
         )
         return .done
     }
@@ -67,7 +67,7 @@ enum Upcoming {
         let starts = try await soonest(UpcomingQuery { $0.limit = 5 }, session).items
         guard !starts.isEmpty else { return }
         session.print("\n" + session.settings.styler.apply(.bold, "NEXT") + "\n")
-        let jobWidth = starts.map(\.job.plain.displayWidth).max() ?? 0
+        let jobWidth = starts.map(\.job.sanitized.displayWidth).max() ?? 0
         let timeWidth = starts.map { absolute($0.scheduledTime, session).displayWidth }.max() ?? 0
         for start in starts {
             var cells = [absolute(start.scheduledTime, session).rightPadded(to: timeWidth)]
@@ -75,7 +75,7 @@ enum Upcoming {
                 cells.append(session.times.relative(start.scheduledTime).rightPadded(to: 8))
             }
             cells += [
-                start.job.plain.rightPadded(to: jobWidth), scheduleText(of: start.content, session).plain,
+                start.job.sanitized.rightPadded(to: jobWidth), scheduleText(of: start.content, session).sanitized,
             ]
             session.print("  \(cells.joined(separator: "  "))\n")
         }

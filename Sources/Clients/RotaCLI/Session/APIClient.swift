@@ -102,7 +102,7 @@ package final class APIClient: Sendable {
             let isDryRun = question.query.contains { $0.name == TrialQuery.name }
             let verb = isDryRun ? "This would make" : "Made"
             world.terminal.write(
-                Array("\(verb) the new tenant \(tenant.plain).\n".utf8),
+                Array("\(verb) the new tenant \(tenant.sanitized).\n".utf8),
                 to: .errors
             )
         }
@@ -215,7 +215,7 @@ package final class APIClient: Sendable {
         throw Failure(
             .unreachable,
             "The answer was cut before it was whole",
-            why: reasons.joined(separator: "; ").plain,
+            why: reasons.joined(separator: "; ").sanitized,
             next: "ask again"
         )
     }
@@ -226,7 +226,7 @@ package final class APIClient: Sendable {
         } else if let name = response.header("Rota-No-Tenant") {
             let next = response.header("Rota-Near-Tenant").map { ": did you mean \($0)?" }
             let note = "note: there is no tenant \(name)\(next ?? "; see rota tenant list")"
-            state.withLock { $0.missingTenantNote = note.plain }
+            state.withLock { $0.missingTenantNote = note.sanitized }
         }
     }
 
@@ -311,7 +311,7 @@ package final class APIClient: Sendable {
         Failure(
             .unreachable,
             "No master can be reached",
-            why: reasons.joined(separator: "; ").plain,
+            why: reasons.joined(separator: "; ").sanitized,
             next: "rota context show, or ROTA_URL=http://host:8470 rota …"
                 + (settings.cluster == .standard ? ". For a cluster to try: rota dev" : "")
         )

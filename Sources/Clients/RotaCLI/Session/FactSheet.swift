@@ -21,7 +21,7 @@ struct FactSheet {
     mutating func add(_ label: String, _ value: String?) { add(label, Cell(value ?? "")) }
 
     mutating func add(_ label: String, _ value: Cell) {
-        if !value.text.isEmpty { facts.append((label.plain, value)) }
+        if !value.text.isEmpty { facts.append((label.sanitized, value)) }
     }
 
     /// Returns one line per fact, with the values aligned.

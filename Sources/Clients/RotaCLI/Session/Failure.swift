@@ -118,10 +118,10 @@ package struct Failure: Error, Equatable, Sendable {
             problem.title.isEmpty ? "The master answered HTTP \(response.status)" : problem.title
         self.init(
             Self.code(ofStatus: response.status),
-            title.plain,
-            why: Self.reason(in: problem).plain,
-            next: Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.plain,
-            requestID: problem.requestID.plain,
+            title.sanitized,
+            why: Self.reason(in: problem).sanitized,
+            next: Self.isTooNew(for: problem) ? Self.updateMasterHint : problem.hint.sanitized,
+            requestID: problem.requestID.sanitized,
             errors: Self.errors(in: problem)
         )
         newTenant = problem.newTenant
@@ -139,7 +139,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
         var why = why
         for (index, title) in errors.compactMap({ item(at: $0.path[...]) }) {
-            why = why.replacing("items/\(index)/", with: "\(title.plain): ")
+            why = why.replacing("items/\(index)/", with: "\(title.sanitized): ")
         }
         var named = Self(code, what, why: why, next: next, requestID: requestID, errors: errors)
         named.response = response
@@ -250,6 +250,6 @@ extension String {
     func inTenant(_ tenant: String?) -> String {
         let option = "--\(GlobalOption.tenant.name)"
         guard let tenant, !contains(option) else { return self }
-        return replacing(/(^|\s)rota (?=[a-z])/) { "\($0.0)\(option) \(tenant.plain) " }
+        return replacing(/(^|\s)rota (?=[a-z])/) { "\($0.0)\(option) \(tenant.sanitized) " }
     }
 }

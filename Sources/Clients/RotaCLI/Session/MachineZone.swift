@@ -48,7 +48,7 @@ package enum MachineZone: Equatable, Sendable {
     private static func systemSetting(_ world: World) -> String? {
         if let target = world.files.link(at: link) { return target }
         guard let bytes = ifAvailable({ try world.files.read("/etc/timezone") }) else { return nil }
-        return ifValid { try SavedText.oneLine(bytes) }
+        return ifValid { try TextFileDecoder.oneLine(bytes) }
     }
 
     /// Returns the zone name in a `zoneinfo` path, or `text` unchanged if it is not such a path.

@@ -29,7 +29,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         case .json: Wire.pretty(object)
         case .jsonl: Wire.json(object) + "\n"
         case .yaml: Wire.yaml(object)
-        case .name: titles.map { $0.plain + "\n" }.joined()
+        case .name: titles.map { $0.sanitized + "\n" }.joined()
         }
     }
 
@@ -40,7 +40,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         case .json: Wire.pretty(["items": .array(items)])
         case .jsonl: items.map { Wire.json($0) + "\n" }.joined()
         case .yaml: items.map { "---\n" + Wire.yaml($0) }.joined()
-        case .name: items.map { title($0).plain + "\n" }.joined()
+        case .name: items.map { title($0).sanitized + "\n" }.joined()
         }
     }
 

@@ -12,7 +12,7 @@ extension Session {
     /// Shows the next starts of one saved job, and the notes on its schedule.
     func printPreview(_ preview: ScheduleView) {
         if settings.format.isForPeople { printNote("  " + nextStarts(in: preview)) }
-        for text in preview.notes { printNote("  note: \(text.plain)") }
+        for text in preview.notes { printNote("  note: \(text.sanitized)") }
     }
 
     /// Shows the next starts and schedule notes of applied jobs, printing shared notes once.
@@ -67,7 +67,7 @@ extension Session {
     private func printPreviews(of jobs: [(title: String, preview: ScheduleView)]) {
         if settings.format.isForPeople {
             for (title, preview) in jobs.prefix(Self.previewLimit) {
-                printNote("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".plain)
+                printNote("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".sanitized)
             }
             if jobs.count > Self.previewLimit {
                 printNote("  For the other jobs, once saved: rota job list")
@@ -76,13 +76,13 @@ extension Session {
         let notes = jobs.flatMap { job in job.preview.notes.map { (text: $0, title: job.title) } }
         for (text, group) in Dictionary(grouping: notes, by: \.text).sorted(by: { $0.key < $1.key })
         {
-            printNote("  note: \(group.map(\.title).listed(atMost: 3)): \(text)".plain)
+            printNote("  note: \(group.map(\.title).listed(atMost: 3)): \(text)".sanitized)
         }
     }
 
     private func nextStarts(in preview: ScheduleView) -> String {
         guard !preview.items.isEmpty else { return "no start is coming" }
         let starts = preview.items.map(times(in: preview.timeZone).withWeekday)
-        return "next: \(starts.joined(separator: ", ")) (\(preview.timeZone.plain))"
+        return "next: \(starts.joined(separator: ", ")) (\(preview.timeZone.sanitized))"
     }
 }

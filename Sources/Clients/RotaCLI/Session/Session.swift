@@ -102,20 +102,20 @@ package struct Session: Sendable {
             printPreview(ScheduleView(lenient: preview))
         }
         let warnings = status?[JobView.Status.name(of: \.warnings)]
-        printWarnings(warnings?.allTexts ?? [], about: title)
+        printWarnings(warnings?.allStrings ?? [], about: title)
     }
 
     /// Prints the master's `warnings` about the object named `title`.
     package func printWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
-            printNote(settings.styler.apply(.warning, "!") + " \(title): \(warning)".plain)
+            printNote(settings.styler.apply(.warning, "!") + " \(title): \(warning)".sanitized)
         }
     }
 
     fileprivate func printSuccess(_ change: String, revision: String?) {
         guard settings.verbosity != .quiet else { return }
         let tail = revision.map { settings.styler.apply(.dim, " · revision \($0)") } ?? ""
-        print(settings.styler.apply(.good, "✓") + " \(change.plain)\(tail)\n")
+        print(settings.styler.apply(.good, "✓") + " \(change.sanitized)\(tail)\n")
     }
 
     /// Returns an object with only a kind and a name, for when no response describes it.
@@ -172,8 +172,8 @@ package struct Session: Sendable {
     /// Prints only `part` of `object` to stdout, for scripts to capture, and `note` to stderr.
     func print(alone part: String, of object: Value, as title: String, message note: String) {
         if let text = settings.format.text(of: object, as: [title]) { return print(text) }
-        printNote(note.plain)
-        print(part.plain + "\n")
+        printNote(note.sanitized)
+        print(part.sanitized + "\n")
     }
 
     /// Whether the user can be prompted interactively.
@@ -199,7 +199,7 @@ extension World {
 
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
     func requireYes(to effect: String) throws(Failure) {
-        terminal.write(Array("\(effect.plain)? [y/N] ".utf8), to: .errors)
+        terminal.write(Array("\(effect.sanitized)? [y/N] ".utf8), to: .errors)
         var line: [UInt8] = []
         while line.last != 0x0A, line.count < 1_024 {
             let part = try Failure.reading { () throws(SystemError) in
@@ -208,7 +208,7 @@ extension World {
             if part.isEmpty { break }
             line += part
         }
-        let answer = (ifValid { try SavedText.read(line) } ?? "").lowercased().filter {
+        let answer = (ifValid { try TextFileDecoder.read(line) } ?? "").lowercased().filter {
             $0.isLetter
         }
         guard answer == "y" || answer == "yes" else {

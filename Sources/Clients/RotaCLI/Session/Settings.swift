@@ -128,13 +128,13 @@ package struct Settings: Sendable {
 
     private static func authority(in path: String, _ world: World) throws(Failure) -> String {
         let bytes = try world.input(path)
-        guard let text = ifValid({ try SavedText.read(bytes) }),
+        guard let text = ifValid({ try TextFileDecoder.read(bytes) }),
             text.contains("-BEGIN CERTIFICATE-"),
             !text.contains("PRIVATE KEY-")
         else {
             throw Failure(
                 .failed,
-                "\(path.plain) is no file of certificates in PEM",
+                "\(path.sanitized) is no file of certificates in PEM",
                 next: "the file /etc/rota/authority.pem of any member"
             )
         }
@@ -166,8 +166,8 @@ package struct Settings: Sendable {
             )
         }
         let token: String
-        do throws(SavedTextError) {
-            token = try SavedText.oneLine(bytes)
+        do throws(TextFileError) {
+            token = try TextFileDecoder.oneLine(bytes)
         } catch {
             throw Failure(.failed, "\(path) holds no token", why: error.sentence)
         }
@@ -178,7 +178,7 @@ package struct Settings: Sendable {
     }
 }
 
-extension SavedTextError {
+extension TextFileError {
     /// The description, capitalized and with a final period.
     package var sentence: String {
         let text = description

@@ -12,7 +12,7 @@ enum StateSign {
     static func cell(_ word: String) -> Cell {
         let others: [String: Self] = [
             "alive": .good, "dead": .bad, "left": .bad, "suspect": .warning, "draining": .warning,
-            "stale": .warning, "paused": .paused, RunState.runningWord: .active,
+            "stale": .warning, "paused": .paused, RunState.runningName: .active,
             RunView.approvalWord: .warning,
         ]
         return (RunState(rawValue: word)?.sign ?? others[word] ?? .other).cell(word)

@@ -10,7 +10,7 @@ package struct Cell: Sendable {
     let word: String
 
     package init(_ text: String, _ style: Styler.Style? = nil, sign: String? = nil) {
-        word = text.plain
+        word = text.sanitized
         self.text = (sign.map { "\($0) " } ?? "") + word
         self.style = style
     }

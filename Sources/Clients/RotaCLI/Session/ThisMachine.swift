@@ -60,7 +60,7 @@ private struct DiskFiles: CommandFiles {
             attributes[.type] as? FileAttributeType == .typeRegular
         else { return nil }
         return FileStore.realPath(
-            (TaskFile.steps(of: path).dropLast() + ["."]).joined(separator: "/")
+            (TaskFile.segments(of: path).dropLast() + ["."]).joined(separator: "/")
         )
     }
 

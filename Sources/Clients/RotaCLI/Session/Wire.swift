@@ -47,14 +47,14 @@ package enum Wire {
     {
         let documents: [Value]
         do {
-            let text = Array(try SavedText.read(bytes).utf8)
+            let text = Array(try TextFileDecoder.read(bytes).utf8)
             let first = text.first { !" \t\r\n".utf8.contains($0) }
             let isJSON = first == UInt8(ascii: "{") || first == UInt8(ascii: "[")
             do throws(DocumentError) {
                 documents = isJSON ? try parseJSONOrFlowYAML(text) : try yamlDocuments(text)
             } catch { throw error.hidingSecrets(in: text) }
         } catch {
-            throw Failure(.failed, "\(source) cannot be read", why: "\(error)".plain)
+            throw Failure(.failed, "\(source) cannot be read", why: "\(error)".sanitized)
         }
         return documents.flatMap { document -> [Value] in
             if let items = document.array { return items }

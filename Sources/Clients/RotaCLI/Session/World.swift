@@ -187,7 +187,7 @@ extension Failure {
         do throws(SystemError) {
             return try work()
         } catch {
-            throw Failure(.failed, error.description.plain)
+            throw Failure(.failed, error.description.sanitized)
         }
     }
 }

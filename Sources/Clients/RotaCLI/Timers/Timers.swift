@@ -69,14 +69,14 @@ enum Timers {
         )
         let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
             .response
-        for warning in view.warnings { session.warn(warning.text.plain) }
+        for warning in view.warnings { session.warn(warning.text.sanitized) }
         let due = view.due.map(session.times.withWeekday) ?? ""
         let summary =
             view.result.known == .kept
             ? "was there already, and stays \(view.state?.text ?? ""); --replace sets it anew"
             : "is due \(due)"
         session.report(
-            "timer \(view.key.plain) \(summary)",
+            "timer \(view.key.sanitized) \(summary)",
             revision: nil,
             object: view.value,
             as: [view.key]
@@ -98,7 +98,7 @@ enum Timers {
         var facts = FactSheet(columns(times.withWeekday).dropLast(), of: timer.content)
         facts.add("not after", timer.latest.map(times.withWeekday))
         let written = timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self) }
-        facts.add("payload", (timer.payloadText ?? written)?.plain.cut(to: 400))
+        facts.add("payload", (timer.payloadText ?? written)?.sanitized.truncated(to: 400))
         let parameters = timer.parameters.sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
         facts.add("parameters", parameters.isEmpty ? nil : parameters.joined(separator: " "))
         facts.add("verdict", times.localized(timer.verdict))
@@ -192,18 +192,18 @@ enum Timers {
             let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
             do throws(Failure) {
                 let view = try await session.api.change(endpoint(TimerPath(key, of: name))).response
-                for warning in view.warnings { session.warn(warning.text.plain) }
+                for warning in view.warnings { session.warn(warning.text.sanitized) }
                 let summary =
                     operation == .cancel
                     ? "is cancelled, and will never start" : "will be tried again"
                 report.add(
-                    "timer \(key.plain) \(summary)",
+                    "timer \(key.sanitized) \(summary)",
                     revision: nil,
                     object: view.value,
                     as: key
                 )
             } catch  where error.code == .conflict {
-                if let refusal { session.warn(refusal.why.plain) }
+                if let refusal { session.warn(refusal.why.sanitized) }
                 refusal = error
             }
         }
@@ -234,7 +234,7 @@ enum Timers {
                 .items
             {
                 results[item.result.text, default: 0] += 1
-                for warning in item.warnings { session.warn(warning.text.plain) }
+                for warning in item.warnings { session.warn(warning.text.sanitized) }
             }
             left -= body.items.count
             session.showProgress("\(total - left) of \(total)")

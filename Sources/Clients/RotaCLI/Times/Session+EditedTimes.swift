@@ -45,8 +45,8 @@ extension Session {
             !text.hasPrefix(Self.oneOffPrefix) || TimeReader.dependsOnZone(text)
         else { return }
         warn(
-            "--zone only says how times are shown; the job runs in \(jobZone.plain). "
-                + "To change that: rota job set \(name) \(Self.zoneField)=\(zone.plain)"
+            "--zone only says how times are shown; the job runs in \(jobZone.sanitized). "
+                + "To change that: rota job set \(name) \(Self.zoneField)=\(zone.sanitized)"
         )
     }
 }

@@ -101,7 +101,7 @@ extension Session {
             !invocation.has(SpecDocument.zoneOption)
         else { return }
         warn(
-            "--zone only says how times are shown. For the schedule's zone, give --tz \(zone.plain)"
+            "--zone only says how times are shown. For the schedule's zone, give --tz \(zone.sanitized)"
         )
     }
 

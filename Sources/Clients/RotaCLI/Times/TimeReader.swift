@@ -63,7 +63,7 @@ package struct TimeReader: Sendable {
     package static func dependsOnZone(_ text: String) -> Bool {
         let words = words(in: text)
         let hasOffset = words.dropFirst().joined().contains(/:[0-9.]+[z+-]/)
-        let isDistance = words.contains { DurationText.parseTyped($0) != nil }
+        let isDistance = words.contains { DurationText.parseArgument($0) != nil }
         return !hasOffset && !isDistance && words != [nowKeyword]
     }
 
@@ -103,7 +103,7 @@ package struct TimeReader: Sendable {
             words.removeLast()
             direction = .back
         }
-        guard words.count == 1, let distance = words.first.flatMap(DurationText.parseTyped)
+        guard words.count == 1, let distance = words.first.flatMap(DurationText.parseArgument)
         else {
             return nil
         }

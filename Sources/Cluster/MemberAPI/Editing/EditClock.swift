@@ -49,7 +49,7 @@ package struct EditClock: EditTime {
     package func requireAccurateClock() throws(Problem) {
         let correction = correction
         guard correction.magnitude > ClockWatch.bound else { return }
-        throw Refusals.requests.masterClockOff(
+        throw Problems.requests.masterClockOff(
             Int(correction.magnitude.milliseconds),
             correction > .zero
         )

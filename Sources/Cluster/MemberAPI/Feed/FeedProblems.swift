@@ -2,47 +2,47 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let feeds = FeedProblems()
 }
 
 /// The refusals of watches and events.
 package final class FeedProblems: Catalogue {
-    package let sinceInvalid = Refusal<String>(
+    package let sinceInvalid = ProblemType<String>(
         "since-invalid",
         .badRequest,
         "since={value} is no revision; write it as in 1.4172."
     )
-    package let modeInvalid = Refusal<String>(
+    package let modeInvalid = ProblemType<String>(
         "mode-invalid",
         .badRequest,
         "mode={value} is no way to watch; write mode=every or mode=latest."
     )
-    package let feedExpired = Refusal<String>(
+    package let feedExpired = ProblemType<String>(
         "feed-expired",
         .revisionExpired,
         "{why}",
         hint: "GET the list, then watch from its rev"
     )
-    package let noSuchTopic = Refusal<String, String?, [String]>(
+    package let noSuchTopic = ProblemType<String, String?, [String]>(
         "no-such-topic",
         .badRequest,
         "topics={topic} is no topic.",
         hint: "[[Did you mean {near}?||Write some of {topics}]]"
     )
-    package let releaseLacksRunEvents = Refusal<[NodeName], String>(
+    package let releaseLacksRunEvents = ProblemType<[NodeName], String>(
         "release-lacks-run-events",
         .conflict,
         "{members}: release {release} does not tell what becomes of its runs.",
         hint: "Update {members} first"
     )
-    package let runEventsExpired = Refusal<String>(
+    package let runEventsExpired = ProblemType<String>(
         "run-events-expired",
         .revisionExpired,
         "What became of runs behind {position} is no longer known.",
         hint: "GET /v1/runs, and follow the events without since"
     )
-    package let revisionBeforeTenant = Refusal<String, String>(
+    package let revisionBeforeTenant = ProblemType<String, String>(
         "revision-before-tenant",
         .revisionExpired,
         "{revision} is from before tenant {tenant} was made.",

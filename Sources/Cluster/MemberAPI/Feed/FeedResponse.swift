@@ -53,7 +53,7 @@ package enum FeedResponse {
         if let position = seen.flatMap(FeedPosition.init) { return position }
         guard let text = call.request.parameter("since") ?? seen else { return nil }
         guard let position = FeedPosition(text) else {
-            throw Refusals.feeds.sinceInvalid(text)
+            throw Problems.feeds.sinceInvalid(text)
         }
         return position
     }
@@ -64,7 +64,7 @@ package enum FeedResponse {
     static func mode(_ call: Call) throws(Problem) -> FeedMode {
         guard let text = call.request.parameter("mode") else { return .every }
         guard let mode = FeedMode(rawValue: text) else {
-            throw Refusals.feeds.modeInvalid(text)
+            throw Problems.feeds.modeInvalid(text)
         }
         return mode
     }
@@ -74,11 +74,11 @@ extension Problem {
     init(_ error: FeedError) {
         switch error {
         case .compacted(_, let head), .reset(let head):
-            self = Refusals.feeds.feedExpired(error.description).with(extra: [
+            self = Problems.feeds.feedExpired(error.description).with(extra: [
                 "head": .string(head.description)
             ])
         case .future, .unavailable, .cancelled:
-            self = Refusals.edits.listUnavailable(error.description)
+            self = Problems.edits.listUnavailable(error.description)
         }
     }
 }

@@ -23,7 +23,7 @@ struct FeedTopics: Equatable, Sendable {
             case "nodes": hasNodes = true
             case _:
                 guard let kind = ManifestKind.allCases.first(where: { $0.plural == name }) else {
-                    throw Refusals.feeds.noSuchTopic(
+                    throw Problems.feeds.noSuchTopic(
                         name,
                         name.nearest(among: Self.names),
                         Self.names

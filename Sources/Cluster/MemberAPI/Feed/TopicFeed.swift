@@ -70,7 +70,7 @@ package struct TopicFeed: Sendable {
         let old = members().lacking(.runEvents).sorted { $0.name < $1.name }
         guard let first = old.first else { return }
         let names = old.map(\.name)
-        throw Refusals.feeds.releaseLacksRunEvents(names, "\(first.release)")
+        throw Problems.feeds.releaseLacksRunEvents(names, "\(first.release)")
     }
 
     /// Returns the client's start position, after checking that its run events are still kept.
@@ -93,7 +93,7 @@ package struct TopicFeed: Sendable {
             }
         } catch {
             guard case .compacted = error else { throw Problem(error) }
-            throw Refusals.feeds.runEventsExpired("\(start)")
+            throw Problems.feeds.runEventsExpired("\(start)")
         }
         return start
     }

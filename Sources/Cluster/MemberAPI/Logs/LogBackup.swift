@@ -46,7 +46,7 @@ package struct LogBackup: Sendable {
         let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
         guard isGone else { return try await locator.find(run) }
         if let copy = await locator.copy(of: run) { return copy }
-        throw Refusals.logs.logNodeDown(run.id, run.node)
+        throw Problems.logs.logNodeDown(run.id, run.node)
     }
 
     /// Reads the next page; call it at least once, and then until ``rest`` is empty.

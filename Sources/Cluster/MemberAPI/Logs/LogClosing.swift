@@ -23,7 +23,7 @@ enum LogClosing {
             }
             for segment in page.segments where segment.stream == .note {
                 let text = String(decoding: segment.text, as: UTF8.self)
-                if let noted = LegacyEndings.doubt(notedIn: text) { return noted }
+                if let noted = LegacyEndings.unconfirmedEnd(recordedIn: text) { return noted }
             }
             offset = page.next
         }

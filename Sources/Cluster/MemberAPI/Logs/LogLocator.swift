@@ -23,10 +23,10 @@ struct LogLocator {
 
     /// Locates a readable log of `run`, and returns it with a minimal first page.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
-        if run.values.isMark, case .nodeLoss(let lost) = run.cause {
-            throw Refusals.logs.logOfLateSuccess(run.id, lost)
+        if run.values.isMarkedOutcome, case .nodeLoss(let lost) = run.cause {
+            throw Problems.logs.logOfLateSuccess(run.id, lost)
         }
-        guard !run.values.isMark else { throw Refusals.logs.logOfMark(run.id, run.cause.detail) }
+        guard !run.values.isMarkedOutcome else { throw Problems.logs.logOfMark(run.id, run.cause.detail) }
         let failure: Problem
         do throws(Problem) {
             let own = try await originalLog(of: run)
@@ -57,7 +57,7 @@ struct LogLocator {
                 return try await read(remoteLog(of: run, at: node.httpAddress))
             } catch {
                 guard case LogError.noSuchLog = error else { return nil }
-                if run.cause.timer != nil, run.state.wentWell { return empty }
+                if run.cause.timer != nil, run.state.isSuccessful { return empty }
             }
         }
         guard let copy = await copy(of: run) else { return nil }
@@ -80,7 +80,7 @@ struct LogLocator {
             throw Problem(error)
         }
         guard let address else {
-            throw Refusals.logs.logNodeGone(run.id, run.node)
+            throw Problems.logs.logNodeGone(run.id, run.node)
         }
         return remoteLog(of: run, at: address)
     }
@@ -162,14 +162,14 @@ struct LogLocator {
 
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {
         switch error {
-        case .noSuchLog where run.cause.timer != nil && (run.state.wentWell || run.state.isOpen):
-            Refusals.logs.logOfSilentTimer(run.id)
+        case .noSuchLog where run.cause.timer != nil && (run.state.isSuccessful || run.state.isOpen):
+            Problems.logs.logOfSilentTimer(run.id)
         case .noSuchLog where run.cause.timer != nil && run.exit == nil:
-            Refusals.logs.logOfUnfinishedTimer(run.id, run.node)
+            Problems.logs.logOfUnfinishedTimer(run.id, run.node)
         case .noSuchLog:
-            Refusals.logs.logRemoved(run.id, run.node)
+            Problems.logs.logRemoved(run.id, run.node)
         case .full, .unavailable, .closed, .gap, .misconfigured:
-            Refusals.logs.logNodeSilent(run.id, run.node, "\(error)")
+            Problems.logs.logNodeSilent(run.id, run.node, "\(error)")
         }
     }
 }

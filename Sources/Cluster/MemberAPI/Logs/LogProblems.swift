@@ -2,70 +2,70 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let logs = LogProblems()
 }
 
 /// The refusals of logs.
 package final class LogProblems: Catalogue {
-    package let logNodeDown = Refusal<RunID, NodeName>(
+    package let logNodeDown = ProblemType<RunID, NodeName>(
         "log-node-down",
         .nodeDown,
         "The log of run {run} is on {node}, which is down."
     )
-    package let logNodeGone = Refusal<RunID, NodeName>(
+    package let logNodeGone = ProblemType<RunID, NodeName>(
         "log-node-gone",
         .nodeDown,
         "The log of run {run} is on {node}, which is not in the cluster.",
         hint: "rota node list"
     )
-    package let logOfMark = Refusal<RunID, String>(
+    package let logOfMark = ProblemType<RunID, String>(
         "log-of-mark",
         .notFound,
         "Run {run} has no log: nothing ran, and {author} has said how it ended.",
         hint: "rota run show {run}"
     )
-    package let logOfLateSuccess = Refusal<RunID, RunID>(
+    package let logOfLateSuccess = ProblemType<RunID, RunID>(
         "log-of-late-success",
         .notFound,
         "Run {run} has no log: it records the success of the lost run {lost}.",
         hint: "rota run logs {lost}"
     )
-    package let logRemoved = Refusal<RunID, NodeName>(
+    package let logRemoved = ProblemType<RunID, NodeName>(
         "log-removed",
         .notFound,
         "The log of run {run} is not on {node}; retention may have removed it."
     )
-    package let logNodeSilent = Refusal<RunID, NodeName, String>(
+    package let logNodeSilent = ProblemType<RunID, NodeName, String>(
         "log-node-silent",
         .nodeDown,
         "The log of run {run} is on {node}, which does not answer: {why}",
         hint: "rota node list"
     )
-    package let noNodeForLogs = PlainRefusal(
+    package let noNodeForLogs = PlainProblemType(
         "no-node-for-logs",
         .nodeDown,
         "No node is alive to keep the logs of the backup.",
         hint: "start a rota-node, and look for it in rota node list"
     )
-    package let logsNotTaken = Refusal<NodeName, String>(
+    package let logsNotTaken = ProblemType<NodeName, String>(
         "logs-not-taken",
         .nodeDown,
         "{node} did not take the logs of the backup: {why}",
         hint: "rota cluster status"
     )
-    package let rangeBeyondLog = Refusal<Int>(
+    package let rangeBeyondLog = ProblemType<Int>(
         "range-beyond-log",
         .range,
         "The log has {bytes} bytes, and none of those that Range asks for.",
         hint: "Range: bytes=-4096 asks for the last 4096"
     )
-    package let logSearchInvalid = Refusal<Int>(
+    package let logSearchInvalid = ProblemType<Int>(
         "log-search-invalid",
         .badRequest,
         "q is to say what to look for, in 1 to {limit} bytes."
     )
-    package let logOfUnfinishedTimer = Refusal<RunID, NodeName>(
+    package let logOfUnfinishedTimer = ProblemType<RunID, NodeName>(
         "log-of-unfinished-timer",
         .notFound,
         """
@@ -74,7 +74,7 @@ package final class LogProblems: Catalogue {
         """,
         hint: "rota run show {run}"
     )
-    package let logOfSilentTimer = Refusal<RunID>(
+    package let logOfSilentTimer = ProblemType<RunID>(
         "log-of-silent-timer",
         .notFound,
         "Run {run} has no log. A timer's run gets one when it prints something or fails.",

@@ -18,7 +18,7 @@ extension LogProxy {
 
     /// Searches the log of `run`; `nil` if it cannot be read within 5 s.
     package func hits(of search: LogSearchOptions, in run: RunRecord) async -> LogHitsView? {
-        guard !run.values.isMark else { return LogHitsView() }
+        guard !run.values.isMarkedOutcome else { return LogHitsView() }
         return await Self.withTimeout {
             await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogHitsView()) {
                 try await $0.search(run.id, search)
@@ -28,7 +28,7 @@ extension LogProxy {
 
     /// The lines in about the last `bytes` of a log; `nil` if they cannot be read within 5 s.
     package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
-        guard !run.values.isMark else { return LogTail() }
+        guard !run.values.isMarkedOutcome else { return LogTail() }
         return await Self.withTimeout {
             await LogLocator(proxy: self).tryRead(at: run, ifEmpty: LogTail()) {
                 try await $0.tail(of: run.id, bytes: bytes)

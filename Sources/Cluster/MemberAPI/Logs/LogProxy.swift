@@ -41,7 +41,7 @@ package struct LogProxy: Sendable {
     /// The requested run, or the lost run that did its work and therefore has the log.
     func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
         let requested = try await run(of: call)
-        guard let reason = requested.ending.facts?.reason,
+        guard let reason = requested.ending.details?.reason,
             reason.code == Reasons.endings.doneByLostRun.code,
             let lost = reason.values["run"]?.string
         else { return requested }
@@ -50,7 +50,7 @@ package struct LogProxy: Sendable {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     package func facts(of run: RunRecord) async -> RunFacts? {
-        run.values.isMark ? nil : await LogLocator(proxy: self).facts(of: run)
+        run.values.isMarkedOutcome ? nil : await LogLocator(proxy: self).facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be

@@ -41,7 +41,7 @@ extension LogSearchOptions {
     /// - Throws: ``Problem`` if the search string is empty or too long.
     package init(_ query: LogSearchQuery) throws(Problem) {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {
-            throw Refusals.logs.logSearchInvalid(Self.textLimit)
+            throw Problems.logs.logSearchInvalid(Self.textLimit)
         }
         let letters: LogNeedle.CaseMode = query.caseMode == .any ? .anyCase : .exact
         self.init(text: query.text, letters: letters, limit: query.limit)

@@ -23,7 +23,7 @@ package struct LogRestore: Sendable {
         self.proxy = proxy
         nodes = proxy.members().aliveNodes
         guard !nodes.isEmpty else {
-            throw Refusals.logs.noNodeForLogs()
+            throw Problems.logs.noNodeForLogs()
         }
     }
 
@@ -41,7 +41,7 @@ package struct LogRestore: Sendable {
         for node in nodes {
             guard let share = shares[node.name], let why = await upload(of: share, by: node)
             else { continue }
-            throw Refusals.logs.logsNotTaken(node.name, why)
+            throw Problems.logs.logsNotTaken(node.name, why)
         }
     }
 

@@ -93,7 +93,7 @@ package struct LogRoutes: Sendable {
     }
 
     private static func unsatisfiable(_ length: Int64) -> HTTPResponse {
-        var response = Refusals.logs.rangeBeyondLog(Int(length)).response
+        var response = Problems.logs.rangeBeyondLog(Int(length)).response
         response.headers.append((name: "Content-Range", value: "bytes */\(length)"))
         return response
     }

@@ -169,7 +169,7 @@ struct RemoteLog: LogReader {
         guard response.status != 404 else { throw .noSuchLog(run) }
         guard response.status == 200 else {
             let cause = JSON.parseIfValid(response.body)?["detail"]?.string.map {
-                ": \($0.cut(to: 500))"
+                ": \($0.truncated(to: 500))"
             }
             throw .unavailable("\(address) answered HTTP \(response.status)\(cause ?? "")")
         }

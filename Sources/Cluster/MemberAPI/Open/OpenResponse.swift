@@ -33,7 +33,7 @@ package final class OpenResponse: Sendable {
         case unknown
     }
 
-    private static let revokedProblem = Refusals.callers.rightsEnded()
+    private static let revokedProblem = Problems.callers.rightsEnded()
 
     /// The connection slot used by endpoints outside the route table.
     package let slot: RequestSlot

@@ -28,9 +28,9 @@ package final class ConnectionShares: Sendable {
 
         fileprivate var label: Reason {
             switch self {
-            case .stream: Refusals.callers.streamsOpen()
-            case .request: Refusals.callers.requestsInProgress()
-            case .relay: Refusals.callers.followers()
+            case .stream: Problems.callers.streamsOpen()
+            case .request: Problems.callers.requestsInProgress()
+            case .relay: Problems.callers.followers()
             }
         }
     }
@@ -113,6 +113,6 @@ package final class ConnectionShares: Sendable {
             case .tenant(let count): (party.groupName, count)
             case .caller(let count): (party.name, count)
             }
-        throw Refusals.callers.quotaExceeded(who, count, use.label)
+        throw Problems.callers.quotaExceeded(who, count, use.label)
     }
 }

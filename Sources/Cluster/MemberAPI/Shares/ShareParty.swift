@@ -51,19 +51,19 @@ package enum ShareParty: Sendable {
     /// The subject of the error message when this party's own share is used up.
     var name: Reason {
         switch self {
-        case .caller(let principal, _): Refusals.callers.partyCaller(principal.name)
-        case .pings: Refusals.callers.partyPings()
+        case .caller(let principal, _): Problems.callers.partyCaller(principal.name)
+        case .pings: Problems.callers.partyPings()
         case .anonymous(let address), .probe(let address):
-            Refusals.callers.partyAddress(address.plain)
-        case .relay(let run, _): Refusals.callers.partyRun(run.plain)
+            Problems.callers.partyAddress(address.sanitized)
+        case .relay(let run, _): Problems.callers.partyRun(run.sanitized)
         }
     }
 
     /// The subject of the error message when the group's share is used up.
     var groupName: Reason {
         switch self {
-        case .caller, .pings, .relay: Refusals.callers.partyTenant(holder.tenant)
-        case .anonymous, .probe: Refusals.callers.partyAnonymous()
+        case .caller, .pings, .relay: Problems.callers.partyTenant(holder.tenant)
+        case .anonymous, .probe: Problems.callers.partyAnonymous()
         }
     }
 }

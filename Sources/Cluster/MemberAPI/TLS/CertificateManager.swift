@@ -152,7 +152,7 @@ package final class CertificateManager: CertificateSource {
     }
 
     private static func text(at path: String) throws -> String {
-        try SavedText.read(try FileStore.read(path, limit: fileLimit))
+        try TextFileDecoder.read(try FileStore.read(path, limit: fileLimit))
     }
 }
 

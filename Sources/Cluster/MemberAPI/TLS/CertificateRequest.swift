@@ -49,7 +49,7 @@ extension CertificateRequest {
             let key = value["public_key"]?.string, key.utf8.count <= 4_096,
             (1...TLSSettings.hostLimit).contains(hosts.count), hosts.allSatisfy(TLSSettings.isHost)
         else {
-            throw Refusals.requests.certificateRequestInvalid(TLSSettings.hostLimit)
+            throw Problems.requests.certificateRequestInvalid(TLSSettings.hostLimit)
         }
         self.init(name: name, hosts: hosts, publicKey: key)
     }

@@ -96,7 +96,7 @@ package struct TimerRoutes: Sendable {
         let mayBeAlive =
             last.state.isOpen
             ? members().contains { $0.name == last.node && $0.mayBeCutOff }
-            : last.state == .lost && last.ending.doubt != nil
+            : last.state == .lost && last.ending.unconfirmedEnd != nil
         return mayBeAlive ? [Reasons.warnings.lostRunMayBeAlive(last.run, job, last.node)] : []
     }
 
@@ -112,8 +112,8 @@ package struct TimerRoutes: Sendable {
             view = try await change([TimerItem(operation, path.key, request)], of: path.job, call)[
                 0
             ]
-        } catch { throw error.moved(from: "#/items/0", to: "#") }
-        let refusals = Refusals.timers
+        } catch { throw error.rebased(from: "#/items/0", to: "#") }
+        let refusals = Problems.timers
         switch view.result.known {
         case .started:
             let refusal =
@@ -188,7 +188,7 @@ package struct TimerRoutes: Sendable {
             return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
         }
         guard let timer = outcome.timer else {
-            throw Refusals.timers.tooManyTimers(request.path.job.tenant)
+            throw Problems.timers.tooManyTimers(request.path.job.tenant)
         }
         var view = HookView()
         view.result = OpenEnum(outcome.result == .created ? .accepted : .repeated)
@@ -204,11 +204,11 @@ private struct TimerCursor {
         [.failed, .running, .waiting] + TimerState.allCases.filter(\.isSettled)
 
     let state: TimerState
-    let position: TimerPlace
+    let position: TimerPosition
 
     init(_ timer: TimerRecord) {
         state = timer.state
-        position = timer.place
+        position = timer.position
     }
 
     init(_ text: String) throws(Problem) {
@@ -217,8 +217,8 @@ private struct TimerCursor {
             throw .invalidCursor(text)
         }
         self.state = state
-        position = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerHash(numbers[2]))
+        position = TimerPosition(at: Instant(unixMilliseconds: numbers[1]), keyHash: TimerHash(numbers[2]))
     }
 
-    var text: String { "\(state.code).\(position.at.unixMilliseconds).\(position.mark.rawValue)" }
+    var text: String { "\(state.code).\(position.at.unixMilliseconds).\(position.keyHash.rawValue)" }
 }

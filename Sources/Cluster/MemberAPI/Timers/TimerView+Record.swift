@@ -42,7 +42,7 @@ extension TimerRecord {
                         )
                     ]
             } ?? []
-        if isInDoubt, state != .done { past.append(messages.timerInDoubt()) }
+        if mayHaveRun, state != .done { past.append(messages.timerInDoubt()) }
         let rest: [Reason?] =
             switch state {
             case .waiting where at <= now: [messages.timerDue(at, wait)]

@@ -8,8 +8,8 @@ extension Candidate {
     package init(_ member: Member) {
         self.init(name: member.name, tags: member.tags, isDraining: member.flags[.draining])
         isStale = member.flags[.stale]
-        isClockOff = member.flags[.clockSkewed]
-        isRunnerSilent = member.flags[.runnerUnresponsive]
+        isClockSkewed = member.flags[.clockSkewed]
+        isRunnerUnresponsive = member.flags[.runnerUnresponsive]
         zoneData = member.zoneData
         missingZones = member.missingZones
         running = Int(member.load.running)

@@ -24,8 +24,8 @@ extension KeyRing {
     /// Reads a file that an operator has written, copied or mailed.
     package init(file bytes: [UInt8]) throws(KeyRingError) {
         let text: String
-        do throws(SavedTextError) {
-            text = try SavedText.read(bytes)
+        do throws(TextFileError) {
+            text = try TextFileDecoder.read(bytes)
         } catch {
             throw .unreadable("\(error)")
         }
@@ -36,7 +36,7 @@ extension KeyRing {
     ///
     /// Errors never include the file's contents.
     package init(text: String) throws(KeyRingError) {
-        let rows = SavedText.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
+        let rows = TextFileDecoder.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
             .filter { !$0.isEmpty && $0[0].first != "#" }
         guard rows.contains(where: { $0.count > 1 }) else {
             self = try Self.single(rows.map { $0.joined() }.joined())

@@ -174,7 +174,7 @@ package struct MemberOptions: Sendable {
     ) throws(MemberError) -> String {
         let text: String
         do {
-            text = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
+            text = try TextFileDecoder.oneLine(try FileStore.read(path, limit: 4_096))
         } catch {
             throw MemberError("--\(option) \(path): \(error)")
         }

@@ -37,7 +37,7 @@ extension HostRule {
     }
 
     func cluster(named name: String) -> KubernetesCluster? {
-        clusters[name] ?? (name == PodSite.standardName ? .inCluster : nil)
+        clusters[name] ?? (name == PodSite.defaultName ? .inCluster : nil)
     }
 
     func permit(_ site: PodSite) throws(HostRefusal) -> KubernetesCluster {

@@ -203,13 +203,13 @@ extension HostRule {
             return "connection: \(error.detail)"
         }
         if let databases {
-            guard connection.isSourceAlone, let source = connection.source,
+            guard connection.isDataSourceOnly, let source = connection.source,
                 databases.contains(source)
             else {
                 let all = databases.joined(separator: ", ")
                 return "\(refusal("this database", "write one of \(all), and a Uid at most"))"
             }
-        } else if programs != nil || directories != nil, !connection.isSourceAlone {
+        } else if programs != nil || directories != nil, !connection.isDataSourceOnly {
             let fix = "write a data source of /etc/odbc.ini, DSN=NAME, and a Uid at most"
             return "\(refusal("a connection that names more than a data source", fix))"
         }

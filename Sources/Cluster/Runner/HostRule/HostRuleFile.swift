@@ -30,8 +30,8 @@ package enum HostRuleFile {
             throw error("others may write this, its mode is \(mode); run chmod 644 on it")
         }
         let text: String
-        do throws(SavedTextError) {
-            text = try SavedText.read(file.bytes)
+        do throws(TextFileError) {
+            text = try TextFileDecoder.read(file.bytes)
         } catch let fault {
             throw error("\(fault)")
         }

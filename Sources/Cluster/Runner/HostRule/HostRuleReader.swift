@@ -86,7 +86,7 @@ package struct HostRuleReader {
     package static func read(_ text: String, path: String) throws(HostRuleError) -> HostRule {
         var reader = Self(path: path)
         reader.rule.origin = path
-        for line in SavedText.lines(in: text) {
+        for line in TextFileDecoder.lines(in: text) {
             reader.line += 1
             try reader.checkCharacters(of: line)
             let tokens = line.prefix { $0 != "#" }.split { $0.isWhitespace }.map(String.init)
@@ -107,7 +107,7 @@ package struct HostRuleReader {
             line[..<comment].unicodeScalars.first { $0 != " " && $0 != "\t" && $0.isInvisible }
             ?? line[comment...].unicodeScalars.first(where: Self.lineEnds.contains)
         guard let invalid else { return }
-        throw error("there is \(String(invalid).showingTheInvisible) in this line; type the line anew")
+        throw error("there is \(String(invalid).escapingInvisibles) in this line; type the line anew")
     }
 
     private mutating func apply(_ first: String, _ values: [String]) throws(HostRuleError) {

@@ -42,7 +42,7 @@ package struct SecretResolver: Equatable, Sendable {
     /// - Throws: A failure for the first unavailable secret by name, labelled with `title`.
     package func values(
         of secrets: [String: SecretReference],
-        opened: OpenedSecrets = OpenedSecrets(),
+        opened: DecryptedSecrets = DecryptedSecrets(),
         title: (String) -> String = { "secret \($0)" }
     ) throws(Failure) -> [String: String] {
         var values: [String: String] = [:]
@@ -51,7 +51,7 @@ package struct SecretResolver: Equatable, Sendable {
             case .file(let path): values[name] = try value(of: path, called: title(name))
             case .stored(let stored):
                 guard let value = opened.values[stored] else {
-                    throw Failure(description: "\(title(name)): \(OpenedSecrets.lack(of: stored))")
+                    throw Failure(description: "\(title(name)): \(DecryptedSecrets.missingValueMessage(of: stored))")
                 }
                 values[name] = value
             }

@@ -13,7 +13,7 @@ extension TaskVariables {
         var own: [String: String] = [:]
         for variable in RunVariable.allCases {
             // A job with timers may also start by hand or by schedule.
-            let isBlank = variable.isOfTimer && order.spec.timers != nil
+            let isBlank = variable.isTimerVariable && order.spec.timers != nil
             own[variable.rawValue] = order[variable] ?? (isBlank ? "" : nil)
         }
         return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }.merging(
@@ -61,7 +61,7 @@ extension RunOrder {
         case .job: name.name
         case .tenant: name.tenant
         case .run: grant.run.text
-        case .instant: grant.key.instant.description
+        case .instant: grant.key.scheduledTime.description
         case .attempt: "\(grant.key.attempt)"
         case .fence: "\(grant.fence.rawValue)"
         case .shard: grant.key.shard.description

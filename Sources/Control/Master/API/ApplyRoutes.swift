@@ -29,8 +29,8 @@ struct ApplyRoutes: Sendable {
                 try call.intent(query.dryRun)
             )
         } catch .wouldPruneAll(.job) where query.prunes {
-            throw Refusals.routes.wouldPruneAllJobs(call.tenant).with(
-                faults: Problem.wouldPruneAll(.job).faults
+            throw Problems.routes.wouldPruneAllJobs(call.tenant).with(
+                errors: Problem.wouldPruneAll(.job).errors
             )
         }
         var view = AppliedView(applied)

@@ -34,7 +34,7 @@ struct CalendarDayRoutes: Sendable {
     ) throws(Problem) -> DaysView {
         let year = request.query.year ?? today.year
         let days: DaySet
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             days = try CalendarDocument.decodeSpec(request.body.spec.value).calendar.days
         } catch {
             throw Problem(error)
@@ -52,7 +52,7 @@ struct CalendarDayRoutes: Sendable {
             switch (request.body.text, request.body.url) {
             case (let text?, nil): ("text", Array(text.utf8))
             case (nil, let url?): ("url", try await fetch(url, for: request.call.principal))
-            case _: throw .field("text", Refusals.routes.textOrURL())
+            case _: throw .field("text", Problems.routes.textOrURL())
             }
         let file: ICalendar
         do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {
@@ -63,7 +63,7 @@ struct CalendarDayRoutes: Sendable {
             isWorkCalendar: request.query.areDaysOff,
             today: today
         )
-        guard !classifier.isEmpty else { throw .field(field, Refusals.routes.noWholeDayEvent()) }
+        guard !classifier.isEmpty else { throw .field(field, Problems.routes.noWholeDayEvent()) }
         return ICalendarView { view in
             view.spec = SpecTree(.object(classifier.days(besides: 0).members))
             view.notes = file.notes.map { "\($0)" }
@@ -85,10 +85,10 @@ struct CalendarDayRoutes: Sendable {
             )
             response = try await HTTPClient().send(call)
         } catch {
-            throw .field("url", Refusals.routes.downloadFailed("\(error)"))
+            throw .field("url", Problems.routes.downloadFailed("\(error)"))
         }
         guard response.status == 200 else {
-            throw .field("url", Refusals.routes.urlReturnedStatus(response.status))
+            throw .field("url", Problems.routes.urlReturnedStatus(response.status))
         }
         return response.body
     }

@@ -22,9 +22,9 @@ extension Call {
     /// Refuses a body whose tenant differs from the request's.
     func checkTenant(_ named: String?) throws(Problem) {
         guard let named, named != tenant else { return }
-        throw Refusals.routes.tenantDiffers(named, tenant).at(
+        throw Problems.routes.tenantDiffers(named, tenant).at(
             "#/tenant",
-            Refusals.routes.requestTenant(tenant)
+            Problems.routes.requestTenant(tenant)
         )
     }
 
@@ -41,7 +41,7 @@ extension Call {
     func idempotencyScope() throws(Problem) -> [UInt8]? {
         guard let key = request.header("idempotency-key") else { return nil }
         guard (1...Self.keyLimit).contains(key.utf8.count) else {
-            throw Refusals.routes.idempotencyKeyInvalid(key.utf8.count, Self.keyLimit)
+            throw Problems.routes.idempotencyKeyInvalid(key.utf8.count, Self.keyLimit)
         }
         let text = [principal.name, tenant, request.method, request.path, key]
             .joined(separator: "\u{0}")
@@ -55,12 +55,12 @@ enum ReadYourWrites {
     static func wait(for call: Call, feed: ChangeFeed) async throws(Problem) {
         guard let text = call.request.header("rota-min-revision") else { return }
         guard let wanted = Revision(text) else {
-            throw Refusals.routes.minRevisionInvalid(text)
+            throw Problems.routes.minRevisionInvalid(text)
         }
         do throws(FeedError) {
             try await feed.cursor(since: wanted).prepare()
         } catch .future {
-            throw Refusals.routes.revisionNotSeen("\(wanted)")
+            throw Problems.routes.revisionNotSeen("\(wanted)")
         } catch {
             // If the revision is too old, this master has already passed it.
         }

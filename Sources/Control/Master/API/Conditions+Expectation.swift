@@ -37,7 +37,7 @@ extension Conditions {
     /// Throws if no condition is set, since a change to an existing object must name a version.
     func required() throws(Problem) -> Self {
         guard isUnconditional else { return self }
-        throw Refusals.routes.versionNeeded()
+        throw Problems.routes.versionNeeded()
     }
 }
 
@@ -45,6 +45,6 @@ extension Problem {
     /// Rewords an error about a missing `key` to name the header that required the object.
     func naming(headersFor key: ObjectKey) -> Self {
         guard self == .lacking(key) else { return self }
-        return Refusals.routes.nothingToMatch(key.kind.rawValue, key.name)
+        return Problems.routes.nothingToMatch(key.kind.rawValue, key.name)
     }
 }

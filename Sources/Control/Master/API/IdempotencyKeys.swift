@@ -47,7 +47,7 @@ struct IdempotencyKeys {
         let isFirst = try await Ledger.retrying { () async throws(Problem) in
             let seen = try await ledger.values(keys).values
             guard seen.allSatisfy({ $0 == salted || $0 == plain }) else {
-                throw Refusals.routes.idempotencyKeyReused()
+                throw Problems.routes.idempotencyKeyReused()
             }
             guard seen.isEmpty else { return false }
             let end = Instant(unixSeconds: (period + 2) * Self.periodSeconds)
@@ -66,7 +66,7 @@ struct IdempotencyKeys {
             }
             // The store recognizes the edit, but has lost its result in a move or a compaction.
             throw !isFirst && error.kind == .revisionExpired
-                ? Refusals.routes.responseNotSaved() : error
+                ? Problems.routes.responseNotSaved() : error
         }
     }
 
@@ -88,7 +88,7 @@ struct IdempotencyKeys {
         let vault = master.keys.keys.ring.vault
         if let saved = try await awaitTurn(under: keys, isFirst: isFirst) {
             guard let response = SavedResponse.decrypt(saved, for: context, in: vault) else {
-                throw Refusals.routes.responseNotSaved()
+                throw Problems.routes.responseNotSaved()
             }
             return response
         }

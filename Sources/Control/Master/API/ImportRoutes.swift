@@ -42,10 +42,10 @@ struct ImportRoutes: Sendable {
 
     private func plan(_ request: CrontabRequest) throws(Problem) -> CrontabPlan {
         guard let text = request.text else {
-            throw .field("text", Refusals.routes.crontabMissing())
+            throw .field("text", Problems.routes.crontabMissing())
         }
         if request.hasUserField, request.user != nil {
-            throw .field("user", Refusals.routes.userInEachLine())
+            throw .field("user", Problems.routes.userInEachLine())
         }
         var options = CrontabOptions()
         options.prefix = request.prefix

@@ -43,6 +43,6 @@ struct KeyHolders: Sendable {
 
     /// Formats member names, marking those that did not respond.
     func describe(_ names: [NodeName]) -> [Reason] {
-        names.map { Refusals.hosts.keyHolder($0, responses[$0].flatMap(\.self) == nil) }
+        names.map { Problems.hosts.keyHolder($0, responses[$0].flatMap(\.self) == nil) }
     }
 }

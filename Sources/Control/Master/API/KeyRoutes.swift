@@ -52,7 +52,7 @@ struct KeyRoutes: Sendable {
         let forgetting = request.body.excluded
         let alive = master.gossip.members.filter(\.isPresent).map(\.name)
         for name in forgetting where alive.contains(name) {
-            throw Refusals.hosts.memberToForgetPresent("\(name)")
+            throw Problems.hosts.memberToForgetPresent("\(name)")
         }
         let key = SecretKey.random()
         let author = call.principal.name
@@ -73,7 +73,7 @@ struct KeyRoutes: Sendable {
         } catch {
             throw Problem(error)
         }
-        guard let entry = ring.entries.last else { throw Refusals.hosts.noKey() }
+        guard let entry = ring.entries.last else { throw Problems.hosts.noKey() }
         let isNew = entry.key == key
         log("key.added", entry, call, [isNew ? "new" : "waiting already"])
         return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
@@ -94,7 +94,7 @@ struct KeyRoutes: Sendable {
         let holders = await KeyHolders.fetch(master)
         let lacking = holders.lacking(id)
         guard lacking.isEmpty else {
-            throw Refusals.hosts.keyNotEverywhere("\(id)", holders.describe(lacking)).with(extra: [
+            throw Problems.hosts.keyNotEverywhere("\(id)", holders.describe(lacking)).with(extra: [
                 "lacking": .of(lacking.map(\.text))
             ])
         }
@@ -118,7 +118,7 @@ struct KeyRoutes: Sendable {
         let holders = await KeyHolders.fetch(master)
         let encrypting = holders.mayEncrypt(with: id)
         guard encrypting.isEmpty else {
-            throw Refusals.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(extra: [
+            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(extra: [
                 "sealing": .of(encrypting.map(\.text))
             ])
         }
@@ -135,7 +135,7 @@ struct KeyRoutes: Sendable {
     }
 
     private func response(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {
-        guard let entry = ring[id] else { throw Refusals.hosts.noSuchKey("\(id)", nil) }
+        guard let entry = ring[id] else { throw Problems.hosts.noSuchKey("\(id)", nil) }
         return Self.view(entry, ring, isNew: false)
     }
 
@@ -150,7 +150,7 @@ struct KeyRoutes: Sendable {
 
     private func key(_ text: String) throws(Problem) -> KeyID {
         guard let number = UInt8(text), number > 0 else {
-            throw Refusals.hosts.keyNumberInvalid(text)
+            throw Problems.hosts.keyNumberInvalid(text)
         }
         return KeyID(number)
     }
@@ -200,9 +200,9 @@ extension Problem {
         switch error {
         case .store(let error): self.init(error)
         case .contended:
-            self = Refusals.hosts.keysChanging()
+            self = Problems.hosts.keysChanging()
         case .lacking:
-            self = Refusals.hosts.keysNotReceived()
+            self = Problems.hosts.keysNotReceived()
         case .ring(let error): self.init(error)
         }
     }
@@ -211,11 +211,11 @@ extension Problem {
         switch error {
         case .noSuchKey(let id, let have):
             let names = have.map(\.description).joined(separator: ", ")
-            self = Refusals.hosts.noSuchKey("\(id)", names)
+            self = Problems.hosts.noSuchKey("\(id)", names)
         case .inUse(let id):
-            self = Refusals.hosts.keyInUse("\(id)")
+            self = Problems.hosts.keyInUse("\(id)")
         case .full(let oldest):
-            self = Refusals.hosts.tooManyKeys(KeyRing.limit, "\(oldest)")
+            self = Problems.hosts.tooManyKeys(KeyRing.limit, "\(oldest)")
         case .unreadable, .otherCluster: self = Problem(.unavailable, .relaying(error.description))
         }
     }

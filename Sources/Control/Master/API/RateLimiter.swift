@@ -39,14 +39,14 @@ final class RateLimiter: Sendable {
         guard !principal.isMember else { return }
         try consume(
             from: principal.token ?? "user \(principal.name)",
-            Refusals.callers.partyCaller(principal.name),
+            Problems.callers.partyCaller(principal.name),
             rate: settings.tokenRate
         )
         // Only tenant routes have verified that the caller belongs to the tenant.
         guard access.isTenantScoped else { return }
         try consume(
             from: "tenant \(call.tenant)",
-            Refusals.callers.partyTenant(call.tenant),
+            Problems.callers.partyTenant(call.tenant),
             rate: settings.tenantRate
         )
     }
@@ -57,6 +57,6 @@ final class RateLimiter: Sendable {
                 $0.consume(from: bucket, rate: rate, at: SystemClock.monotonic)
             })
         else { return }
-        throw .tooOften(Refusals.routes.rateExceeded(who, rate), wait: wait)
+        throw .rateLimited(Problems.routes.rateExceeded(who, rate), wait: wait)
     }
 }

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let routes = RouteProblems()
 }
 
@@ -12,13 +12,13 @@ package final class RouteProblems: Catalogue {
         "rate-exceeded",
         "{who} may send {rate} requests a second."
     )
-    package let wouldPruneAllJobs = Refusal<String>(
+    package let wouldPruneAllJobs = ProblemType<String>(
         "would-prune-all-jobs",
         .fieldInvalid,
         "items names no job, so that prune=1 would delete every job of {tenant}.",
         hint: "Name the jobs that stay; to delete all the same: rota job rm"
     )
-    package let tenantDiffers = Refusal<String, String>(
+    package let tenantDiffers = ProblemType<String, String>(
         "tenant-differs",
         .fieldInvalid,
         "tenant is {named}, and the request is about {tenant}.",
@@ -28,57 +28,57 @@ package final class RouteProblems: Catalogue {
         "request-says-tenant",
         "the request says {tenant}"
     )
-    package let idempotencyKeyInvalid = Refusal<Int, Int>(
+    package let idempotencyKeyInvalid = ProblemType<Int, Int>(
         "idempotency-key-invalid",
         .badRequest,
         "Idempotency-Key has {bytes} bytes; it takes 1 to {limit}.",
         hint: "Another one for every request, such as a UUID"
     )
-    package let idempotencyKeyReused = PlainRefusal(
+    package let idempotencyKeyReused = PlainProblemType(
         "idempotency-key-reused",
         .fieldInvalid,
         "This Idempotency-Key was sent before with another body.",
         hint: "Another key for every request, such as a UUID"
     )
-    package let responseNotSaved = PlainRefusal(
+    package let responseNotSaved = PlainProblemType(
         "answer-not-kept",
         .conflict,
         "The request with this Idempotency-Key has succeeded before, but its answer was not kept.",
         hint: "Read the object to see its state. To send the request anew, use another key"
     )
-    package let minRevisionInvalid = Refusal<String>(
+    package let minRevisionInvalid = ProblemType<String>(
         "min-revision-invalid",
         .badRequest,
         "Rota-Min-Revision is {value}; write it as in 1.4172."
     )
-    package let revisionNotSeen = Refusal<String>(
+    package let revisionNotSeen = ProblemType<String>(
         "revision-not-seen",
         .unavailable,
         "This master has not seen revision {revision} yet."
     )
-    package let versionNeeded = PlainRefusal(
+    package let versionNeeded = PlainProblemType(
         "version-needed",
         .preconditionNeeded,
         #"A change must name the version it is based on: If-Match: "3"."#,
         hint: "GET the object first; its ETag is the version"
     )
-    package let nothingToMatch = Refusal<String, String>(
+    package let nothingToMatch = ProblemType<String, String>(
         "nothing-to-match",
         .changed,
         "There is no {kind} {name}, and If-Match: * asks for one.",
         hint: "If-None-Match: * makes it"
     )
-    package let timeOrRange = PlainRefusal(
+    package let timeOrRange = PlainProblemType(
         "instant-or-stretch",
         .badRequest,
         "instant is one, from and to are a stretch; say either."
     )
-    package let scheduleMissing = PlainRefusal(
+    package let scheduleMissing = PlainProblemType(
         "schedule-missing",
         .fieldInvalid,
         #"Send a schedule, as in {"schedule": "*/5 * * * *"}."#
     )
-    package let scheduleInvalid = Refusal<Reason>(
+    package let scheduleInvalid = ProblemType<Reason>(
         "schedule-invalid",
         .scheduleInvalid,
         "{why}",
@@ -89,75 +89,75 @@ package final class RouteProblems: Catalogue {
         "no-such-calendar",
         "there is no calendar {calendar}"
     )
-    package let statsQueryInvalid = PlainRefusal(
+    package let statsQueryInvalid = PlainProblemType(
         "stats-query-invalid",
         .badRequest,
         "Ask for days and job, or for one day with limit and cursor."
     )
-    package let noWorkerOnHost = Refusal<String>(
+    package let noWorkerOnHost = ProblemType<String>(
         "no-worker-on-host",
         .notFound,
         "There is no worker on {host}.",
         hint: "rota worker list"
     )
-    package let backupCursorInvalid = PlainRefusal(
+    package let backupCursorInvalid = PlainProblemType(
         "backup-cursor-invalid",
         .badRequest,
         "That is no cursor of a backup.",
         hint: "Leave it out to begin"
     )
-    package let tooLargeToRestore = Refusal<String, Int>(
+    package let tooLargeToRestore = ProblemType<String, Int>(
         "too-large-to-restore",
         .tooLarge,
         "{object} has {bytes} bytes, and could not be restored.",
         hint: "make it smaller than 2.9 MB"
     )
-    package let backupPageUnreadable = Refusal<String>(
+    package let backupPageUnreadable = ProblemType<String>(
         "backup-page-unreadable",
         .badRequest,
         "That is no page of a backup which release {release} can read.",
         hint: "restore into the release that made the backup, or a newer one"
     )
-    package let noSuchConsoleFile = PlainRefusal(
+    package let noSuchConsoleFile = PlainProblemType(
         "no-such-console-file",
         .notFound,
         "The console has no such file.",
         hint: "Load the page again"
     )
-    package let nameMissing = PlainRefusal("name-missing", .fieldInvalid, "The body has no name.")
+    package let nameMissing = PlainProblemType("name-missing", .fieldInvalid, "The body has no name.")
     package let writeNameAndSpec = PlainSentence(
         "write-name-and-spec",
         #"write {"name": …, "spec": {…}}"#
     )
-    package let noSuchJobField = Refusal<String>(
+    package let noSuchJobField = ProblemType<String>(
         "no-such-job-field",
         .badRequest,
         #"A job has no field "{field}"."#,
         hint: "fields=name,spec.schedule,status.next"
     )
-    package let invalidWithWatch = Refusal<String>(
+    package let invalidWithWatch = ProblemType<String>(
         "watch-takes-no",
         .badRequest,
         "A watch takes no {parameter}; leave one of the two out."
     )
-    package let noSuchReceipt = PlainRefusal(
+    package let noSuchReceipt = PlainProblemType(
         "no-such-receipt",
         .notFound,
         "No message has this address for its receipt."
     )
-    package let diffOfMark = Refusal<RunID, String>(
+    package let diffOfMark = ProblemType<RunID, String>(
         "diff-of-mark",
         .conflict,
         "{run} is a mark by hand, and nothing has run for it.",
         hint: "Name a run of {job}: rota run list --job {job}"
     )
-    package let runsOfTwoJobs = Refusal<String, String>(
+    package let runsOfTwoJobs = ProblemType<String, String>(
         "runs-of-two-jobs",
         .badRequest,
         "One run is of {job} and one of {other}; compare two runs of the same job.",
         hint: "rota run list --job {job}"
     )
-    package let agendaTooLong = Refusal<Int>(
+    package let agendaTooLong = ProblemType<Int>(
         "agenda-too-long",
         .badRequest,
         "from and to are more than {days} days apart; ask for a shorter time."

@@ -139,7 +139,7 @@ struct RunRoutes: Sendable {
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
     ) async throws(Problem) -> RetryPlanView {
         let query = request.query
-        guard !query.isRerun || !query.includesChain else { throw Refusals.starts.againOrGraph() }
+        guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
         let plan = try await master.operations.planRetry(
             of: request.path,
             isAgain: query.isRerun,
@@ -161,7 +161,7 @@ struct RunRoutes: Sendable {
     ) async throws(Problem) -> RunView {
         let body = request.body
         guard let end = body.end?.known else {
-            throw .field("state", Refusals.starts.markStateWrong())
+            throw .field("state", Problems.starts.markStateWrong())
         }
         var options = MarkOptions(end.state)
         options.job = body.job
@@ -187,14 +187,14 @@ extension RunFilter {
         states = Set(query.states.compactMap(\.known))
         node = query.node
         guard query.scheduledTime == nil || query.from == nil && query.to == nil else {
-            throw Refusals.routes.timeOrRange()
+            throw Problems.routes.timeOrRange()
         }
         from = query.scheduledTime ?? query.from
         through = query.scheduledTime ?? query.to
         if let from, let through, through < from {
             throw Problem(
                 .badRequest,
-                Reasons.faults.oneFault(Refusals.starts.toBeforeFrom(through, from))
+                Reasons.validation.singleError(Problems.starts.toBeforeFrom(through, from))
             )
         }
         guard let cursor = query.page.cursor else { return }

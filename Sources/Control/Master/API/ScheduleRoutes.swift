@@ -36,7 +36,7 @@ struct ScheduleRoutes: Sendable {
                 calendar: calendar
             )
         } catch {
-            throw Refusals.routes.scheduleInvalid(error.reason).at("#/schedule")
+            throw Problems.routes.scheduleInvalid(error.reason).at("#/schedule")
         }
         var view = ScheduleView(schedule, at: after, in: request.query.language)
         view.items = schedule.upcoming(
@@ -47,9 +47,9 @@ struct ScheduleRoutes: Sendable {
     }
 
     private static func cron(of body: ScheduleRequest) throws(Problem) -> String {
-        guard let text = body.schedule else { throw Refusals.routes.scheduleMissing() }
+        guard let text = body.schedule else { throw Problems.routes.scheduleMissing() }
         do { return try ScheduleSentence.cron(of: text) } catch {
-            throw Refusals.routes.scheduleInvalid(error.reason).at("#/schedule")
+            throw Problems.routes.scheduleInvalid(error.reason).at("#/schedule")
         }
     }
 
@@ -75,7 +75,7 @@ struct ScheduleRoutes: Sendable {
 
     private static func parseTime(_ text: String) throws(Problem) -> Instant {
         if let time = Instant(rfc3339: text) { return time }
-        throw Refusals.queries.notATimestamp(nil, text).at("#/after", Refusals.routes.notRfc3339())
+        throw Problems.queries.notATimestamp(nil, text).at("#/after", Problems.routes.notRfc3339())
     }
 
     /// Resolves `use` to a calendar rule, and throws if one of its calendars is missing.
@@ -89,7 +89,7 @@ struct ScheduleRoutes: Sendable {
             let absent = Problem.noSuch("calendar", missing)
             throw Problem(.fieldInvalid, absent.reason, hint: absent.hint).at(
                 "#/calendar",
-                Refusals.routes.noSuchCalendar(missing)
+                Problems.routes.noSuchCalendar(missing)
             )
         }
         return use.rule(use.names.compactMap { found[$0] })

@@ -26,7 +26,7 @@ struct StatsRoutes: Sendable {
         let tenant = request.call.tenant
         guard query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
         else {
-            throw Refusals.routes.statsQueryInvalid()
+            throw Problems.routes.statsQueryInvalid()
         }
         try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
         if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }

@@ -125,7 +125,7 @@ extension TriggerView {
         id = trigger.id.rawValue
         job = trigger.name.name
         tenant = trigger.name.tenant
-        scheduledTime = trigger.key.instant
+        scheduledTime = trigger.key.scheduledTime
         attempt = trigger.key.attempt
         origin = CauseView(trigger.cause)
         notBefore = trigger.notBefore

@@ -72,7 +72,7 @@ struct WorkerRoutes: Sendable {
     ) async throws(Problem) -> WorkerHostView {
         let host = request.path
         guard try await workers(of: request.call.tenant).contains(where: { $0.isOn(host) }) else {
-            throw Refusals.routes.noWorkerOnHost(host.plain)
+            throw Problems.routes.noWorkerOnHost(host.sanitized)
         }
         return try await setDrained(true, request)
     }

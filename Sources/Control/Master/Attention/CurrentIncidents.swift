@@ -226,18 +226,18 @@ extension CurrentIncidents.Entry {
     }
 
     private static func failureReason(of failure: RunRecord) -> Reason? {
-        guard RunState.troubles.contains(failure.state) else { return nil }
+        guard RunState.failures.contains(failure.state) else { return nil }
         let reason = Reasons.health.jobFailing(
             failure.state.rawValue,
             failure.exit?.description,
-            failure.finishedAt ?? failure.key.instant
+            failure.finishedAt ?? failure.key.scheduledTime
         )
         return lateReport(of: failure).map(reason.adding(note:)) ?? reason
     }
 
     /// The report that a lost run's node sent after the takeover.
     private static func lateReport(of run: RunRecord) -> Reason? {
-        guard let values = run.ending.facts?.reason.values,
+        guard let values = run.ending.details?.reason.values,
             values["reason"].flatMap(Reason.init(decoding:))?.code == Reasons.endings.nodeLost.code
         else { return nil }
         return values["note"].flatMap(Reason.init(decoding:))

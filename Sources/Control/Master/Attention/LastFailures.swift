@@ -42,7 +42,7 @@ enum LastFailures {
         var newest: [UID] = []
         var hidden: [RunID] = []
         for job in jobs.lazy.flatMap(\.values) {
-            guard let run = last[job.uid] ?? nil, RunState.troubles.contains(run.state),
+            guard let run = last[job.uid] ?? nil, RunState.failures.contains(run.state),
                 !known.contains(run.id.text)
             else { continue }
             if run.id == run.newest { newest.append(job.uid) } else { hidden.append(run.id) }

@@ -67,7 +67,7 @@ struct UnstartableJobs: Sendable {
         var jobs: [Waiting] = []
         for record in records {
             guard let job = ifValid({ try Editor.decode(record) }) else { continue }
-            var due = triggers.filter { $0.key.job == record.uid }.map(\.key.instant)
+            var due = triggers.filter { $0.key.job == record.uid }.map(\.key.scheduledTime)
             if job.pause(at: now) == nil, let cursor = cursors[record.uid],
                 let next = try await master.schedules.schedule(of: record, job)?.next(
                     after: cursor

@@ -99,7 +99,7 @@ struct BackupRoutes: Sendable {
             let next = await page.fill(with: rest, of: id, run)
             return (page.contents, next)
         case nil:
-            throw Refusals.routes.backupCursorInvalid()
+            throw Problems.routes.backupCursorInvalid()
         }
     }
 
@@ -107,7 +107,7 @@ struct BackupRoutes: Sendable {
         let text = BackupCodec.text(of: objects)
         let records = objects.map(\.record).filter { !$0.isDeleted }
         if text.utf8.count > textLimit, let large = records.last {
-            throw Refusals.routes.tooLargeToRestore("\(large.key)", large.body.count)
+            throw Problems.routes.tooLargeToRestore("\(large.key)", large.body.count)
         }
         var page = BackupContents()
         page.objects = text

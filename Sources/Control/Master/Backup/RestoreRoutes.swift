@@ -12,7 +12,7 @@ internal import Vocabulary
 
 /// The steps of a restore; a client may repeat each of them.
 struct RestoreRoutes: Sendable {
-    private static let unreadable = Refusals.routes.backupPageUnreadable(rotaVersion)
+    private static let unreadable = Problems.routes.backupPageUnreadable(rotaVersion)
 
     let master: MasterContext
 

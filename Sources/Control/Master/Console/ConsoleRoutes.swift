@@ -70,7 +70,7 @@ struct ConsoleRoutes: Sendable {
         guard let bytes = files.contents[path],
             let type = Self.types.first(where: { path.hasSuffix($0.key) })?.value
         else {
-            throw Refusals.routes.noSuchConsoleFile()
+            throw Problems.routes.noSuchConsoleFile()
         }
         // During an upgrade the page may have come from a master of another release.
         let caching =

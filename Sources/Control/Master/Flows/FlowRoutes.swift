@@ -18,7 +18,7 @@ struct FlowRoutes: Sendable {
             Route(Endpoints.tree, .role(.reader)) { request async throws(Problem) in
                 let run = try await master.logs.run(of: request.call)
                 guard run.cause.timer == nil else { return GraphView(alone: run) }
-                return try await graph(run.name.name, at: run.key.instant, request.call)
+                return try await graph(run.name.name, at: run.key.scheduledTime, request.call)
             },
             Route(Endpoints.grid, .role(.reader), grid),
             Route(Endpoints.poolUse, .role(.reader)) { request async throws(Problem) in
@@ -26,7 +26,7 @@ struct FlowRoutes: Sendable {
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
             Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
-                guard let scheduledTime = request.query.at else { throw Refusals.starts.timeRequired() }
+                guard let scheduledTime = request.query.at else { throw Problems.starts.timeRequired() }
                 let caller = master.caller(request.call)
                 return SteeredView(
                     jobs: try await master.operations.retryChain(

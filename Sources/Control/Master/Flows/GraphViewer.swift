@@ -76,7 +76,7 @@ struct GraphViewer {
         let jobs = graph.followers(of: name).filter(expected.contains).compactMap {
             graph.members[$0]?.uid
         }
-        return try await steps(of: jobs, at: run.key.instant).steps.count {
+        return try await steps(of: jobs, at: run.key.scheduledTime).steps.count {
             $0?.phase == .passed && $0?.isSkippedByPause == false
         }
     }
@@ -98,7 +98,7 @@ struct GraphViewer {
         at scheduledTime: Instant
     ) async throws(Problem) -> (steps: [FlowStep?], goesOn: Bool) {
         let steps = try await master.withStore { store async throws(StoreError) in
-            try await store.steps(of: jobs.map { RunKey(job: $0, instant: scheduledTime) })
+            try await store.steps(of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) })
         }
         let isInProgress = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
         return (steps, isInProgress)
@@ -141,7 +141,7 @@ struct GraphViewer {
         var step = step
         if step == nil, job.spec.flow.shards != nil {
             step = try await master.withStore { store async throws(StoreError) in
-                try await store.dividedStep(of: RunKey(job: uid, instant: scheduledTime))
+                try await store.dividedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
             }
         }
         var filter = RunFilter()
@@ -191,7 +191,7 @@ extension GraphView {
             item.state = OpenEnum(.run(run.state))
             item.run = .some(RunView(run))
         }
-        scheduledTime = run.key.instant
+        scheduledTime = run.key.scheduledTime
         items = [Encoded(item)]
         isOver = !run.state.isOpen
     }

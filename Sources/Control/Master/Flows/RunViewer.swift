@@ -27,7 +27,7 @@ struct RunViewer {
                 view.ending = reason
                 view.reason = reason.text
             }
-            if run.cause.isPart { view.shards = shards[run.key.unsharded] }
+            if run.cause.isShard { view.shards = shards[run.key.unsharded] }
             if view.state == .open {
                 if specs[run.key.job] == nil {
                     specs[run.key.job] = .some(
@@ -45,7 +45,7 @@ struct RunViewer {
 
     /// The overall state of each scheduled time that `runs` are shards of, where it is known.
     func shards(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
-        let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.unsharded)))
+        let keys = Array(Set(runs.filter(\.cause.isShard).map(\.key.unsharded)))
         guard !keys.isEmpty else { return [:] }
         return try await master.withStore { store async throws(StoreError) in
             var found: [RunKey: RunView.Parts] = [:]
@@ -65,7 +65,7 @@ struct RunViewer {
     /// Adds a single run's inputs and results to `view`, and any later manual mark.
     func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
         var values = run.values
-        if values.inputs.isEmpty, run.cause.isPart,
+        if values.inputs.isEmpty, run.cause.isShard,
             let step = try await master.withStore({ store async throws(StoreError) in
                 try await store.steps(of: [run.key])[0]
             })
@@ -81,11 +81,11 @@ struct RunViewer {
         // For a dropped result, the log still has the value that was set before it.
         view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
         view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
-        guard !run.state.isOpen, !run.state.wentWell else { return }
+        guard !run.state.isOpen, !run.state.isSuccessful else { return }
         var filter = RunFilter()
         filter.job = run.key.job
-        filter.from = run.key.instant
-        filter.through = run.key.instant
+        filter.from = run.key.scheduledTime
+        filter.through = run.key.scheduledTime
         filter.limit = 1
         view.mark = try await master.runs(filter).first.flatMap(RunView.Mark.init)
     }
@@ -102,5 +102,5 @@ extension GraphView.Parts {
 
 extension RunKey {
     /// The key of the first attempt at the same scheduled time, without a shard.
-    var unsharded: Self { Self(job: job, instant: instant) }
+    var unsharded: Self { Self(job: job, scheduledTime: scheduledTime) }
 }

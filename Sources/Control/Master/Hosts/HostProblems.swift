@@ -2,20 +2,20 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let hosts = HostProblems()
 }
 
 /// The refusals of members and keys.
 package final class HostProblems: Catalogue {
-    package let memberToForgetPresent = Refusal<String>(
+    package let memberToForgetPresent = ProblemType<String>(
         "member-to-forget-present",
         .conflict,
         "{member} is in the cluster; stop it before it is forgotten.",
         hint: "rota cluster status"
     )
-    package let noKey = PlainRefusal("no-key", .unavailable, "No key.")
-    package let keyNotEverywhere = Refusal<String, [Reason]>(
+    package let noKey = PlainProblemType("no-key", .unavailable, "No key.")
+    package let keyNotEverywhere = ProblemType<String, [Reason]>(
         "key-not-everywhere",
         .conflict,
         """
@@ -24,7 +24,7 @@ package final class HostProblems: Catalogue {
         """,
         hint: "rota cluster key list, until none lacks it"
     )
-    package let keyStillEncrypts = Refusal<String, [Reason]>(
+    package let keyStillEncrypts = ProblemType<String, [Reason]>(
         "key-still-seals",
         .conflict,
         "Key {key} may still be sealed with by {members}.",
@@ -34,71 +34,71 @@ package final class HostProblems: Catalogue {
         "key-holder",
         "{member}[[{is_silent} (no answer)]]"
     )
-    package let noSuchKey = Refusal<String, String?>(
+    package let noSuchKey = ProblemType<String, String?>(
         "no-such-key",
         .notFound,
         "There is no key {key}[[; there are {keys}]].",
         hint: "rota cluster key list"
     )
-    package let keyNumberInvalid = Refusal<String>(
+    package let keyNumberInvalid = ProblemType<String>(
         "key-number-invalid",
         .badRequest,
         "{value} is no key; a key is a number from 1 to 255.",
         hint: "rota cluster key list"
     )
-    package let keysChanging = PlainRefusal(
+    package let keysChanging = PlainProblemType(
         "keys-changing",
         .unavailable,
         "Others change the keys at this moment.",
         hint: "rota cluster key list"
     )
-    package let keysNotReceived = PlainRefusal(
+    package let keysNotReceived = PlainProblemType(
         "keys-not-given",
         .unavailable,
         "This master was not given the cluster's present keys.",
         hint: "the same through another master, or its log: keys.lacking, keys.refused"
     )
-    package let keyInUse = Refusal<String>(
+    package let keyInUse = ProblemType<String>(
         "key-in-use",
         .conflict,
         "Key {key} is in use: every packet is sealed with it.",
         hint: "rota cluster key add, then use the new one"
     )
-    package let tooManyKeys = Refusal<Int, String>(
+    package let tooManyKeys = ProblemType<Int, String>(
         "too-many-keys",
         .conflict,
         "There are {limit} keys, which is the most.",
         hint: "rota cluster key rm {oldest}"
     )
-    package let noAuthority = PlainRefusal(
+    package let noAuthority = PlainProblemType(
         "no-authority",
         .conflict,
         "This cluster has no authority by which an invited host could recognise it.",
         hint: "rota-master authority generate --help"
     )
-    package let authorityKeyMissing = PlainRefusal(
+    package let authorityKeyMissing = PlainProblemType(
         "authority-key-missing",
         .conflict,
         "This master has not got the authority's key.",
         hint: "another master, or set tls-authority-key"
     )
-    package let joinTooLarge = PlainRefusal(
+    package let joinTooLarge = PlainProblemType(
         "join-too-large",
         .tooLarge,
         "Send a ticket and names, in 4096 bytes at most."
     )
-    package let memberNameTaken = Refusal<NodeName, String>(
+    package let memberNameTaken = ProblemType<NodeName, String>(
         "member-name-taken",
         .nameTaken,
         "A member called {member} is there already, at {address}.",
         hint: "the same with --name NAME"
     )
-    package let publicKeyInvalid = PlainRefusal(
+    package let publicKeyInvalid = PlainProblemType(
         "public-key-invalid",
         .badRequest,
         "public_key is no public key in PEM."
     )
-    package let memberStillActive = Refusal<NodeName, Bool>(
+    package let memberStillActive = ProblemType<NodeName, Bool>(
         "member-still-there",
         .conflict,
         """
@@ -107,13 +107,13 @@ package final class HostProblems: Catalogue {
         """,
         hint: "on its host: systemctl disable --now rota-node rota-master"
     )
-    package let removedKeyStillValid = Refusal<NodeName, [Reason]>(
+    package let removedKeyStillValid = ProblemType<NodeName, [Reason]>(
         "removed-key-holds",
         .conflict,
         "{member} is removed, but its key still holds: the new one waits for {members}.",
         hint: "rota doctor, then rota node rm {member} again"
     )
-    package let removalInterrupted = Refusal<NodeName>(
+    package let removalInterrupted = ProblemType<NodeName>(
         "removal-cut-short",
         .unavailable,
         "The removal was cut short.",

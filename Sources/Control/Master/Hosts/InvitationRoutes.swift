@@ -35,7 +35,7 @@ struct InvitationRoutes: Sendable {
 
     private func trustedCertificate() throws(Problem) -> String {
         guard let pem = master.client.certificates?.trusted.pem else {
-            throw Refusals.hosts.noAuthority()
+            throw Problems.hosts.noAuthority()
         }
         return pem
     }
@@ -47,7 +47,7 @@ struct InvitationRoutes: Sendable {
         } catch {
             throw Problem(.unavailable, .relaying("\(error)"), hint: "rota doctor --local")
         }
-        throw Refusals.hosts.authorityKeyMissing()
+        throw Problems.hosts.authorityKeyMissing()
     }
 
     private func invite(
@@ -88,7 +88,7 @@ struct InvitationRoutes: Sendable {
 
     private func admit(_ call: Call) async throws(Problem) -> AdmissionView {
         guard call.request.body.count <= 4_096 else {
-            throw Refusals.hosts.joinTooLarge()
+            throw Problems.hosts.joinTooLarge()
         }
         let options = JoinRequest(lenient: try call.document())
         let ring = master.keys.keys.ring
@@ -103,7 +103,7 @@ struct InvitationRoutes: Sendable {
         if let taken = master.gossip.members.first(where: {
             $0.isPresent && names.contains($0.name.text)
         }) {
-            throw Refusals.hosts.memberNameTaken(taken.name, "\(taken.address)")
+            throw Problems.hosts.memberNameTaken(taken.name, "\(taken.address)")
         }
         let store = try await master.withStore { store async throws(StoreError) in
             try await store.identify()
@@ -119,7 +119,7 @@ struct InvitationRoutes: Sendable {
         admission.seenAt = call.request.peer
         master.log.info(
             "invitation.used",
-            ["names": names.joined(separator: ",").plain, "from": call.request.peer]
+            ["names": names.joined(separator: ",").sanitized, "from": call.request.peer]
         )
         return admission
     }
@@ -131,7 +131,7 @@ struct InvitationRoutes: Sendable {
                 try master.client.certificates?.issue(request, at: master.clock.now)
             })
         else {
-            throw Refusals.hosts.publicKeyInvalid()
+            throw Problems.hosts.publicKeyInvalid()
         }
         master.log.info(
             "certificate.issued",

@@ -45,13 +45,13 @@ struct MemberRemover: Sendable {
     /// Throws unless the member is known and gone; returns its role if that is still known.
     private func requireGone() async throws(Problem) -> MemberRole? {
         let member = master.gossip.members.first { $0.name == name }
-        guard member?.isPresent != true else { throw Refusals.hosts.memberStillActive(name, true) }
+        guard member?.isPresent != true else { throw Problems.hosts.memberStillActive(name, true) }
         let record = try await master.withStore { store async throws(StoreError) in
             try await store.object(MemberDocument.key(of: name))
         }
         guard member != nil || record?.isDeleted == false else {
             let near = name.text.nearest(among: master.gossip.members.map(\.name.text))
-            throw Refusals.edits.noSuchNode(name, near)
+            throw Problems.edits.noSuchNode(name, near)
         }
         return member?.role ?? record.flatMap { MemberDocument($0.body)?.role }
     }
@@ -76,7 +76,7 @@ struct MemberRemover: Sendable {
         }
         let left = try await sessions()
         guard !left.contains(where: \.isLive) else {
-            throw Refusals.hosts.memberStillActive(name, false)
+            throw Problems.hosts.memberStillActive(name, false)
         }
         let busy = left.filter { $0.openRuns > 0 }.map(\.id)
         guard !busy.isEmpty else { return 0 }
@@ -145,7 +145,7 @@ struct MemberRemover: Sendable {
         let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
         while case let holders = await KeyHolders.fetch(master), !late(holders).isEmpty {
             guard SystemClock.monotonic < deadline else {
-                throw Refusals.hosts.removedKeyStillValid(name, holders.describe(late(holders)))
+                throw Problems.hosts.removedKeyStillValid(name, holders.describe(late(holders)))
             }
             try await pause(Self.interval)
         }
@@ -163,7 +163,7 @@ struct MemberRemover: Sendable {
 
     private func pause(_ time: Duration) async throws(Problem) {
         guard await Task.pause(for: time) else {
-            throw Refusals.hosts.removalInterrupted(name)
+            throw Problems.hosts.removalInterrupted(name)
         }
     }
 }

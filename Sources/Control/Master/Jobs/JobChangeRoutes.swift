@@ -26,7 +26,7 @@ struct JobChangeRoutes: Sendable {
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
         guard let name = request.body.name else {
-            throw Refusals.routes.nameMissing().at("#/name", Refusals.routes.writeNameAndSpec())
+            throw Problems.routes.nameMissing().at("#/name", Problems.routes.writeNameAndSpec())
         }
         try call.checkTenant(request.body.tenant)
         let job = try await master.operations.add(

@@ -115,7 +115,7 @@ struct JobPage {
             $0.split(separator: ".").map(String.init)[...]
         }
         if let wrong = paths.first(where: { !Self.fields.contains($0.first ?? "") }) {
-            throw Refusals.routes.noSuchJobField((wrong.first ?? "").showingTheInvisible)
+            throw Problems.routes.noSuchJobField((wrong.first ?? "").escapingInvisibles)
         }
         let viewer = JobViewer(master: master, viewer: call.principal, detail: query.search.detail)
         var encoded = ListPage<[UInt8]>(next: jobs.next)

@@ -26,7 +26,7 @@ struct JobRoutes: Sendable {
         let call = request.call
         if request.query.watch.isWatching {
             if let name = request.query.search.query.first?.name {
-                throw Refusals.routes.invalidWithWatch(name)
+                throw Problems.routes.invalidWithWatch(name)
             }
             return .other(try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job]))
         }

@@ -67,13 +67,13 @@ struct JobViewer {
         view.head = ObjectHead(record)
         view.status = status
         var job: Job?
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             job = try JobDocument.decodeBody(record.body)
         } catch {
             view.spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
             view.unreadable = error.description
             view.status.pause = ObjectDocument.pause(of: record).map(Encoded.init(reading:))
-            let reason = Reasons.due.specUnreadable(error.faults.first?.reason)
+            let reason = Reasons.due.specUnreadable(error.errors.first?.reason)
             view.status.scheduleText = reason.text
             view.status.codedScheduleText = reason
         }
@@ -115,7 +115,7 @@ struct JobViewer {
         var status = JobView.Status()
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
-        if let last = runs.first, last.cause.isPart {
+        if let last = runs.first, last.cause.isShard {
             let representative = try await master.withStore { store async throws(StoreError) in
                 try await store.speaking(for: last)
             }

@@ -48,7 +48,7 @@ struct PauseRoutes: Sendable {
         let operations = master.operations
         let body = request.body
         guard body.cancelsPlanned || body.start == nil else {
-            throw .field("from", Refusals.routes.fromNeedsPlanned())
+            throw .field("from", Problems.routes.fromNeedsPlanned())
         }
         let expectation = try Conditions(call.request).expectation
         let intent = try call.intent(request.query)

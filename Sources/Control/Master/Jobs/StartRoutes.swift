@@ -67,13 +67,13 @@ extension MasterContext {
         var start = StartView()
         start.trigger = trigger.id.rawValue
         start.job = trigger.name.name
-        start.scheduledTime = trigger.key.instant
+        start.scheduledTime = trigger.key.scheduledTime
         start.attempt = trigger.key.attempt
         start.warnings = await overlapWarnings(of: trigger.key.job)
         var filter = RunFilter()
         filter.job = trigger.key.job
-        filter.from = trigger.key.instant
-        filter.through = trigger.key.instant
+        filter.from = trigger.key.scheduledTime
+        filter.through = trigger.key.scheduledTime
         let deadline = SystemClock.monotonic.advanced(by: wait)
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,

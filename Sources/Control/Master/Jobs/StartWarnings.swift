@@ -58,7 +58,7 @@ extension MasterContext {
     /// Warns of starts that still wait although the job's schedule has ended.
     func waitingWarnings(of job: ObjectRecord) async -> [Reason] {
         await warnings {
-            let periods = try JobDocument.decodeBody(job.body).stretches
+            let periods = try JobDocument.decodeBody(job.body).periods
             guard periods.contains(where: { $0.schedule != nil }) else { return [] }
             let count = try await store.waitingTriggers(of: job.uid).count
             return count == 0 ? [] : [Reasons.warnings.startsStillWait(count, job.key.name)]
@@ -91,5 +91,5 @@ extension MasterContext {
 }
 
 extension RunRecord {
-    fileprivate var mayBeAlive: Bool { state == .lost && ending.doubt != nil }
+    fileprivate var mayBeAlive: Bool { state == .lost && ending.unconfirmedEnd != nil }
 }

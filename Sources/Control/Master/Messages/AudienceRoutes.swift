@@ -25,7 +25,7 @@ struct AudienceRoutes: Sendable {
     ) async throws(Problem) -> AudienceView {
         let caller = master.caller(request.call)
         // An app's token may read its jobs, but not policies or the addresses in them.
-        if let app = caller.app { throw Refusals.callers.tokenForApp(app) }
+        if let app = caller.app { throw Problems.callers.tokenForApp(app) }
         let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
         let rules = try await master.operations.messageRules(caller)
         var view = AudienceView()

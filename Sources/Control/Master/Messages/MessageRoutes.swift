@@ -36,7 +36,7 @@ struct MessageRoutes: Sendable {
         var start: Instant?
         if let id, let run = try await master.operations.tenancy.run(id, of: request.call.tenant) {
             // An earlier attempt may have written its message, and clocks differ.
-            start = min(run.key.instant, run.claimedAt).advanced(by: .seconds(-3_600))
+            start = min(run.key.scheduledTime, run.claimedAt).advanced(by: .seconds(-3_600))
         }
         return Listing(
             try await log.page(
@@ -54,7 +54,7 @@ struct MessageRoutes: Sendable {
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> MessageView {
         guard let entry = try await log.entry(request.path, in: request.call.tenant) else {
-            throw .noSuch("message", request.path.cut(to: 40).plain)
+            throw .noSuch("message", request.path.truncated(to: 40).sanitized)
         }
         return entry
     }
@@ -123,7 +123,7 @@ struct MessageRoutes: Sendable {
     ) async throws(Problem) -> EmptyView {
         let id = request.path.message
         guard master.keys.keys.ring.vault.isToken(request.path.token, for: id) else {
-            throw Refusals.routes.noSuchReceipt()
+            throw Problems.routes.noSuchReceipt()
         }
         let body = request.call.request.body
         let form = String(decoding: body.prefix(8_192), as: UTF8.self).split(separator: "&")
@@ -131,7 +131,7 @@ struct MessageRoutes: Sendable {
         guard
             let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last
-        else { throw .field("status", Reasons.faults.fieldMissing("delivered or failed")) }
+        else { throw .field("status", Reasons.validation.fieldMissing("delivered or failed")) }
         try await log.record(receipt: status, of: id, at: master.clock.now)
         return EmptyView()
     }

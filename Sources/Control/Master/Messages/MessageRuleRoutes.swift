@@ -86,7 +86,7 @@ struct MessageRuleRoutes: Sendable {
         for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
             guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
             let pointer = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
-            throw .fault(Problem.noSuch("channel", name.plain).reason, at: pointer)
+            throw .invalid(Problem.noSuch("channel", name.sanitized).reason, at: pointer)
         }
         return try await simulation(
             of: rules.with(draft, in: caller.tenant) { _ in false },

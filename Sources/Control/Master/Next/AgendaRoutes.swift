@@ -68,12 +68,12 @@ struct AgendaRoutes: Sendable {
         guard start <= end else {
             throw Problem(
                 .badRequest,
-                Reasons.faults.oneFault(Refusals.starts.toBeforeFrom(end, start))
+                Reasons.validation.singleError(Problems.starts.toBeforeFrom(end, start))
             )
         }
         // A month in which the clocks go back has an hour more.
         guard start.duration(to: end) <= .seconds(dayLimit * 86_400 + 3_600) else {
-            throw Refusals.routes.agendaTooLong(dayLimit)
+            throw Problems.routes.agendaTooLong(dayLimit)
         }
         return max(start, now)..<max(end, now)
     }

@@ -23,7 +23,7 @@ struct RunDiffRoutes: Sendable {
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
     ) async throws(Problem) -> RunDiffView {
         let run = try await master.logs.run(of: request.call)
-        guard !run.values.isMark else { throw Refusals.routes.diffOfMark(run.id, run.name.name) }
+        guard !run.values.isMarkedOutcome else { throw Problems.routes.diffOfMark(run.id, run.name.name) }
         let other: RunRecord? =
             if let id = request.query.other {
                 try await master.operations.run(
@@ -34,7 +34,7 @@ struct RunDiffRoutes: Sendable {
         var view = RunDiffView()
         guard let other else { return view }
         guard other.name == run.name else {
-            throw Refusals.routes.runsOfTwoJobs(run.name.name, other.name.name)
+            throw Problems.routes.runsOfTwoJobs(run.name.name, other.name.name)
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
         async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
@@ -74,9 +74,9 @@ struct RunDiffRoutes: Sendable {
         for limit in [20, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)
-            let real = runs.filter { !$0.values.isMark }
+            let real = runs.filter { !$0.values.isMarkedOutcome }
             if let same = real.first(where: run.isSameShard) { return same }
-            other = other ?? real.first { $0.key.instant != run.key.instant }
+            other = other ?? real.first { $0.key.scheduledTime != run.key.scheduledTime }
             guard runs.count == limit else { break }
             filter.before = runs.last?.id
         }
@@ -105,7 +105,7 @@ struct RunDiffRoutes: Sendable {
 extension RunRecord {
     /// Whether two runs are the same shard: by node in a broadcast, and otherwise by index alone.
     fileprivate func isSameShard(as other: Self) -> Bool {
-        if case .part(on: .some) = cause { return cause == other.cause }
+        if case .shard(on: .some) = cause { return cause == other.cause }
         return key.shard.index == other.key.shard.index
     }
 }

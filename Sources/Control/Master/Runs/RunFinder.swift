@@ -71,7 +71,7 @@ struct RunFinder {
     func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
         var views = try await RunViewer(master: master).views(of: runs)
         guard wantsLastLines else { return views }
-        let failures = zip(runs, views).filter { RunState.troubles.contains($0.state) || $1.isLost }
+        let failures = zip(runs, views).filter { RunState.failures.contains($0.state) || $1.isLost }
         let lines = await master.logs.lastLines(of: failures.prefix(Self.lastLineLimit).map(\.0))
         for index in views.indices { views[index].lastLine = lines[views[index].id] }
         return views

@@ -115,9 +115,9 @@ struct WhyRoutes: Sendable {
         {
             requested = started
         }
-        var others = waiting.map(\.key.instant) + steps
+        var others = waiting.map(\.key.scheduledTime) + steps
         if let requested {
-            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(\.key.instant)
+            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(\.key.scheduledTime)
         }
         return WhyQuestion(requested, at: now, along: timeline, besides: others)
     }
@@ -141,7 +141,7 @@ struct WhyRoutes: Sendable {
         var filter = RunFilter()
         filter.job = job
         filter.limit = 1
-        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.instant).max()
+        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.scheduledTime).max()
     }
 
     private func stepTimes(
@@ -162,7 +162,7 @@ struct WhyRoutes: Sendable {
 
     private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
         guard JobFlow(facts.job) != nil else { return }
-        let key = RunKey(job: record.uid, instant: facts.at)
+        let key = RunKey(job: record.uid, scheduledTime: facts.at)
         facts.step = try await master.withStore { store async throws(StoreError) in
             try await store.steps(of: [key])[0]
         }
@@ -256,7 +256,7 @@ struct WhyRoutes: Sendable {
         }
     }
 
-    /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
+    /// The number of runs after `instant`, up to `kept`; `nil` if there are too many to count.
     private func newerRuns(
         _ job: UID,
         than time: Instant,
@@ -271,7 +271,7 @@ struct WhyRoutes: Sendable {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// A run that was under way at `time`, or else one that had yet to begin, if its record is
+    /// A run that was under way at `instant`, or else one that had yet to begin, if its record is
     /// still kept.
     private func overlappingRun(
         _ job: UID,
@@ -280,7 +280,7 @@ struct WhyRoutes: Sendable {
     ) async throws(Problem) -> RunRecord? {
         let day = time.advanced(by: .seconds(-86_400))
         let unfinished = try await runs(job, in: day...time).filter { run in
-            run.key.instant < time && run.finishedAt.map { $0 > time } ?? true
+            run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
         }
         return unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {
@@ -311,7 +311,7 @@ struct WhyRoutes: Sendable {
 }
 
 extension JobTimeline {
-    /// The schedule that was, is or will be in force at `time`.
+    /// The schedule that was, is or will be in force at `instant`.
     func scheduleInForce(at time: Instant, of job: Job, in language: Language = .english) -> WhyFacts.EffectiveSchedule
     {
         guard let span = span(at: time) else {

@@ -50,7 +50,7 @@ package struct AppRegistry: Sendable {
             try await ensureCapacity(in: caller.tenant, at: now)
         }
         guard token == nil || others.count - stale.count < 1_000 else {
-            throw Refusals.apps.tooManyExecutors("\(app)")
+            throw Problems.apps.tooManyExecutors("\(app)")
         }
         let entry = token.map {
             JSON.bytes([

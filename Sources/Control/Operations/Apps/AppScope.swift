@@ -73,13 +73,13 @@ struct AppScope {
     func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
         let isFree = isNew && isCode && !key.name.contains("/")
         guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
-        throw Refusals.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
+        throw Problems.apps.notOwnedByApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 
     /// Throws if any of `fields` is not allowed in this scope.
     func requireListed(_ fields: [String], of job: String) throws(Problem) {
         guard let field = fields.filter({ rules[$0] == nil }).min() else { return }
-        throw refusal(job, Refusals.apps.mayNotWrite(field))
+        throw refusal(job, Problems.apps.mayNotWrite(field))
     }
 
     /// Throws if changing the spec from `old` to `new` exceeds this scope.
@@ -106,36 +106,36 @@ struct AppScope {
             case .ownJobs?:
                 for name in new.flow.after.keys.sorted()
                 where old?.flow.after[name] == nil && !owns(name, others[name]) {
-                    throw refusal(job, Refusals.apps.mayNotFollow(name))
+                    throw refusal(job, Problems.apps.mayNotFollow(name))
                 }
                 for name in foreignJobs(before: old, among: others)
                 where old?.flow.after[name] != new.flow.after[name] {
-                    throw refusal(job, Refusals.apps.mayNotChangeWait(name))
+                    throw refusal(job, Problems.apps.mayNotChangeWait(name))
                 }
             case .inOwnPool?:
                 if let pool = foreignPool(of: old), pool != new.flow.pool {
-                    throw refusal(job, Refusals.apps.mayNotLeavePool(pool))
+                    throw refusal(job, Problems.apps.mayNotLeavePool(pool))
                 }
                 guard let pool = foreignPool(of: new) else { break }
                 throw refusal(
                     job,
-                    Refusals.apps.mayNotJoinPool(field, pool)
+                    Problems.apps.mayNotJoinPool(field, pool)
                 )
             case .ownSecrets?:
                 let granted = old?.secrets.storedNames ?? []
                 // A secret with just the app's name is probably a credential for calling the app.
                 for name in new.secrets.storedNames
                 where !granted.contains(name) && !name.hasPrefix(app.lowercased() + "/") {
-                    throw refusal(job, Refusals.apps.mayNotNameSecret(name))
+                    throw refusal(job, Problems.apps.mayNotNameSecret(name))
                 }
             case .ownTask(let members)?:
                 guard let task = after[field] else { break }
                 if let other = new.task.app, other != app {
-                    throw refusal(job, Refusals.apps.mayNotWriteTask(other))
+                    throw refusal(job, Problems.apps.mayNotWriteTask(other))
                 }
                 for member in Self.changedMembers(from: before?[field], to: task)
                 where !members.contains(member) {
-                    throw refusal(job, Refusals.apps.mayNotWrite("\(field).\(member)"))
+                    throw refusal(job, Problems.apps.mayNotWrite("\(field).\(member)"))
                 }
             }
         }
@@ -161,6 +161,6 @@ struct AppScope {
     }
 
     private func refusal(_ job: String, _ what: Reason) -> Problem {
-        Refusals.apps.outsideAppScope(job, isCode, app, what.mappingTexts(\.plain))
+        Problems.apps.outsideAppScope(job, isCode, app, what.mappingTexts(\.sanitized))
     }
 }

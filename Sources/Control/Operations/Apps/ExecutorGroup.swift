@@ -58,7 +58,7 @@ extension AppRegistry {
         if let group {
             let outdated = operations.fleet.lacking(.manualExecutors)
             guard outdated.isEmpty || group.addresses.isEmpty else {
-                throw Refusals.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
+                throw Problems.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }
             try TenantLimit.apps.requireCapacity(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }

@@ -114,7 +114,7 @@ extension Operations {
         }
         // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
-            recordRefusal(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
+            recordRefusal(Problems.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
         }
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
@@ -154,7 +154,7 @@ extension Operations {
         guard items.count <= Limits.declaredJobs,
             JSON.bytes(.array(items)).count <= Limits.declaredBytes
         else {
-            throw Refusals.apps.tooMuchDeclared(Limits.declaredJobs, Limits.declaredBytes >> 10)
+            throw Problems.apps.tooMuchDeclared(Limits.declaredJobs, Limits.declaredBytes >> 10)
         }
         let defaults = try await editor.tenant(tenant)
         var specs: [String: Value] = [:]
@@ -168,7 +168,7 @@ extension Operations {
             let implied: Value = ["worker": ["app": .string(app), "handler": .string(name)]]
             let value = implied.patched(by: written)
             guard item["kind"] ?? "job" == "job" else {
-                throw Refusals.apps.codeDeclaresOnlyJobs(name)
+                throw Problems.apps.codeDeclaresOnlyJobs(name)
             }
             // The commit is checked anyway; this avoids "shell and worker: write one of the two".
             let fields = JobSpec.table.names.filter { value[$0] != nil }
@@ -189,7 +189,7 @@ extension Operations {
                 spec.warnings + spec.ignoredFields(besides: defaults.defaults)
                 + notesOnSchedule(of: spec)
             guard specs.updateValue(JobDocument.encodeSpec(spec), forKey: name) == nil else {
-                throw Refusals.apps.declaredTwice(name)
+                throw Problems.apps.declaredTwice(name)
             }
         }
         return (specs, warnings)
@@ -268,7 +268,7 @@ private struct CodePlan {
         guard case .worker(let task) = job.spec.task, task.app == app else {
             if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
             guard lastDeclared[name] != nil else {
-                throw Refusals.apps.jobNotOwnedByApp(name, app)
+                throw Problems.apps.jobNotOwnedByApp(name, app)
             }
             return results.append(Outcome(name, .unchanged, kept: ["worker"]))
         }

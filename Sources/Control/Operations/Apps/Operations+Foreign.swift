@@ -63,7 +63,7 @@ extension Operations {
                 var origin: [String: Value] =
                     original.map { ["document": $0, "spec": JobDocument.encodeSpec(spec)] } ?? [:]
                 if !leftOut.isEmpty {
-                    origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.inMessage))
+                    origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.forDisplay))
                 }
                 let originKey = Editor.originKey(key)
                 _ = try await editor.change(
@@ -153,9 +153,9 @@ extension Operations {
         guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else { return }
         let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
         let largest = sizes.max { $0.value < $1.value }?.key ?? ""
-        throw Refusals.apps.unreadFieldsTooLarge(
+        throw Problems.apps.unreadFieldsTooLarge(
             SizeText.format(ignoredBytesLimit),
-            String(largest.prefix(60)).showingTheInvisible
+            String(largest.prefix(60)).escapingInvisibles
         )
     }
 }

@@ -168,14 +168,14 @@ extension Editor {
             }
             guard let digits = new?.digits else { continue }
             guard UID(digits) != former?.uid else {
-                throw Refusals.apps.uuidIsUID(edit.key.name)
+                throw Problems.apps.uuidIsUID(edit.key.name)
             }
             let namesake = try await replica.object(uid: UID(digits))
             let holder = try await job(withUUID: digits)
             guard named.insert(digits).inserted, holder == nil || holder?.key == edit.formerKey,
                 namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true
             else {
-                throw Refusals.apps.uuidTaken(edit.key.name)
+                throw Problems.apps.uuidTaken(edit.key.name)
             }
             writes.append(
                 .put(

@@ -33,7 +33,7 @@ extension Operations {
             isDone = batch.isLast
         }
         guard !names.isEmpty else {
-            throw Refusals.apps.noSuchApp(app.plain)
+            throw Problems.apps.noSuchApp(app.sanitized)
         }
         return names
     }
@@ -77,13 +77,13 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) {
         try caller.require(.pauseJob)
-        guard host.utf8.count <= 255, host == host.plain else {
-            throw Refusals.apps.workerNameInvalid()
+        guard host.utf8.count <= 255, host == host.sanitized else {
+            throw Problems.apps.workerNameInvalid()
         }
         let drained = try await apps.drained(in: caller.tenant)
         if !drained.contains(host) {
             guard isDrained else {
-                throw Refusals.apps.notDrained(host)
+                throw Problems.apps.notDrained(host)
             }
             try TenantLimit.drains.requireCapacity(beside: drained.count, in: caller.tenant)
         }
@@ -103,7 +103,7 @@ extension Operations {
     ) async throws(Problem) -> [(record: ObjectRecord, job: Job)] {
         let found = try await firstJobs(in: tenant) { _, spec in isWanted(spec) }
         guard found.fits else {
-            throw Refusals.apps.jobsTooLarge(SizeText.format(Limits.unpagedJobsBytes))
+            throw Problems.apps.jobsTooLarge(SizeText.format(Limits.unpagedJobsBytes))
         }
         return found.jobs
     }

@@ -79,7 +79,7 @@ package struct PingState: Equatable, Sendable {
             let start = started.take() ?? measuredFrom
             measuredFrom = nil
             if let length = start?.duration(to: now), length < Self.longestWork {
-                inputs[PingTask.lengthInput] = DurationText.format(length)
+                inputs[PingTask.durationInput] = DurationText.format(length)
             }
         }
         ended = now
@@ -100,7 +100,7 @@ package struct PingState: Equatable, Sendable {
         func next(after last: Instant) -> Instant? {
             schedule.map { $0?.next(after: last) } ?? last.advanced(by: task.period)
         }
-        for pause in job.plannedPauses.map(\.begun) where last < pause.end {
+        for pause in job.plannedPauses.map(\.activated) where last < pause.end {
             guard let due = next(after: last), pause.since < due.advanced(by: task.grace) else {
                 break
             }

@@ -28,7 +28,7 @@ struct SpecMerge: Equatable {
     ///   - jobs: The outside jobs, with the outcomes required of them.
     ///   - pool: The outside pool, if the job is in one.
     ///   - priority: The job's priority in that pool.
-    mutating func keepGranted(after jobs: [String: WantedEnd], pool: String?, priority: Int) {
+    mutating func keepGranted(after jobs: [String: RequiredOutcome], pool: String?, priority: Int) {
         var granted: [String: Value] = [:]
         var after = Self.outcomes(in: spec["after"])
         for (name, end) in jobs where after[name] == nil {
@@ -51,7 +51,7 @@ struct SpecMerge: Equatable {
     private static func outcomes(in after: Value?) -> [String: Value] {
         guard let after else { return [:] }
         if let outcomes = after.object { return outcomes }
-        let succeeded = Value.string(WantedEnd.succeeded.rawValue)
+        let succeeded = Value.string(RequiredOutcome.succeeded.rawValue)
         let names = (after.array ?? [after]).compactMap(\.string)
         return Dictionary(names.map { ($0, succeeded) }) { first, _ in first }
     }

@@ -43,7 +43,7 @@ package struct Caller: Equatable, Sendable {
     package func requireWorkerAccess(of name: String) throws(Problem) {
         let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
         guard !isAllowed else { return }
-        throw Refusals.apps.tokenNotForWorker(self.name, name.plain)
+        throw Problems.apps.tokenNotForWorker(self.name, name.sanitized)
     }
 
     /// The same caller with no more rights than a worker of `app` has.
@@ -57,6 +57,6 @@ package struct Caller: Equatable, Sendable {
     /// Refuses a caller who does not have `permission`.
     package func require(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
-        throw .needs(permission.role, ofCluster: permission.isClusterWide, name, is: role, in: tenant)
+        throw .roleRequired(permission.role, ofCluster: permission.isClusterWide, name, is: role, in: tenant)
     }
 }

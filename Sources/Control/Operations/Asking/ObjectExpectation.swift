@@ -62,6 +62,6 @@ package enum ObjectExpectation: Equatable, Sendable {
 extension Problem {
     /// The error for a change to an object that must exist and does not.
     package static func lacking(_ key: ObjectKey) -> Self {
-        Refusals.edits.objectGone(key.kind.rawValue, key.name)
+        Problems.edits.objectGone(key.kind.rawValue, key.name)
     }
 }

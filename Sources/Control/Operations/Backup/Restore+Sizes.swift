@@ -29,7 +29,7 @@ extension Restore {
     /// The advice for an item that is too large.
     ///
     /// Only etcd refuses any. A page has at most 4 MiB, so a limit of twice that fits every backup.
-    package static let sizeHint = Refusals.restores.pageTooLargeForStore.declaration.hint.text
+    package static let sizeHint = Problems.restores.pageTooLargeForStore.declaration.hint.text
 
     /// Returns the `objects` and `entries` of a page that are too large for the store.
     ///
@@ -73,6 +73,6 @@ extension Problem {
         guard kind == .tooLarge, let largest = items.max(by: { $0.bytes < $1.bytes }) else {
             return self
         }
-        return Refusals.restores.pageTooLargeForStore(largest.name, largest.bytes)
+        return Problems.restores.pageTooLargeForStore(largest.name, largest.bytes)
     }
 }

@@ -81,7 +81,7 @@ package struct Restore: Sendable {
                 try await store.snapshot(after: last, limit: 200).records
             }
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
-                throw Refusals.restores.clusterNotEmpty(
+                throw Problems.restores.clusterNotEmpty(
                     used.isDeleted,
                     used.key.kind.rawValue,
                     used.key.name,
@@ -97,7 +97,7 @@ package struct Restore: Sendable {
     /// - Throws: If its restore has not begun, or is over.
     package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
         guard let marker = try await operations.unfinishedRestore()?.mark, marker.id == id else {
-            throw Refusals.restores.noRestoreInProgress()
+            throw Problems.restores.noRestoreInProgress()
         }
         return marker
     }
@@ -264,6 +264,6 @@ package struct Restore: Sendable {
 extension Problem {
     /// The error for a request that must wait until a restore has finished.
     static func unfinished(_ backup: BackupIdentity) -> Self {
-        Refusals.restores.restoreUnfinished(backup.id, backup.createdAt)
+        Problems.restores.restoreUnfinished(backup.id, backup.createdAt)
     }
 }

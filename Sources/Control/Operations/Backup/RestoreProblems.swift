@@ -2,19 +2,19 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let restores = RestoreProblems()
 }
 
 /// The refusals of a restore, and of what is asked while one is unfinished.
 package final class RestoreProblems: Catalogue {
-    package let pageTooLargeForStore = Refusal<String, Int>(
+    package let pageTooLargeForStore = ProblemType<String, Int>(
         "page-too-large-for-store",
         .tooLarge,
         "The store does not take the page with {name} ({bytes} bytes).",
         hint: "start every etcd server with --max-request-bytes=8388608"
     )
-    package let clusterNotEmpty = Refusal<Bool, String, String, String>(
+    package let clusterNotEmpty = ProblemType<Bool, String, String, String>(
         "cluster-not-empty",
         .conflict,
         """
@@ -23,13 +23,13 @@ package final class RestoreProblems: Catalogue {
         """,
         hint: "start a cluster on a new store; rota context show says which one this is"
     )
-    package let noRestoreInProgress = PlainRefusal(
+    package let noRestoreInProgress = PlainProblemType(
         "no-restore-under-way",
         .conflict,
         "No restore of this backup is under way.",
         hint: "rota cluster restore FILE"
     )
-    package let restoreUnfinished = Refusal<String, Instant>(
+    package let restoreUnfinished = ProblemType<String, Instant>(
         "restore-unfinished",
         .conflict,
         "The restore of backup {backup}, made at {made_at}, is not finished.",

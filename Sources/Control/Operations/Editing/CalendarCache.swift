@@ -48,7 +48,7 @@ package actor CalendarCache {
         in tenant: String
     ) async throws(Problem) -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
-        for use in Set(job.stretches.compactMap(\.rules.calendar)) {
+        for use in Set(job.periods.compactMap(\.rules.calendar)) {
             found.merge(try await all(of: use, in: tenant)) { $1 }
         }
         return found
@@ -97,6 +97,6 @@ extension CalendarCache {
             .filter { $0.use.only == key.name && !others.contains($0.name) }.map(\.name)
         guard let first = users.first else { return }
         let more = users.count > 1 ? users.count - 1 : nil
-        throw Refusals.edits.calendarNeedsWholeDays(first, more, key.name).at(pointer)
+        throw Problems.edits.calendarNeedsWholeDays(first, more, key.name).at(pointer)
     }
 }

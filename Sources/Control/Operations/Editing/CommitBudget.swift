@@ -22,7 +22,7 @@ struct CommitBudget {
     /// Counts a new body and the one that it replaces, and throws if they do not fit.
     mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
         guard spend(bytes, replacing: former) else {
-            throw Refusals.edits.editTooLarge(SizeText.format(budget.limit))
+            throw Problems.edits.editTooLarge(SizeText.format(budget.limit))
         }
     }
 }

@@ -16,12 +16,12 @@ extension Editor {
         guard edit.key.kind == .job else { return }
         for header in credentialsInClear(edit.body)
         where !credentialsInClear(former?.body).contains(where: { $0 == header }) {
-            throw Refusals.edits.headerExposed(edit.key.name, header.name)
+            throw Problems.edits.headerExposed(edit.key.name, header.name)
         }
     }
 
     private static func credentialsInClear(_ body: [UInt8]?) -> [(name: String, value: String)] {
         guard let body, let spec = JSON.parseIfValid(body)?["spec"] else { return [] }
-        return CredentialHeader.inClear(in: spec)
+        return CredentialHeader.plaintextHeaders(in: spec)
     }
 }

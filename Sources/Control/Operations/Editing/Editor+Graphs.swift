@@ -64,7 +64,7 @@ extension Editor {
     func requireUpdatedFleet() throws(Problem) {
         let outdated = fleet.lacking(.flows)
         guard outdated.isEmpty else {
-            throw Refusals.edits.releaseLacksEdit(outdated)
+            throw Problems.edits.releaseLacksEdit(outdated)
         }
     }
 
@@ -129,7 +129,7 @@ extension Editor {
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
             try await !Ledger(store).acceptsRequest(ofBytes: largest.bytes + reserve)
         else { return }
-        throw Refusals.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
+        throw Problems.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
     }
 
     /// The stored jobs that are connected to `own`, or will be.
@@ -164,9 +164,9 @@ extension Editor {
             pools.map(\.key.name)
         ).sorted()
         where try await current(ObjectKey(tenant: tenant, kind: .pool, name: name)) == nil {
-            throw Refusals.edits.poolMissing(name.plain).at(
+            throw Problems.edits.poolMissing(name.sanitized).at(
                 "#/spec/pool",
-                Refusals.edits.noSuchPool()
+                Problems.edits.noSuchPool()
             )
         }
         return pools.flatMap { pool in

@@ -30,10 +30,10 @@ extension Editor {
                 }
             }
             guard let time = times?.next(after: now.advanced(by: .zero - longest)),
-                time <= now.advanced(by: JitterChange.notice)
+                time <= now.advanced(by: JitterChange.activationDelay)
             else { continue }
             let end = pending[0].through.advanced(by: longest)
-            throw Refusals.edits.jitterEditedTooOften(edit.key.name, end)
+            throw Problems.edits.jitterEditedTooOften(edit.key.name, end)
         }
     }
 }

@@ -61,7 +61,7 @@ extension Editor {
                 if follower.flow.after[key.name] != nil { followers.append(name) }
             }
             guard let first = followers.first else { continue }
-            throw Refusals.edits.jobHasAppFollowers(key.name, app, followers, first)
+            throw Problems.edits.jobHasAppFollowers(key.name, app, followers, first)
         }
     }
 
@@ -98,7 +98,7 @@ extension Editor {
             whoCannot: "read",
             in: steps
         ) {
-            $0.hasLaterPatterns
+            $0.hasNewerPatterns
         }
         try requireSupport(
             "a container or a Pod",
@@ -130,7 +130,7 @@ extension Editor {
     ///
     /// Earlier releases accepted such a command, so it is not refused.
     package func notesOnTask(of spec: JobSpec) -> [Reason] {
-        guard case .shell(let task) = spec.task, task.asStarted != task else {
+        guard case .shell(let task) = spec.task, task.effective != task else {
             return spec.shellWarnings
         }
         let outdated = fleet.lacking(.shebangs).map(\.text)
@@ -163,7 +163,7 @@ extension Editor {
         for member in fleet.lacking(.storedSecrets) where await !fleet.hasRemoved(member) {
             outdated.append(member)
         }
-        guard outdated.isEmpty else { throw Refusals.edits.releaseLacksSecrets(outdated) }
+        guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
     }
 
     /// Refuses to add an object to a set while a member is too old; one already in a set may stay.
@@ -174,7 +174,7 @@ extension Editor {
         where edit.body.flatMap(ObjectDocument.applySet) != nil
             && (former?.body).flatMap(ObjectDocument.applySet) == nil
         {
-            throw Refusals.edits.releaseLacksFeature(edit.key.name, "a set", outdated, "read")
+            throw Problems.edits.releaseLacksFeature(edit.key.name, "a set", outdated, "read")
         }
     }
 
@@ -189,23 +189,23 @@ extension Editor {
         for (edit, former) in steps
         where edit.key.kind == .channel && isNew(edit.body) && !isNew(former?.body) {
             let feature = "authorities, replicas, or a new form of address"
-            throw Refusals.edits.releaseLacksFeature(edit.key.name, feature, outdated, "read")
+            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, outdated, "read")
         }
     }
 
     private func requireNewNameSupport(in steps: [Replacement]) throws(Problem) {
         func isNew(_ body: [UInt8]?) -> Bool {
-            let texts = body.flatMap { JSON.parseIfValid($0) }?.allTexts ?? []
+            let texts = body.flatMap { JSON.parseIfValid($0) }?.allStrings ?? []
             return texts.compactMap { text in ifValid { try MessageTemplate.parse(text) } }
-                .flatMap(\.facts).contains(where: \.isNewInMessages)
+                .flatMap(\.runVariables).contains(where: \.isNewInMessages)
         }
         let outdated = fleet.lacking(.extendedPlaceholders)
         guard !outdated.isEmpty else { return }
         let feature = "fill_names, the local time in a template, or a timer in a message"
-        try requireSupport(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasLaterNames)
+        try requireSupport(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasNewerNames)
         for (edit, former) in steps
         where edit.key.kind == .template && isNew(edit.body) && !isNew(former?.body) {
-            throw Refusals.edits.releaseLacksFeature(edit.key.name, feature, outdated, "fill")
+            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, outdated, "fill")
         }
     }
 
@@ -220,7 +220,7 @@ extension Editor {
         guard !members.isEmpty else { return }
         for (edit, former) in steps
         where (edit.job?.spec).map(isUsed) == true && (former?.jobSpec).map(isUsed) != true {
-            throw Refusals.edits.releaseLacksFeature(edit.key.name, feature, members, verb)
+            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, members, verb)
         }
     }
 }

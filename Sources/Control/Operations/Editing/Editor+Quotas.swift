@@ -63,7 +63,7 @@ extension Editor {
         var pulls = 0
         while await replica.position().revision < head {
             guard pulls < 3 else {
-                throw Refusals.edits.listBehind()
+                throw Problems.edits.listBehind()
             }
             pulls += 1
             _ = await tailer.catchUp()
@@ -80,7 +80,7 @@ extension Editor {
             guard let kind = quota.kind else { preconditionFailure("\(quota) counts no kind") }
             do throws(ReplicaError) {
                 sum = try await replica.count(kind: kind, tenant: tenant)
-            } catch { throw Refusals.edits.listUnavailable(error.description) }
+            } catch { throw Problems.edits.listUnavailable(error.description) }
         case .users:
             let accounts = Accounts(store: store) { [clock] in clock.now }
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
@@ -118,7 +118,7 @@ extension Quota {
     /// Throws if adding `more` to `used` would take `tenant` over `limit`.
     func requireCapacity(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
         guard used + more > limit else { return }
-        throw Refusals.edits.overQuota(
+        throw Problems.edits.overQuota(
             tenant,
             rawValue,
             formatted(limit),

@@ -47,7 +47,7 @@ extension Editor {
     /// Decodes as much of a job as possible, so that it can be paused, resumed or replaced.
     static func salvage(
         _ record: ObjectRecord
-    ) throws(Problem) -> (job: Job, faults: [DocumentFault]) {
+    ) throws(Problem) -> (job: Job, faults: [FieldError]) {
         if let found = JobDocument.salvage(record.body) { return found }
         // Nothing could be salvaged, so let `decode` throw the reason.
         return (try decode(record), [])
@@ -86,9 +86,9 @@ extension Editor {
         }
     }
 
-    private static func unreadable(_ record: ObjectRecord, _ errors: DocumentFaults) -> Problem {
+    private static func unreadable(_ record: ObjectRecord, _ errors: FieldErrors) -> Problem {
         let noun = record.key.kind.rawValue
-        return Refusals.edits.objectUnreadable(record.key.name, rotaVersion, "\(errors)", noun)
+        return Problems.edits.objectUnreadable(record.key.name, rotaVersion, "\(errors)", noun)
     }
 
     /// Parses a user's job spec, and checks that its calendars exist and leave it times to run.
@@ -131,7 +131,7 @@ extension Editor {
             known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
         }
         let errors = CalendarCheck.errors(of: spec, calendars: found, known: known, zones: zones)
-        guard errors.isEmpty else { throw Problem(DocumentFaults(errors), pointer: pointer) }
+        guard errors.isEmpty else { throw Problem(FieldErrors(errors), pointer: pointer) }
         return spec
     }
 
@@ -159,7 +159,7 @@ extension Editor {
     private func notFoundError(called key: ObjectKey) async -> Problem {
         let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
         let noun = key.kind.rawValue
-        return Refusals.general.noSuchObject(noun, key.name, key.tenant, near)
+        return Problems.general.noSuchObject(noun, key.name, key.tenant, near)
     }
 
     /// The first names of a kind, used to suggest the intended one.

@@ -56,8 +56,8 @@ extension Editor {
             {
                 throw Problem(
                     .fieldInvalid,
-                    Reasons.faults.oneFault(
-                        Reasons.faults.atField(title, .relaying(validationError))
+                    Reasons.validation.singleError(
+                        Reasons.validation.atField(title, .relaying(validationError))
                     )
                 )
             }
@@ -67,7 +67,7 @@ extension Editor {
         let known = Reference.all(in: former?.body ?? [], of: user).map(\.title)
         guard let first = missing.first(where: { !known.contains($0.title) }) else { return }
         let kind = first.kind.rawValue
-        throw Refusals.edits.referenceMissing(title, kind, first.name.plain, first.kind == .secret)
+        throw Problems.edits.referenceMissing(title, kind, first.name.sanitized, first.kind == .secret)
     }
 
     /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
@@ -98,7 +98,7 @@ extension Editor {
             if let body = edits[key]?.body { search(body, of: key) }
         }
         guard let (user, used) = found else { return }
-        throw Refusals.edits.objectInUse(
+        throw Problems.edits.objectInUse(
             user.kind.rawValue,
             user.name,
             used.kind.rawValue,

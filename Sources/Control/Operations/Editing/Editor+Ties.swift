@@ -69,7 +69,7 @@ struct GraphBudget {
 
     mutating func add(_ bytes: Int) throws(Problem) {
         guard budget.spend(bytes) else {
-            throw Refusals.edits.graphTooLarge(SizeText.format(budget.limit))
+            throw Problems.edits.graphTooLarge(SizeText.format(budget.limit))
         }
     }
 }

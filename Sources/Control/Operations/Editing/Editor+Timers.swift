@@ -17,7 +17,7 @@ extension Editor {
             guard let job = edit.job, job.spec.timers != nil,
                 let follower = job.links.followers.keys.min()
             else { continue }
-            throw Refusals.timers.jobAfterTimers(follower, edit.key.name)
+            throw Problems.timers.jobAfterTimers(follower, edit.key.name)
         }
     }
 
@@ -39,7 +39,7 @@ extension Editor {
         let summary = try await timerSummary()
         for record in losing {
             let open = summary.jobs[record.uid]?.unsettled ?? 0
-            guard open == 0 else { throw Refusals.timers.timersLeft(record.key.name, open) }
+            guard open == 0 else { throw Problems.timers.timersLeft(record.key.name, open) }
         }
     }
 
@@ -59,10 +59,10 @@ extension Editor {
         }
         for timer in next {
             let inputs = timer.plan.data.inputs
-            guard let why = new.misfit(of: inputs, areOfTimer: true),
-                old.misfit(of: inputs, areOfTimer: true) == nil
+            guard let why = new.validationError(of: inputs, fromTimer: true),
+                old.validationError(of: inputs, fromTimer: true) == nil
             else { continue }
-            throw Refusals.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
+            throw Problems.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
         }
     }
 
@@ -80,7 +80,7 @@ extension Editor {
         where edit.key.kind == .pool && PoolSpec(body: edit.body)?.rate != nil
             && PoolSpec(body: former?.body)?.rate == nil
         {
-            throw Refusals.edits.releaseLacksFeature(edit.key.name, "a rate", outdated, "obey")
+            throw Problems.edits.releaseLacksFeature(edit.key.name, "a rate", outdated, "obey")
         }
     }
 }

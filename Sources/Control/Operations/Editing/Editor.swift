@@ -28,7 +28,7 @@ package struct Editor: Sendable {
         _ edits: [ObjectEdit],
         as caller: Caller,
         _ intent: Intent,
-        tolerating known: [DocumentFault] = [],
+        tolerating known: [FieldError] = [],
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         let edits = inCompatibleForm(edits)
@@ -121,11 +121,11 @@ package struct Editor: Sendable {
         _ edit: ObjectEdit,
         as caller: Caller,
         _ intent: Intent,
-        tolerating known: [DocumentFault] = []
+        tolerating known: [FieldError] = []
     ) async throws(Problem) -> ObjectRecord {
         let batch = try await change([edit], as: caller, intent, tolerating: known)
         guard let record = batch.records.first else {
-            throw Refusals.edits.commitEmpty()
+            throw Problems.edits.commitEmpty()
         }
         return record
     }
@@ -177,13 +177,13 @@ package struct Editor: Sendable {
 
     private static func check(
         _ edits: [ObjectEdit],
-        tolerating known: [DocumentFault]
+        tolerating known: [FieldError]
     ) throws(Problem) {
         for edit in edits {
             let errors = StoredBodyCheck.errors(of: edit).filter { !known.contains($0) }
             guard let first = errors.first else { continue }
-            throw Refusals.edits.wouldBeUnreadable(edit.key.name, first.reason).with(
-                faults: errors.map { .init(pointer: $0.pointer, $0.reason) }
+            throw Problems.edits.wouldBeUnreadable(edit.key.name, first.reason).with(
+                errors: errors.map { .init(pointer: $0.pointer, $0.reason) }
             )
         }
     }

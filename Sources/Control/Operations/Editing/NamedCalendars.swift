@@ -48,6 +48,6 @@ struct NamedCalendars {
     }
 
     private var tooLarge: Problem {
-        Refusals.edits.calendarsTooLarge(SizeText.format(budget.limit))
+        Problems.edits.calendarsTooLarge(SizeText.format(budget.limit))
     }
 }

@@ -7,7 +7,7 @@ extension Replica {
     /// The object at `key` in this member's replica; `nil` only if there is none.
     package nonisolated func object(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
         do throws(ReplicaError) { return try await record(key) } catch {
-            throw Refusals.edits.listUnavailable(error.description)
+            throw Problems.edits.listUnavailable(error.description)
         }
     }
 
@@ -23,7 +23,7 @@ extension Replica {
         do throws(ReplicaError) {
             return try await records(kind: kind, tenant: tenant, after: after, limit: limit)
         } catch {
-            throw Refusals.edits.listUnavailable(error.description)
+            throw Problems.edits.listUnavailable(error.description)
         }
     }
 

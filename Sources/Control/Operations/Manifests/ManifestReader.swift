@@ -62,31 +62,31 @@ struct ManifestReader {
             } catch {
                 guard error.kind != .tooLarge else { throw error }
                 refusals[index] = error
-                errorCount += max(1, error.faults.count)
-                if errorCount > Problem.faultLimit { break }
+                errorCount += max(1, error.errors.count)
+                if errorCount > Problem.errorLimit { break }
             }
         }
         let found = items.indices.compactMap { steps[$0] }
         var errors = items.indices.flatMap { index in
             refusals[index].map { refusal in
-                refusal.faults.isEmpty
-                    ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.faults
+                refusal.errors.isEmpty
+                    ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.errors
             } ?? [Problem.Fault]()
         }
         let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys.sorted()
         if !duplicates.isEmpty {
-            errors.append(.init(pointer: "#/items", Refusals.manifests.namedTwice(duplicates)))
+            errors.append(.init(pointer: "#/items", Problems.manifests.namedTwice(duplicates)))
         }
         guard !errors.isEmpty else { return found }
         // If the only errors are version conflicts, the document itself is not invalid.
         let isVersionConflict = duplicates.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
         throw Problem(
             isVersionConflict ? .changed : .fieldInvalid,
-            Refusals.edits.nothingApplied(
-                errors.count > Problem.faultLimit,
-                min(errors.count, Problem.faultLimit)
+            Problems.edits.nothingApplied(
+                errors.count > Problem.errorLimit,
+                min(errors.count, Problem.errorLimit)
             ),
-            faults: errors
+            errors: errors
         )
     }
 
@@ -105,7 +105,7 @@ struct ManifestReader {
         let (present, note) = try await operations.editor.target(of: manifest, key, at: pointer)
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
             let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
-            throw .fault(Refusals.renames.formerNameInUse(old.name), at: location)
+            throw .invalid(Problems.renames.formerNameInUse(old.name), at: location)
         }
         let value = manifest.spec(under: settings.new, replacing: present)
         let bytes = JSON.bytes(value).count
@@ -318,11 +318,11 @@ struct ManifestReader {
         at pointer: String
     ) throws(Problem) {
         guard let version, present?.version ?? Version(0) != version else { return }
-        let reason = Refusals.edits.versionChanged(
+        let reason = Problems.edits.versionChanged(
             key.name,
             present.map { Int($0.version.rawValue) },
             present?.author
         )
-        throw .fault(reason, at: "\(pointer)/version", as: .changed)
+        throw .invalid(reason, at: "\(pointer)/version", as: .changed)
     }
 }

@@ -29,7 +29,7 @@ extension SpecWithEncryptedValues {
         let mayLack = hasNothingToLose || old == nil && isSameDestination
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
-            guard let text = written[name]?.string, !SecretReference.isMeant(by: text) else {
+            guard let text = written[name]?.string, !SecretReference.isIndicated(by: text) else {
                 continue
             }
             let isURL = name == ChannelSpec.name(of: \.url)
@@ -49,11 +49,11 @@ extension SpecWithEncryptedValues {
         }
         // All of a channel's secrets are encrypted as one value, so they must be written together.
         if let name = missing.first, !mayLack || !hidden.isEmpty {
-            throw Self.refusal(of: name, Refusals.messages.encryptedValueNotKept(), at: pointer)
+            throw Self.refusal(of: name, Problems.messages.encryptedValueNotKept(), at: pointer)
         }
         let url = channel?.spec.secretReferences[ChannelSpec.name(of: \.url)]
         if url?.storedName != nil, let name = hidden.keys.min() ?? missing.first {
-            throw Self.refusal(of: name, Refusals.messages.inlineSecretWithStoredURL(), at: pointer)
+            throw Self.refusal(of: name, Problems.messages.inlineSecretWithStoredURL(), at: pointer)
         }
         if let validationError = Channel(written.with(hidden))?.errorInHost {
             // An unchanged channel must not block the rest of an export.
@@ -65,7 +65,7 @@ extension SpecWithEncryptedValues {
                 )
             }
             warnings = [
-                Reasons.faults.atField(validationError.field, .relaying(validationError.detail))
+                Reasons.validation.atField(validationError.field, .relaying(validationError.detail))
             ]
         }
         if !hidden.isEmpty {
@@ -92,7 +92,7 @@ extension SpecWithEncryptedValues {
     }
 
     private static func refusal(of field: String, _ reason: Reason, at pointer: String) -> Problem {
-        Problem(.fieldInvalid, Reasons.faults.oneFault(Reasons.faults.atField(field, reason))).at(
+        Problem(.fieldInvalid, Reasons.validation.singleError(Reasons.validation.atField(field, reason))).at(
             "\(pointer)/\(field)",
             reason
         )

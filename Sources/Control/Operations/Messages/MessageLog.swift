@@ -170,7 +170,7 @@ package struct MessageLog: Sendable {
             let message = try await messages([id]).first
         else { return }
         var receipt = MessageView.Receipt()
-        receipt.status = status.cut(to: 60).plain
+        receipt.status = status.truncated(to: 60).sanitized
         receipt.received = now
         let isUnanswered =
             message.isFiringAlert && ["no-answer", "busy", "failed", "undelivered"].contains(status)

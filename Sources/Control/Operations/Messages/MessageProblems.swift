@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let messages = MessageProblems()
 }
 
@@ -15,29 +15,29 @@ package final class MessageProblems: Catalogue {
         with no less TLS; write it again, or file:PATH
         """
     )
-    package let nothingSent = Refusal<String>(
+    package let nothingSent = ProblemType<String>(
         "nothing-sent",
         .fieldInvalid,
         "Nothing was sent: {why}."
     )
-    package let messageStillSending = Refusal<String>(
+    package let messageStillSending = ProblemType<String>(
         "message-on-its-way",
         .conflict,
         "Message {id} is still on its way.",
         hint: "rota message show {id}"
     )
-    package let messageTextNotKept = Refusal<String>(
+    package let messageTextNotKept = ProblemType<String>(
         "message-text-not-kept",
         .conflict,
         "The text of message {id} is not kept, so it cannot be sent again."
     )
-    package let alertNotRepeatable = Refusal<String>(
+    package let alertNotRepeatable = ProblemType<String>(
         "alert-not-repeatable",
         .conflict,
         "Sent again, this alert would open an incident at {channel} that nothing closes.",
         hint: "rota channel test {channel}"
     )
-    package let noOpenIncident = Refusal<String>(
+    package let noOpenIncident = ProblemType<String>(
         "no-open-incident",
         .notFound,
         "No incident {id} is open.",

@@ -134,7 +134,7 @@ package struct NotifierRecord: Sendable {
         let ofTenants = recent.sorted { $0.key < $1.key }.map { tenant, failure in
             NotifierIncident(
                 tenant: tenant,
-                what: Self.failureSentences.reason(saying: failure.what),
+                what: Self.failureSentences.reason(parsing: failure.what),
                 hint: "rota message list --tenant \(tenant)"
             )
         }

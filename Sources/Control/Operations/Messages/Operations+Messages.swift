@@ -42,7 +42,7 @@ extension Operations {
                 limit: Mailing.requestBytes,
                 at: clock.now
             )
-        } catch { throw Refusals.messages.nothingSent(error.detail) }
+        } catch { throw Problems.messages.nothingSent(error.detail) }
         for index in made.indices {
             if let validationError = mailing.channel.validationError(
                 ofRecipient: made[index].address.recipient
@@ -69,21 +69,21 @@ extension Operations {
         guard id.allSatisfy(\.isHexDigit),
             let former = try await messages.messages([id], withDocuments: true).first,
             former.tenant == caller.tenant
-        else { throw .noSuch("message", id.cut(to: 40).plain) }
-        guard former.state.isFinal else { throw Refusals.messages.messageStillSending(id) }
+        else { throw .noSuch("message", id.truncated(to: 40).sanitized) }
+        guard former.state.isFinal else { throw Problems.messages.messageStillSending(id) }
         let isAbridged = former.alert != nil && former.document == former.abridged.document
         guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
-            throw Refusals.messages.messageTextNotKept(id)
+            throw Problems.messages.messageTextNotKept(id)
         }
         let name = former.address.channel
         guard let channel = try await messageRules(caller).channel(name, in: caller.tenant) else {
             throw .noSuch("channel", name)
         }
         if former.alert != nil, [.pagerduty, .alertmanager].contains(channel.type) {
-            throw Refusals.messages.alertNotRepeatable(name)
+            throw Problems.messages.alertNotRepeatable(name)
         }
         if let validationError = channel.validationError(ofRecipient: former.address.recipient) {
-            throw Refusals.messages.nothingSent(validationError)
+            throw Problems.messages.nothingSent(validationError)
         }
         let copy = former.repeated(
             by: caller.name,
@@ -144,7 +144,7 @@ extension Operations {
                 $0.id == id
             })?.topic
         else {
-            throw Refusals.messages.noOpenIncident(id.cut(to: 40).plain)
+            throw Problems.messages.noOpenIncident(id.truncated(to: 40).sanitized)
         }
         return try await addSilence(
             Silence(incident: id),
@@ -169,7 +169,7 @@ extension Operations {
         try caller.require(.silenceIncidents)
         try await tenancy.requireTenant(of: caller)
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
-            throw .field("subject", Refusals.messages.silenceSubjectWrong())
+            throw .field("subject", Problems.messages.silenceSubjectWrong())
         }
         var silence = Silence(subject: subject)
         if let start, start > clock.now {
@@ -198,7 +198,7 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> Silence {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
-            throw .field("for", Refusals.messages.silenceDurationInvalid())
+            throw .field("for", Problems.messages.silenceDurationInvalid())
         }
         try await requireCapacity(forSilences: 1, in: caller.tenant)
         var silence = about
@@ -207,7 +207,7 @@ extension Operations {
         silence.since = clock.now
         silence.until = (silence.start ?? clock.now).advanced(by: time)
         silence.author = caller.name
-        silence.reason = reason.cut(to: 500)
+        silence.reason = reason.truncated(to: 500)
         try await Ledger(store).post(entry + silence.writes)
         await fleet.announceMessage()
         return silence
@@ -225,7 +225,7 @@ extension Operations {
                 $0.id == id && $0.tenant == caller.tenant
             })
         else {
-            throw .noSuch("silence", id.cut(to: 40).plain)
+            throw .noSuch("silence", id.truncated(to: 40).sanitized)
         }
         try await Ledger(store).post(
             audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))]
@@ -248,7 +248,7 @@ extension Operations {
             filter.before = page.last?.id
         } while filter.before != nil && runs.count < 20_000
         let wantsEnds = rules.wantsRunNotices(of: caller.tenant)
-        for job in Set(runs.filter { wantsEnds || !$0.state.wentWell }.map(\.key.job)) {
+        for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
             jobs[job] = try await editor.replica.jobSpec(of: job)
         }
         return PolicySimulation(

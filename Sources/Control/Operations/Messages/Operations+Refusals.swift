@@ -21,9 +21,9 @@ extension Operations {
         let isTransient = problem.kind.status >= 500 || problem == .concurrentChange
         if isTransient, source == .ping || source == .declaration { return }
         // A webhook's content must not be shown to every reader and channel.
-        let reason = problem.faults.first.map {
+        let reason = problem.errors.first.map {
             Reasons.overdue.valueRefused(
-                $0.pointer.cut(to: 100),
+                $0.pointer.truncated(to: 100),
                 source == .webhook ? nil : $0.reason
             )
         }
@@ -32,7 +32,7 @@ extension Operations {
                 source,
                 for: subject,
                 in: tenant,
-                (reason ?? problem.reason).cut(to: 400),
+                (reason ?? problem.reason).truncated(to: 400),
                 at: clock.now
             )
         )
@@ -157,8 +157,8 @@ extension RefusedRequests {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
         case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
         case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
-        case .declaration where reason.code == Refusals.apps.jobContested.code:
-            Refusals.apps.appContested(subject, at, reason)
+        case .declaration where reason.code == Problems.apps.jobContested.code:
+            Problems.apps.appContested(subject, at, reason)
         case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
         }
     }

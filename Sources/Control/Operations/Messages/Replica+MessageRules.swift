@@ -30,7 +30,7 @@ extension Replica {
                     }
                     last = page.last?.key
                 }
-            } catch { throw Refusals.edits.listUnreadable("\(error)") }
+            } catch { throw Problems.edits.listUnreadable("\(error)") }
         }
         return rules
     }
@@ -38,7 +38,7 @@ extension Replica {
     /// The object `uid` in this member's replica, with errors converted to `Problem`.
     package nonisolated func object(uid: UID) async throws(Problem) -> ObjectRecord? {
         do throws(ReplicaError) { return try await record(uid: uid) } catch {
-            throw Refusals.edits.listUnavailable(error.description)
+            throw Problems.edits.listUnavailable(error.description)
         }
     }
 

@@ -37,7 +37,7 @@ package struct BackfillOptions: Equatable, Sendable {
     package init(_ request: BackfillRequest) throws(Problem) {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
-            throw Self.fieldError(name, Refusals.starts.backfillTimeInvalid(name))
+            throw Self.fieldError(name, Problems.starts.backfillTimeInvalid(name))
         }
         self.init(from: from, to: to, limit: request.limit, isAgain: request.isRerun)
         isParallel = request.isParallel
@@ -47,18 +47,18 @@ package struct BackfillOptions: Equatable, Sendable {
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {
-            throw Self.fieldError("to", Refusals.starts.toBeforeFrom(to, from))
+            throw Self.fieldError("to", Problems.starts.toBeforeFrom(to, from))
         }
         guard to <= now else {
-            throw Self.fieldError("to", Refusals.starts.toInFuture(to, now))
+            throw Self.fieldError("to", Problems.starts.toInFuture(to, now))
         }
         guard limit.map((1...Self.maximumLimit).contains) ?? true else {
-            throw Self.fieldError("limit", Refusals.starts.backfillLimitWrong(Self.maximumLimit))
+            throw Self.fieldError("limit", Problems.starts.backfillLimitWrong(Self.maximumLimit))
         }
     }
 
     /// A validation error for the field `name`.
     private static func fieldError(_ name: String, _ fieldError: Reason) -> Problem {
-        .fault(fieldError, at: "#/\(name)")
+        .invalid(fieldError, at: "#/\(name)")
     }
 }

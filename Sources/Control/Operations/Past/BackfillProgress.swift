@@ -34,9 +34,9 @@ package struct BackfillProgress: Equatable, Sendable {
         self.record = record
         let runs = Dictionary(
             grouping: records.runs.filter { $0.claimedAt >= record.created },
-            by: \.key.instant
+            by: \.key.scheduledTime
         )
-        let waiting = Dictionary(grouping: records.waiting, by: \.key.instant)
+        let waiting = Dictionary(grouping: records.waiting, by: \.key.scheduledTime)
         var cut: [Instant: [UID]] = [:]
         for (job, skips) in records.skips where job != record.job {
             for skip in skips where skip.reason == .paused {
@@ -50,13 +50,13 @@ package struct BackfillProgress: Equatable, Sendable {
         let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
         let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
         items = record.starts.map { start in
-            let scheduledTime = start.instant
+            let scheduledTime = start.scheduledTime
             let own = runs[scheduledTime] ?? []
             if let open = own.first(where: \.state.isOpen) {
                 return Item(scheduledTime: scheduledTime, state: .running, run: open)
             }
             if let triggers = waiting[scheduledTime] {
-                let hasBegun = !own.isEmpty || triggers.contains(where: \.cause.isPart)
+                let hasBegun = !own.isEmpty || triggers.contains(where: \.cause.isShard)
                 return Item(scheduledTime: scheduledTime, state: hasBegun ? .running : .waiting)
             }
             guard let last = own.max(by: { $0.id < $1.id }) else {
@@ -78,7 +78,7 @@ package struct BackfillProgress: Equatable, Sendable {
     /// The earliest run that has gone wrong and was not fixed by a later attempt.
     private static func failure(among runs: [RunRecord]) -> RunRecord? {
         runs.sorted { $0.id < $1.id }.first { run in
-            !run.state.wentWell
+            !run.state.isSuccessful
                 && !runs.contains { later in
                     later.key.job == run.key.job && later.fence > run.fence
                         && (later.key.shard == run.key.shard

@@ -7,7 +7,7 @@ package import Vocabulary
 package struct JobTimeline: Sendable {
     /// A stretch of time in which neither the job nor its calendars changed.
     package struct Span: Sendable {
-        package let period: JobStretch
+        package let period: JobPeriod
         /// The exclusive start of the span.
         package let after: Instant
         package let through: Instant
@@ -42,7 +42,7 @@ package struct JobTimeline: Sendable {
         var spans: [Span] = []
         var start = record.createdAt
         let jitterChanges = job.jitterChanges
-        for period in job.stretches where period.through > start {
+        for period in job.periods where period.through > start {
             let use = period.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
             let known = named.compactMap { $0 }

@@ -19,22 +19,22 @@ package struct MarkOptions: Equatable, Sendable {
 
     /// Rejects unsuccessful states, and values that a task could not set either.
     func check() throws(Problem) {
-        guard state.wentWell else { throw .field("state", Refusals.starts.markStateWrong()) }
+        guard state.isSuccessful else { throw .field("state", Problems.starts.markStateWrong()) }
         guard why.utf8.count <= Self.reasonBytes else {
-            throw .field("reason", Refusals.starts.reasonTooLong())
+            throw .field("reason", Problems.starts.reasonTooLong())
         }
-        let forwarded = results.travelling
+        let forwarded = results.forwardedResults
         for (name, value) in results.sorted(by: { $0.key < $1.key }) {
             guard ResultName.isValid(name), forwarded[name] != nil,
                 JobParameter().advice(on: value) == nil
             else {
-                throw .field("results", Refusals.starts.markResultWrong(name.cut(to: 80).plain))
+                throw .field("results", Problems.starts.markResultWrong(name.truncated(to: 80).sanitized))
             }
         }
     }
 
     /// The reason text stored in the mark's run record.
     func reason(by author: String) -> String {
-        "marked as \(state.rawValue) by \(author)" + (why.isEmpty ? "" : ": \(why.plain)")
+        "marked as \(state.rawValue) by \(author)" + (why.isEmpty ? "" : ": \(why.sanitized)")
     }
 }

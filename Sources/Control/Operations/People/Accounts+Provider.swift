@@ -150,7 +150,7 @@ extension Accounts {
         let blank = try User(name: name)
         return try await openSession(.user(name), source, browser) { state throws(Problem) in
             if let user = state.user, user.subject != provided.subject {
-                throw Refusals.people.userNameTaken(name)
+                throw Problems.people.userNameTaken(name)
             }
             state.user = provided.applied(to: state.user ?? blank)
         }

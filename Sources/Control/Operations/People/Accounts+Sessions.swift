@@ -27,8 +27,8 @@ extension Accounts {
     /// sign-in.
     private static let providerSessionLifetime = Duration.seconds(12 * 3_600)
 
-    private static let wrongPassword = Refusals.people.passwordWrong()
-    private static let spentLink = Refusals.people.linkSpent()
+    private static let wrongPassword = Problems.people.passwordWrong()
+    private static let spentLink = Problems.people.linkSpent()
 
     /// Opens a session for the user in `source`; an unknown name is reported as a wrong password.
     package func signIn(
@@ -130,7 +130,7 @@ extension Accounts {
     ) async throws(Problem) {
         try await change(account, "session.delete", by: source) { state throws(Problem) in
             if let id, !state.login.sessions.contains(where: { $0.id == id }) {
-                throw Refusals.people.noSuchSession(id.plain)
+                throw Problems.people.noSuchSession(id.sanitized)
             }
             state.login.sessions.removeAll { id == nil || $0.id == id }
         }

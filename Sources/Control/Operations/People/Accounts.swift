@@ -149,7 +149,7 @@ package struct Accounts: Sendable {
             with: [.put(markerKey, Array("true".utf8))]
         ) { state throws(Problem) in
             guard state.user == nil else {
-                throw Refusals.people.firstUserMade()
+                throw Problems.people.firstUserMade()
             }
             state.user = User(["name": "admin", "cluster_role": "admin"])
             return try addLink(to: &state, of: .user("admin"), by: .cluster)
@@ -164,10 +164,10 @@ extension User {
 
 extension Problem {
     static func noUser(_ name: String) -> Self {
-        .noSuch("user", name.plain)
+        .noSuch("user", name.sanitized)
     }
 
     static func managedByProvider(_ name: String) -> Self {
-        Refusals.people.userOfProvider(name)
+        Problems.people.userOfProvider(name)
     }
 }

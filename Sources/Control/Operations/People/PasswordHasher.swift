@@ -16,10 +16,10 @@ actor PasswordHasher {
     /// Validates and hashes a password; length is the only rule (NIST SP 800-63B, 5.1.1.2).
     func hash(_ password: String) throws(Problem) -> String {
         guard (10...256).contains(password.unicodeScalars.count) else {
-            throw .field("password", Refusals.people.passwordLengthWrong())
+            throw .field("password", Problems.people.passwordLengthWrong())
         }
         guard let hash = Password.hash(password) else {
-            throw Refusals.people.outOfMemory()
+            throw Problems.people.outOfMemory()
         }
         return hash
     }

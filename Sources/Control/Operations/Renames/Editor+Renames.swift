@@ -15,14 +15,14 @@ extension Editor {
         let present = stored.flatMap { $0.isDeleted ? nil : $0 }
         guard let name = manifest.formerName else {
             let isStale = stored?.isLeftByRename == true
-            return (present, isStale ? Refusals.renames.oldNameReused(key.name) : nil)
+            return (present, isStale ? Problems.renames.oldNameReused(key.name) : nil)
         }
         let former = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
         if let present {
-            return (present, former == nil ? nil : Refusals.renames.bothExist(name, key.name))
+            return (present, former == nil ? nil : Problems.renames.bothExist(name, key.name))
         }
         try ObjectName.check(key.name, at: "\(pointer)/name")
-        return (former, former == nil ? Refusals.renames.nothingToRename(name) : nil)
+        return (former, former == nil ? Problems.renames.nothingToRename(name) : nil)
     }
 
     /// The writes that update downstream jobs' stored steps to a renamed job's new name.
@@ -50,14 +50,14 @@ extension Editor {
         job.spec.flow.after = renames.rekeyed(old.flow.after)
         let document = renames.rewritingTemplates(in: JobDocument.encodeSpec(job.spec), of: old)
         do { job.spec = try JobDocument.decodeSpec(document, zones: zones) } catch {
-            throw Refusals.renames.followerInvalid(follower.key.name, Problem(error).reason)
+            throw Problems.renames.followerInvalid(follower.key.name, Problem(error).reason)
         }
         return ManifestStep(
             .job,
             follower.key.name,
             .update,
             diff: SpecDiff.lines(from: JobDocument.encodeSpec(old), to: document),
-            warnings: job.applySet.map { [Refusals.renames.followerInSet(follower.key.name, $0)] }
+            warnings: job.applySet.map { [Problems.renames.followerInSet(follower.key.name, $0)] }
                 ?? [],
             edit: Self.put(job, as: follower.key, expecting: .version(follower.version))
         )

@@ -18,7 +18,7 @@ struct JobNameReferences {
     ///   up.
     func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws(Problem) -> [Reason]
     {
-        let reasons = Refusals.renames
+        let reasons = Problems.renames
         if let window = windows.first(where: { $0.covers(old) }) {
             throw reasons.inWindow(old, window.id)
         }

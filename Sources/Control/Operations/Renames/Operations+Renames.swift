@@ -33,18 +33,18 @@ extension Operations {
                 try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
                     == true
             {
-                return (other, [Refusals.renames.doneAlready(name, newName)])
+                return (other, [Problems.renames.doneAlready(name, newName)])
             }
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             try expectation.check(record)
-            guard other == nil else { throw Refusals.renames.nameTaken(newName) }
+            guard other == nil else { throw Problems.renames.nameTaken(newName) }
             var step = ManifestStep(.job, newName, .update, edit: nil)
             try step.rename(record, to: key)
-            if let set = job.applySet { step.warnings = [Refusals.renames.inSet(set, name)] }
+            if let set = job.applySet { step.warnings = [Problems.renames.inSet(set, name)] }
             var steps = [step]
             try await completeRenames(in: &steps, as: caller)
             let batch = try await editor.change(steps.compactMap(\.edit), as: caller, intent)
-            guard let renamed = batch.records.first else { throw Refusals.edits.commitEmpty() }
+            guard let renamed = batch.records.first else { throw Problems.edits.commitEmpty() }
             return (renamed, steps.flatMap(\.warnings))
         }
     }
@@ -58,9 +58,9 @@ extension Operations {
         let renames = JobRenames(in: edits)
         guard !renames.newNames.isEmpty else { return }
         // A name decides which app a job and its logs belong to.
-        guard caller.app == nil else { throw Refusals.renames.byAppToken() }
+        guard caller.app == nil else { throw Problems.renames.byAppToken() }
         let outdated = fleet.lacking(.renames)
-        guard outdated.isEmpty else { throw Refusals.edits.releaseLacksEdit(outdated) }
+        guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
         let users = try await nameReferences(in: caller.tenant, after: edits)
         var followers: Set<String> = []
         for index in steps.indices {
@@ -85,10 +85,10 @@ extension Operations {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {
             let code = try await Ledger(store).value(Self.codeKey(of: app, in: job.key.tenant))
-            if code?["jobs"]?[name] != nil { throw Refusals.renames.declaredByCode(name, app) }
+            if code?["jobs"]?[name] != nil { throw Problems.renames.declaredByCode(name, app) }
         }
         guard try await editor.originals(of: [job.key]).values.first?["document"] == nil else {
-            throw Refusals.renames.ofOtherScheduler(name)
+            throw Problems.renames.ofOtherScheduler(name)
         }
     }
 
@@ -123,7 +123,7 @@ extension Operations {
                 try await store.changes(after: revision, limit: 20)
             }
             if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
-                throw Refusals.renames.duringBackup(left.key.name)
+                throw Problems.renames.duringBackup(left.key.name)
             }
             last = batches.last?.position.revision
         }

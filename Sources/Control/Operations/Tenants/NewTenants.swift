@@ -39,7 +39,7 @@ package final class NewTenants: Sendable {
     static func announce(_ name: String) throws(Problem) {
         guard let observer = current.get() else { return }
         guard observer.rule == .allowed else {
-            throw Refusals.tenants.wouldCreateTenant(name.plain).with(extra: [
+            throw Problems.tenants.wouldCreateTenant(name.sanitized).with(extra: [
                 "new_tenant": .string(name)
             ])
         }

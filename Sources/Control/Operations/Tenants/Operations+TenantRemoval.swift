@@ -73,7 +73,7 @@ extension Operations {
         }
         guard let last = blockers.last else { return ownedObjects }
         let others = blockers.dropLast().map(\.words)
-        throw Refusals.tenants.tenantNotEmpty(
+        throw Problems.tenants.tenantNotEmpty(
             name,
             others,
             last.words,

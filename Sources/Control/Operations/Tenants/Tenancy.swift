@@ -14,7 +14,7 @@ package import Vocabulary
 /// Additions do not conflict with each other.
 package struct Tenancy: Sendable {
     /// The default tenant, which always exists.
-    package static let standard = ObjectKey.standardTenant
+    package static let standard = ObjectKey.defaultTenant
 
     let store: any LeaseStore
     private let fleet: (any Fleet)?
@@ -62,7 +62,7 @@ package struct Tenancy: Sendable {
     private func requireHistoryHidden(of name: String) async throws(Problem) {
         let outdated = fleet?.lacking(.recreatedTenants) ?? []
         guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
-        throw Refusals.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
+        throw Problems.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
             "tenant": .string(name)
         ])
     }
@@ -184,6 +184,6 @@ extension Problem {
     ///
     /// It suggests a similar name from `known`, the tenants that the caller may see.
     package static func noTenant(_ name: String, among known: [String] = []) -> Self {
-        Refusals.tenants.noSuchTenant(name.plain, name.nearest(among: known))
+        Problems.tenants.noSuchTenant(name.sanitized, name.nearest(among: known))
     }
 }

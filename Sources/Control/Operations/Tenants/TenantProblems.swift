@@ -2,37 +2,37 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let tenants = TenantProblems()
 }
 
 /// The refusals of tenants and their limits.
 package final class TenantProblems: Catalogue {
-    package let releaseLacksQuota = Refusal<[NodeName], String>(
+    package let releaseLacksQuota = ProblemType<[NodeName], String>(
         "release-lacks-quota",
         .conflict,
         "The release of {members} knows no quota of {quota}.",
         hint: "Update {members} first"
     )
-    package let overLimit = Refusal<String, Int, String, String>(
+    package let overLimit = ProblemType<String, Int, String, String>(
         "over-limit",
         .quota,
         "Tenant {tenant} has {limit} {what} already.",
         hint: "{advice}"
     )
-    package let wouldCreateTenant = Refusal<String>(
+    package let wouldCreateTenant = ProblemType<String>(
         "would-make-tenant",
         .conflict,
         "There is no tenant {tenant}, and this would make it.",
         hint: "rota tenant list, or rota tenant set {tenant}"
     )
-    package let tenantNotEmpty = Refusal<String, [String], String, [String]>(
+    package let tenantNotEmpty = ProblemType<String, [String], String, [String]>(
         "tenant-not-empty",
         .conflict,
         "Tenant {tenant} still has [[{others} and ]]{last}.",
         hint: "{commands/; }"
     )
-    package let releaseShowsRemovedTenant = Refusal<String, [NodeName]>(
+    package let releaseShowsRemovedTenant = ProblemType<String, [NodeName]>(
         "release-shows-removed-tenant",
         .conflict,
         """
@@ -41,13 +41,13 @@ package final class TenantProblems: Catalogue {
         """,
         hint: "Update {members} first, or choose another name"
     )
-    package let noSuchTenant = Refusal<String, String?>(
+    package let noSuchTenant = ProblemType<String, String?>(
         "no-such-tenant",
         .notFound,
         "There is no tenant {tenant} here.",
         hint: "[[Did you mean {near}?||rota tenant list]]"
     )
-    package let finishedElsewhere = PlainRefusal(
+    package let finishedElsewhere = PlainProblemType(
         "finished-elsewhere",
         .conflict,
         "Another master has finished this."

@@ -12,7 +12,7 @@ internal import Vocabulary
 struct TenantSweep {
     private static let pageSize = 100
     /// Thrown internally to abort the sweep.
-    private static let finishedElsewhere = Refusals.tenants.finishedElsewhere()
+    private static let finishedElsewhere = Problems.tenants.finishedElsewhere()
     /// The kinds that the notifier caches in memory and would write back.
     private static let notifiersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .notifier]
 

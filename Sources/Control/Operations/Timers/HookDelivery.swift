@@ -60,18 +60,18 @@ package struct HookDelivery: Sendable {
         let isAuthentic = offered.contains { one in
             expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
         }
-        guard isAuthentic, !secret.isEmpty else { throw Refusals.timers.hookSignatureWrong(name) }
+        guard isAuthentic, !secret.isEmpty else { throw Problems.timers.hookSignatureWrong(name) }
         guard let time else { return }
         let slack = Self.tolerance.milliseconds / 1_000 - 1
         guard let seconds = Int64(time),
             (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
-        else { throw Refusals.timers.hookTooOld(Self.tolerance) }
+        else { throw Problems.timers.hookTooOld(Self.tolerance) }
     }
 
     /// The timer that the request sets, or `nil` if `hook` filters the request out.
     func change(by hook: HookSpec, of spec: JobSpec) throws(Problem) -> TimerChange? {
         guard body.count <= Self.bodyBytes else {
-            throw Refusals.timers.hookBodyTooLarge(body.count, Self.bodyBytes)
+            throw Problems.timers.hookBodyTooLarge(body.count, Self.bodyBytes)
         }
         // GitHub sends this once, when the webhook is made.
         if hook.scheme == .github, headers["x-github-event"] == "ping" { return nil }
@@ -80,7 +80,7 @@ package struct HookDelivery: Sendable {
         var document = Value.null
         if parts.contains(where: { $0.path != nil }) {
             guard let parsed = JSON.parseLeniently(json) else {
-                throw Refusals.timers.hookBodyNotJSON()
+                throw Problems.timers.hookBodyNotJSON()
             }
             document = parsed
         }
@@ -90,18 +90,18 @@ package struct HookDelivery: Sendable {
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
         if let part = spec.flow.missingParameters(in: given).compactMap({ hook.parameters[$0] }).min() {
-            throw Refusals.timers.hookValueMissing(part.text)
+            throw Problems.timers.hookValueMissing(part.text)
         }
         setting.data.parameters = try spec.inputs(
             ofParameters: .object(given.mapValues(Value.string))
         ).under(InputName.parameterPrefix)
         if hook.passesBody, spec.takesPayload {
             guard let text = String(validating: body, as: UTF8.self) else {
-                throw Refusals.timers.hookBodyNotText()
+                throw Problems.timers.hookBodyNotText()
             }
             let capacity = TimerData.byteLimit - setting.data.byteCount
             guard body.count <= capacity else {
-                throw Refusals.timers.hookBodyTooLarge(body.count, capacity)
+                throw Problems.timers.hookBodyTooLarge(body.count, capacity)
             }
             setting.data.payload = text
         }
@@ -119,15 +119,15 @@ package struct HookDelivery: Sendable {
         return Array(PercentCoding.decode(text).utf8)
     }
 
-    private func key(at part: HookPart?, _ document: Value) throws(Problem) -> TimerKey {
+    private func key(at part: HookSelector?, _ document: Value) throws(Problem) -> TimerKey {
         guard let part else { return TimerKey(Hashing.sha256(body).hexadecimal) }
         guard let name = text(of: part, document), !name.isEmpty else {
-            throw Refusals.timers.hookValueMissing(part.text)
+            throw Problems.timers.hookValueMissing(part.text)
         }
         return TimerKey(checking: name) ?? TimerKey(Hashing.sha256(Array(name.utf8)).hexadecimal)
     }
 
-    private func text(of part: HookPart, _ document: Value) -> String? {
+    private func text(of part: HookSelector, _ document: Value) -> String? {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
@@ -160,11 +160,11 @@ extension HookSpec {
     /// The part of a request that identifies the delivery, or `nil` to use the body.
     ///
     /// GitHub's delivery id is not used because it is not signed.
-    fileprivate var keyPart: HookPart? {
+    fileprivate var keyPart: HookSelector? {
         switch scheme {
         case .github: nil
-        case .stripe: HookPart("/id")
-        case .standard: HookPart("webhook-id")
+        case .stripe: HookSelector("/id")
+        case .standard: HookSelector("webhook-id")
         case .token: key
         }
     }

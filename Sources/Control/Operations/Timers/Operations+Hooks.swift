@@ -16,21 +16,21 @@ extension Operations {
         var source: RefusedRequests.Source?
         do throws(Problem) {
             let response = try await changeTimers(of: job) { spec async throws(Problem) in
-                guard let hook = spec.hook else { throw Refusals.timers.noSuchHook() }
+                guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
                 source = .unverifiedWebhook
                 var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
                 guard
                     let secret = try await decryptor.decrypt([hook.secret], of: job.tenant).values[
                         hook.secret
                     ]
-                else { throw Refusals.timers.hookSecretMissing() }
+                else { throw Problems.timers.hookSecretMissing() }
                 try delivery.verify(by: hook, secret: secret, at: clock.now)
                 source = .webhook
                 return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
             }.first
             if response?.result == .overQuota {
                 recordRefusal(
-                    Refusals.timers.tooManyTimers(job.tenant),
+                    Problems.timers.tooManyTimers(job.tenant),
                     from: .webhook,
                     for: job.name,
                     in: job.tenant
@@ -39,7 +39,7 @@ extension Operations {
             return response
         } catch {
             if let source { recordRefusal(error, from: source, for: job.name, in: job.tenant) }
-            throw [.notFound, .conflict].contains(error.kind) ? Refusals.timers.noSuchHook() : error
+            throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
         }
     }
 }

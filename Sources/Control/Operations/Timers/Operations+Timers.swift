@@ -33,12 +33,12 @@ extension Operations {
     ) async throws(Problem) -> [TimerResponse] {
         if caller.role != .worker { try caller.require(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
-            throw .field("items", Refusals.timers.timerBatchSize(TimerBatchRequest.limit))
+            throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
         }
         let outdated = fleet.lacking(.exactPayloads)
         if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
             let feature = "a payload with a number beyond 64 bits or half a character"
-            throw Refusals.edits.releaseLacksFeature(name, feature, outdated, "read")
+            throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
         }
         var writes = audit(.retry, among: items, from: 1, of: name, by: caller)
         // Applications cancel constantly, but a batch cancellation by a person is rare and serious.
@@ -59,7 +59,7 @@ extension Operations {
                         link: link,
                         at: now
                     )
-                } catch { throw error.moved(from: "#", to: "#/items/\(index)") }
+                } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
             }
         }
     }
@@ -74,7 +74,7 @@ extension Operations {
     ) -> [LedgerWrite] {
         let keys = items.filter { $0.operation.known == operation }.map(\.key)
         guard keys.count >= least else { return [] }
-        let named = keys.prefix(10).map { "timer: \($0.plain)" }
+        let named = keys.prefix(10).map { "timer: \($0.sanitized)" }
         let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
         return audit("timer.\(operation.word)", job, by: caller, diff: diff)
     }
@@ -98,7 +98,7 @@ extension Operations {
     ) async throws(Problem) -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
         let timer = try await withStore { store async throws(StoreError) in try await store.timer(id) }
-        guard let timer else { throw Refusals.timers.noSuchTimer(name, key) }
+        guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
         return timer
     }
 
@@ -108,7 +108,7 @@ extension Operations {
     package func readTimers(
         of job: UID,
         _ state: TimerState,
-        after start: TimerPlace?,
+        after start: TimerPosition?,
         accept: (TimerRecord) -> Bool
     ) async throws(Problem) -> Bool {
         var after = start
@@ -119,7 +119,7 @@ extension Operations {
             }
             guard page.allSatisfy(accept) else { return false }
             guard page.count == Self.timerPageSize else { return true }
-            after = page.last?.place
+            after = page.last?.position
         }
     }
 
@@ -143,10 +143,10 @@ extension Operations {
                     try await attempt == 0 ? replicaRecord(key) : editor.record(key)
                 }
                 let spec = try timerBatcher.job(of: record).spec
-                guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
+                guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
                 wanted = Array(try await changes(spec).dropFirst(responses.count))
                 guard try await restoreProblem() == nil else {
-                    throw Refusals.timers.timersBeingRestored()
+                    throw Problems.timers.timersBeingRestored()
                 }
             } catch {
                 guard attempt == 0, caller != nil || timerBatcher.allowsRefresh() else {
@@ -163,7 +163,7 @@ extension Operations {
             responses += made
             if made.count == wanted.count { return responses }
         }
-        throw Refusals.timers.timerJobChanging(key.name)
+        throw Problems.timers.timerJobChanging(key.name)
     }
 
     /// Reads the job `key` if the caller's token covers it.
@@ -183,7 +183,7 @@ extension Operations {
             let record = try await read(key)
             if try timerBatcher.job(of: record).spec.task.app == app { return record }
         } catch  where error.kind == .notFound {}
-        throw Refusals.timers.timersOutsideApp(app, key.name.plain)
+        throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
     }
 
     /// Reads a job from the replica.
@@ -194,7 +194,7 @@ extension Operations {
             if let record = try await editor.replica.record(key), !record.isDeleted {
                 return record
             }
-        } catch { throw Refusals.edits.listUnavailable(error.description) }
-        throw Refusals.timers.noSuchHook()
+        } catch { throw Problems.edits.listUnavailable(error.description) }
+        throw Problems.timers.noSuchHook()
     }
 }

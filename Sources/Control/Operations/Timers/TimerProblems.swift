@@ -2,31 +2,31 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let timers = TimerProblems()
 }
 
 /// The refusals of timers and webhooks.
 package final class TimerProblems: Catalogue {
-    package let jobWithoutTimers = Refusal<String>(
+    package let jobWithoutTimers = ProblemType<String>(
         "job-without-timers",
         .conflict,
         "{job} takes no timers.",
         hint: "rota job set {job} timers.keep=1d"
     )
-    package let timersOutsideApp = Refusal<String, String>(
+    package let timersOutsideApp = ProblemType<String, String>(
         "timers-not-of-app",
         .notAllowed,
         "This token is for the app {app}, which has no job {job}.",
         hint: "See the names of the jobs: rota job list"
     )
-    package let jobAfterTimers = Refusal<String, String>(
+    package let jobAfterTimers = ProblemType<String, String>(
         "job-after-timers",
         .fieldInvalid,
         "{follower} cannot come after {job}, whose runs are those of timers.",
         hint: "Have the task of {job} start it, or set a timer of it"
     )
-    package let timersLeft = Refusal<String, Int>(
+    package let timersLeft = ProblemType<String, Int>(
         "timers-left",
         .conflict,
         "{job} has {count} timers that wait, run or have failed, and would start none of them.",
@@ -35,7 +35,7 @@ package final class TimerProblems: Catalogue {
             --state waiting
             """
     )
-    package let timerWouldFail = Refusal<String, String, String>(
+    package let timerWouldFail = ProblemType<String, String, String>(
         "timer-would-fail",
         .conflict,
         "The timer {key} of {job} waits, and would fail after this edit: {why}.",
@@ -44,19 +44,19 @@ package final class TimerProblems: Catalogue {
             cancel them: rota timer cancel {job} --state waiting
             """
     )
-    package let noSuchTimer = Refusal<String, String>(
+    package let noSuchTimer = ProblemType<String, String>(
         "no-such-timer",
         .notFound,
         "{job} has no timer {key}. It was never set, or is over and no longer kept.",
         hint: "rota timer list {job}"
     )
-    package let timerStarted = Refusal<String, RunID>(
+    package let timerStarted = ProblemType<String, RunID>(
         "timer-started",
         .conflict,
         "The timer {key} has started already, as run {run}. No further attempt follows.",
         hint: "rota run show {run}"
     )
-    package let timerMayHaveStarted = Refusal<String>(
+    package let timerMayHaveStarted = ProblemType<String>(
         "timer-may-have-started",
         .conflict,
         """
@@ -64,25 +64,25 @@ package final class TimerProblems: Catalogue {
         attempt follows.
         """
     )
-    package let timerNotFailed = Refusal<String, String>(
+    package let timerNotFailed = ProblemType<String, String>(
         "timer-not-failed",
         .conflict,
         "The timer {key} is {state}; only one that has failed or expired is retried.",
         hint: "To have it run once more, set it with if_exists: replace"
     )
-    package let runOfTimer = Refusal<RunID, String, String>(
+    package let runOfTimer = ProblemType<RunID, String, String>(
         "run-of-timer",
         .conflict,
         "Run {run} belongs to a timer of {job}, whose key is {key}. Retry or cancel the timer.",
         hint: "rota timer retry {job} KEY"
     )
-    package let timersBeingRestored = PlainRefusal(
+    package let timersBeingRestored = PlainProblemType(
         "timers-being-restored",
         .unavailable,
         "A restore is not finished, and may yet bring this timer.",
         hint: "Send the request again when rota cluster restore has ended"
     )
-    package let tooManyTimers = Refusal<String>(
+    package let tooManyTimers = ProblemType<String>(
         "too-many-timers",
         .quota,
         """
@@ -91,7 +91,7 @@ package final class TimerProblems: Catalogue {
         """,
         hint: "Shorten timers.keep, or: rota tenant set {tenant} timers=NUMBER"
     )
-    package let timerJobChanging = Refusal<String>(
+    package let timerJobChanging = ProblemType<String>(
         "timer-job-changing",
         .unavailable,
         "{job} is being edited just now.",
@@ -130,48 +130,48 @@ package final class TimerProblems: Catalogue {
     )
     package let timerBatchSize = Sentence<Int>("timer-batch-size", "write 1 to {limit} items")
 
-    package let noSuchHook = PlainRefusal(
+    package let noSuchHook = PlainProblemType(
         "no-such-hook",
         .notFound,
         "There is no webhook at this address.",
         hint:
             "Write /hooks/TENANT/JOB, with %2F for a slash in the job's name; the job needs a hook"
     )
-    package let hookSignatureWrong = Refusal<String>(
+    package let hookSignatureWrong = ProblemType<String>(
         "hook-signature-wrong",
         .notSignedIn,
         "The header {header} is missing, or does not fit the body and the secret."
     )
-    package let hookTooOld = Refusal<Duration>(
+    package let hookTooOld = ProblemType<Duration>(
         "hook-too-old",
         .notSignedIn,
         "The request was signed {limit} or more before or after this member's time."
     )
-    package let hookSecretMissing = PlainRefusal(
+    package let hookSecretMissing = PlainProblemType(
         "hook-secret-missing",
         .unavailable,
         "This member cannot read the webhook's secret.",
         hint: "rota secret list"
     )
-    package let hookBodyTooLarge = Refusal<Int, Int>(
+    package let hookBodyTooLarge = ProblemType<Int, Int>(
         "hook-body-too-large",
         .tooLarge,
         "The body has {count} bytes, and this webhook takes {limit}.",
         hint: "With payload: false in the hook it takes 1 MiB"
     )
-    package let hookBodyNotText = PlainRefusal(
+    package let hookBodyNotText = PlainProblemType(
         "hook-body-not-text",
         .mediaType,
         "The body is not text in UTF-8.",
         hint: "Send JSON, or write payload: false in the hook"
     )
-    package let hookBodyNotJSON = PlainRefusal(
+    package let hookBodyNotJSON = PlainProblemType(
         "hook-body-not-json",
         .mediaType,
         "The body is no JSON, and this webhook reads values from it.",
         hint: "Have the sender use application/json"
     )
-    package let hookValueMissing = Refusal<String>(
+    package let hookValueMissing = ProblemType<String>(
         "hook-value-missing",
         .fieldInvalid,
         "The request has no {part}, which this webhook needs."

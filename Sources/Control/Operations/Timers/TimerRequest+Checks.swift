@@ -39,9 +39,9 @@ extension TimerRequest {
         case (let instant?, nil) where now.duration(to: instant) <= Self.maximumDelay:
             time = .at(max(instant, .epoch))
         case (nil, let delay?) where delay <= Self.maximumDelay: time = .after(delay)
-        case (nil, nil), (_?, _?): throw .field("in", Refusals.timers.timerTimeNeeded())
+        case (nil, nil), (_?, _?): throw .field("in", Problems.timers.timerTimeNeeded())
         case (_?, nil), (nil, _?):
-            throw .field(at == nil ? "in" : "at", Refusals.timers.timerTooFar())
+            throw .field(at == nil ? "in" : "at", Problems.timers.timerTooFar())
         }
         var setting = TimerSetting(time, stamp: stamp)
         setting.keep = spec.timers?.keep
@@ -49,13 +49,13 @@ extension TimerRequest {
         switch latest {
         case nil: break
         case _? where !setting.replaces:
-            throw .field("not_after", Refusals.timers.latestNeedsReplace())
+            throw .field("not_after", Problems.timers.latestNeedsReplace())
         case .at(let instant)?: setting.latest = .at(max(instant, .epoch))
         case .after(let delay)?: setting.latest = .after(min(delay, Self.maximumDelay))
         }
         if let payload, payload != .null {
             guard spec.takesPayload else {
-                throw .field("payload", Refusals.timers.payloadNotAccepted(name))
+                throw .field("payload", Problems.timers.payloadNotAccepted(name))
             }
             setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
         }
@@ -71,7 +71,7 @@ extension TimerRequest {
         guard setting.data.byteCount <= TimerData.byteLimit else {
             throw .field(
                 "payload",
-                Refusals.timers.timerTooLarge(setting.data.byteCount, TimerData.byteLimit)
+                Problems.timers.timerTooLarge(setting.data.byteCount, TimerData.byteLimit)
             )
         }
         return setting
@@ -95,7 +95,7 @@ extension TimerItem {
             return TimerChange(.set(setting), key)
         case .cancel, .retry:
             if let field = request.value.object?.keys.min() {
-                throw .field(field, Refusals.timers.fieldOnlyForSet())
+                throw .field(field, Problems.timers.fieldOnlyForSet())
             }
             var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
             // Cancel and retry both have an empty body, so one key would give them the same stamp.
@@ -108,7 +108,7 @@ extension TimerItem {
 extension TimerKey {
     init(given text: String) throws(Problem) {
         guard let key = Self(checking: text) else {
-            throw .field("key", Refusals.timers.timerKeyInvalid(Self.byteLimit))
+            throw .field("key", Problems.timers.timerKeyInvalid(Self.byteLimit))
         }
         self = key
     }

@@ -53,8 +53,8 @@ extension Operations {
 
     private static func isTransient(_ failure: Reason) -> Bool {
         [
-            Refusals.windows.awaitsPause.code, Refusals.starts.chainBusy.code,
-            Refusals.starts.stepInProgress.code,
+            Problems.windows.awaitsPause.code, Problems.starts.chainBusy.code,
+            Problems.starts.stepInProgress.code,
         ].contains(failure.code)
     }
 
@@ -154,24 +154,24 @@ extension Operations {
                 }
             }
         }
-        if let overtaken { throw Refusals.windows.overtaken(record.key.name, overtaken) }
+        if let overtaken { throw Problems.windows.overtaken(record.key.name, overtaken) }
         let gap = history.gap(in: window)
         if !gap.isEmpty, let first = try await scheduledTimes(of: record.uid, interruptedIn: gap).first {
-            throw Refusals.windows.interruptionUnexplained(record.key.name, first)
+            throw Problems.windows.interruptionUnexplained(record.key.name, first)
         }
         let timeline = try await timeline(of: record, job)
         if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
-            throw Refusals.windows.unscheduled(record.key.name, own.from, own.to)
+            throw Problems.windows.unscheduled(record.key.name, own.from, own.to)
         }
     }
 
     /// Throws while the job is paused, or a temporary pause would stop its chain.
     private func requireUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
-        if job.isPaused(at: clock.now) { throw Refusals.windows.awaitsPause(record.key.name) }
+        if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(record.key.name) }
         guard !job.links.followers.isEmpty else { return }
         for member in try await chain(of: record)
         where member.job?.pause(at: clock.now)?.until != nil {
-            throw Refusals.windows.awaitsPause(member.name)
+            throw Problems.windows.awaitsPause(member.name)
         }
     }
 
@@ -204,7 +204,7 @@ extension Operations {
             var keys = try await store.waitingTriggers(of: job).map(\.key)
             keys += try await store.runs(filter).map(\.key)
             keys += try await store.waitingTriggers(of: job).map(\.key)
-            return keys.contains { $0.instant < end }
+            return keys.contains { $0.scheduledTime < end }
         }
     }
 
@@ -232,16 +232,16 @@ extension Operations {
             let verdicts = dryRun.items.map(\.verdict)
             guard !verdicts.contains(.isUpcoming) else { return false }
             guard dryRun.next == nil else {
-                throw Refusals.windows.tooManyStartsAfterEdit(name, options.from, options.to)
+                throw Problems.windows.tooManyStartsAfterEdit(name, options.from, options.to)
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
                 try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
-                throw Refusals.windows.historyUnknown(name, options.from, options.to)
+                throw Problems.windows.historyUnknown(name, options.from, options.to)
             }
             if options == unexplained, verdicts.contains(.starts) {
-                deferredProblem = Refusals.windows.skipsUnexplained(name, options.from, options.to)
+                deferredProblem = Problems.windows.skipsUnexplained(name, options.from, options.to)
             }
         }
         for (number, options) in owed.enumerated() {

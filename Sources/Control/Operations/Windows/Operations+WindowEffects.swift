@@ -9,7 +9,7 @@ extension Operations {
     func requireCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
     {
         guard starts <= BackfillOptions.defaultLimit else {
-            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
+            throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }
         if starts > 0 { try await requireApprover(before: [job], caller) }
     }
@@ -29,7 +29,7 @@ extension Operations {
         let graph = try await editor.graph(around: name, tenant: window.tenant)
         let warnings = graph.followers(of: name)
             .filter { !window.covers($0) && graph.members[$0]?.job.spec.isFollower == false }
-            .map { Refusals.windows.preconditionPaused($0) }
+            .map { Problems.windows.preconditionPaused($0) }
         guard entersWindow, let first = graph.chainRoots[name], !window.covers(first) else {
             return warnings
         }
@@ -40,9 +40,9 @@ extension Operations {
             // In a serial chain, each scheduled time overwrites the data of the previous one.
             let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.interruptionLimit
             guard interruptions <= limit else {
-                throw Refusals.windows.tooManyInterruptions(name, interruptions, limit, first)
+                throw Problems.windows.tooManyInterruptions(name, interruptions, limit, first)
             }
         }
-        return warnings + (interruptions > 0 ? [Refusals.windows.chainStops(first, name, interruptions)] : [])
+        return warnings + (interruptions > 0 ? [Problems.windows.chainStops(first, name, interruptions)] : [])
     }
 }

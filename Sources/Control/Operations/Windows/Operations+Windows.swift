@@ -37,7 +37,7 @@ extension Operations {
         window.tenant = caller.tenant
         window.author = caller.name
         window.plan = request
-        window.plan.reason = request.reason.plain
+        window.plan.reason = request.reason.sanitized
         let present = try await list(in: caller.tenant)
         if let same = present.first(where: { $0.id == window.id }) {
             return same.view(at: clock.now)
@@ -50,7 +50,7 @@ extension Operations {
                 }
             }
         } catch {
-            throw error.kind == .tooLarge ? Refusals.windows.tooLarge() : error
+            throw error.kind == .tooLarge ? Problems.windows.tooLarge() : error
         }
     }
 
@@ -65,7 +65,7 @@ extension Operations {
     ) async throws(Problem) -> WindowView {
         try caller.require(.resumeJob)
         guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
-            throw .noSuch("window", id.cut(to: 40).plain)
+            throw .noSuch("window", id.truncated(to: 40).sanitized)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
         let names = try await jobNames(of: window)
@@ -136,10 +136,10 @@ extension Operations {
     private func beginning(of plan: WindowRequest, at moment: Instant) throws(Problem) -> Instant {
         let start = max(plan.from ?? moment, moment.advanced(by: .milliseconds(1)))
         guard start < plan.until else {
-            throw .field("until", Refusals.starts.plannedPauseNeedsEnd(start))
+            throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
         }
         guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
-            throw .field("until", Refusals.windows.tooLong(MaintenanceWindow.dayLimit))
+            throw .field("until", Problems.windows.tooLong(MaintenanceWindow.dayLimit))
         }
         try requirePlannable(start, for: plan.jobs.joined(separator: ", "))
         return start
@@ -148,7 +148,7 @@ extension Operations {
     /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
     private func jobs(toPauseBy window: MaintenanceWindow) async throws(Problem) -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
-            throw .field("jobs", Refusals.windows.namesWrong(MaintenanceWindow.nameLimit))
+            throw .field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
         }
         try await editor.catchUp()
         var records: [ObjectRecord] = []
@@ -159,9 +159,9 @@ extension Operations {
             fits = budget.spend(record.body.count, replacing: record)
             records.append(record)
         }
-        guard fits else { throw Refusals.windows.tooLarge() }
+        guard fits else { throw Problems.windows.tooLarge() }
         for name in window.plan.jobs where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
-            throw Refusals.windows.nameUnmatched(name.cut(to: 200).plain)
+            throw Problems.windows.nameUnmatched(name.truncated(to: 200).sanitized)
         }
         return records
     }

@@ -30,7 +30,7 @@ struct PauseHistory {
         for index in holds.indices { holds[index].until = min(holds[index].until, start) }
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
         let present = version[Job.name(of: \.pause)].map { [Pause(lenient: $0)] } ?? []
-        for pause in present + planned.map({ Pause(lenient: $0).begun }) {
+        for pause in present + planned.map({ Pause(lenient: $0).activated }) {
             holds += pause.parts.map { part in
                 Hold(
                     part: part,

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let windows = WindowProblems()
 }
 
@@ -12,7 +12,7 @@ package final class WindowProblems: Catalogue {
         "window-names-wrong",
         "write 1 to {limit} names of jobs; a last * stands for any rest"
     )
-    package let nameUnmatched = Refusal<String>(
+    package let nameUnmatched = ProblemType<String>(
         "window-name-idle",
         .notFound,
         "No job is called {name}.",
@@ -22,13 +22,13 @@ package final class WindowProblems: Catalogue {
         "window-too-long",
         "a window lasts at most {days} days; for longer, pause the jobs"
     )
-    package let tooLarge = PlainRefusal(
+    package let tooLarge = PlainProblemType(
         "window-too-large",
         .tooLarge,
         "The store cannot change so many jobs at once, so nothing was planned.",
         hint: "Plan several windows, each for some of the jobs"
     )
-    package let tooManyInterruptions = Refusal<String, Int, Int, String>(
+    package let tooManyInterruptions = ProblemType<String, Int, Int, String>(
         "window-too-many-cuts",
         .conflict,
         "The chain would stop at {job} {count} times, and at most {limit} could go on afterwards.",
@@ -42,12 +42,12 @@ package final class WindowProblems: Catalogue {
         "window-precondition-paused",
         "{job} is not in the window, and needs a job that is: its starts may be skipped for good"
     )
-    package let awaitsPause = Refusal<String>(
+    package let awaitsPause = ProblemType<String>(
         "window-awaits-pause",
         .conflict,
         "The catch-up waits while {job} is paused."
     )
-    package let overtaken = Refusal<String, Instant>(
+    package let overtaken = ProblemType<String, Instant>(
         "window-overtaken",
         .conflict,
         """
@@ -55,7 +55,7 @@ package final class WindowProblems: Catalogue {
         This says how to begin it anew: rota job resume {job}
         """
     )
-    package let historyUnknown = Refusal<String, Instant, Instant>(
+    package let historyUnknown = ProblemType<String, Instant, Instant>(
         "window-in-doubt",
         .conflict,
         """
@@ -63,7 +63,7 @@ package final class WindowProblems: Catalogue {
         rota job backfill {job} --from {from} --to {to} --again
         """
     )
-    package let skipsUnexplained = Refusal<String, Instant, Instant>(
+    package let skipsUnexplained = ProblemType<String, Instant, Instant>(
         "window-skips-unexplained",
         .conflict,
         """
@@ -71,7 +71,7 @@ package final class WindowProblems: Catalogue {
         rota job backfill {job} --from {from} --to {to}
         """
     )
-    package let interruptionUnexplained = Refusal<String, Instant>(
+    package let interruptionUnexplained = ProblemType<String, Instant>(
         "window-cut-unexplained",
         .conflict,
         """
@@ -79,7 +79,7 @@ package final class WindowProblems: Catalogue {
         This offers to go on: rota job resume {job}
         """
     )
-    package let unscheduled = Refusal<String, Instant, Instant>(
+    package let unscheduled = ProblemType<String, Instant, Instant>(
         "window-unscheduled",
         .conflict,
         """
@@ -87,7 +87,7 @@ package final class WindowProblems: Catalogue {
         caught up. Give it its schedule back, or give the window up.
         """
     )
-    package let tooManyStartsAfterEdit = Refusal<String, Instant, Instant>(
+    package let tooManyStartsAfterEdit = ProblemType<String, Instant, Instant>(
         "window-outgrown",
         .conflict,
         """
@@ -95,7 +95,7 @@ package final class WindowProblems: Catalogue {
         in parts: rota job backfill {job} --from {from} --to {to}
         """
     )
-    package let tooManyStarts = Refusal<String, Int, Int>(
+    package let tooManyStarts = ProblemType<String, Int, Int>(
         "window-too-many-starts",
         .conflict,
         "{job} would have {count} starts to catch up, and the limit is {limit}.",

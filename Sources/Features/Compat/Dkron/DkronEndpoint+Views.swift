@@ -53,8 +53,8 @@ extension DkronEndpoint {
             let ended = try await member.runs(of: record.uid, limit: Self.keptRuns).filter {
                 !$0.state.isOpen
             }
-            let good = ended.filter(\.state.wentWell)
-            let bad = ended.filter { !$0.state.wentWell }
+            let good = ended.filter(\.state.isSuccessful)
+            let bad = ended.filter { !$0.state.isSuccessful }
             let next = job.next(
                 after: SystemClock.wall,
                 by: try await schedules.schedule(of: record, job)
@@ -65,7 +65,7 @@ extension DkronEndpoint {
                     "dependent_jobs": try await children(of: job, in: record.key.tenant),
                     "disabled": .bool(job.isDisabledForDkron),
                     "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
-                    "status": ended.first.map { $0.state.wentWell ? "success" : "failed" } ?? "",
+                    "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" } ?? "",
                     "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
                     "error_count": .of(bad.count), "last_error": .of(bad.first?.finishedAt),
                 ])
@@ -112,8 +112,8 @@ extension DkronEndpoint {
             "job_name": .string(run.name.name), "node_name": .string(run.node.text),
             "started_at": .of(run.claimedAt),
             "finished_at": .string(run.finishedAt?.description ?? "0001-01-01T00:00:00Z"),
-            "success": .bool(run.state.wentWell), "output": .string(output),
-            "group": .integer(run.key.instant.unixMilliseconds &* 1_000_000),
+            "success": .bool(run.state.isSuccessful), "output": .string(output),
+            "group": .integer(run.key.scheduledTime.unixMilliseconds &* 1_000_000),
             "attempt": .of(run.key.attempt),
         ]
     }

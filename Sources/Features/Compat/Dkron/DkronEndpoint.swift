@@ -44,7 +44,7 @@ struct DkronEndpoint: Endpoint {
         // Every member accepts edits.
         case ("GET", ["isleader"]): return .json("I am a leader")
         case ("GET", ["pause"]), ("POST", ["unpause"]): return .json(["paused": false])
-        case ("POST", ["pause"]): throw Refusals.compat.dkronPauseUnsupported()
+        case ("POST", ["pause"]): throw Problems.compat.dkronPauseUnsupported()
         case ("POST", ["restore"]): return try await restore(call, caller)
         case ("GET", ["busy"]):
             return Self.list(try await member.openRuns(in: caller.tenant).map { Self.view($0) })
@@ -76,7 +76,7 @@ struct DkronEndpoint: Endpoint {
         let name = ForeignName.uniqueSlug(for: title)
         var entry: Entry = try await operations.editor.job(name, tenant: caller.tenant)
         guard Self.isShown(entry.job.spec) else {
-            throw Refusals.compat.notShellOrHTTP(name)
+            throw Problems.compat.notShellOrHTTP(name)
         }
         switch (call.request.method, path) {
         case ("GET", []): break
@@ -98,7 +98,7 @@ struct DkronEndpoint: Endpoint {
             guard path.count == 2 else {
                 return Self.list(views, of: all.count)
             }
-            guard let only = views.first else { throw Refusals.compat.noSuchExecution() }
+            guard let only = views.first else { throw Problems.compat.noSuchExecution() }
             return .json(only)
         case _: throw call.unknownCall
         }
@@ -129,7 +129,7 @@ struct DkronEndpoint: Endpoint {
         let isDkronName = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
         guard isDkronName || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
         else {
-            throw Refusals.compat.dkronNameInvalid(String(title.prefix(60)).showingTheInvisible)
+            throw Problems.compat.dkronNameInvalid(String(title.prefix(60)).escapingInvisibles)
         }
         let password = URLPassword(
             in: document["executor"] == "http" ? document.text(at: "executor_config.url") : nil
@@ -177,7 +177,7 @@ struct DkronEndpoint: Endpoint {
         )
         let file = fields.first { $0.name == "file" }?.value ?? ""
         guard let documents = JSON.parseIfValid(Array(file.utf8))?.array, documents.count <= 1_000
-        else { throw Refusals.compat.dkronBackupMalformed() }
+        else { throw Problems.compat.dkronBackupMalformed() }
         let jobs = documents.map(DkronJob.translate(_:))
         let order = jobs.parentsFirst
         var lines: [String] = []

@@ -61,7 +61,7 @@ struct XXLJobEndpoint: Endpoint {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= 255,
             address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
-        else { throw .field(field, Refusals.compat.executorAddressInvalid()) }
+        else { throw .field(field, Problems.compat.executorAddressInvalid()) }
     }
 
     /// Unwraps a handler's exception from Java's wrapper, keeping its causes but no stack frames.
@@ -79,11 +79,11 @@ struct XXLJobEndpoint: Endpoint {
         let app = ForeignName.app(body.text("registryKey"))
         let address = body.text("registryValue")
         guard AppName.isValid(app) else {
-            throw .field("registryKey", Refusals.compat.appNameInvalid(AppName.form))
+            throw .field("registryKey", Problems.compat.appNameInvalid(AppName.form))
         }
         try Self.check(address, in: "registryValue")
         guard token?.utf8.count ?? 0 <= 255 else {
-            throw .field("XXL-JOB-ACCESS-TOKEN", Refusals.compat.accessTokenTooLong())
+            throw .field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
         try await member.operations.apps.register(address, token: token, of: app, as: caller)
     }
@@ -92,7 +92,7 @@ struct XXLJobEndpoint: Endpoint {
     /// dropped.
     private func handleCallbacks(_ body: Value, _ caller: Caller) async throws(Problem) {
         guard let items = body.array ?? body["callbackList"]?.array else {
-            throw Refusals.compat.callbacksMalformed()
+            throw Problems.compat.callbacksMalformed()
         }
         let runs = Dictionary(
             try await member.openRuns(in: caller.tenant).map { (ExecutorTask.logID(of: $0.id), $0) }
@@ -124,6 +124,6 @@ struct XXLJobEndpoint: Endpoint {
                 continue
             }
         }
-        if let unreached { throw Refusals.compat.callbackNodeUnreachable("\(unreached)") }
+        if let unreached { throw Problems.compat.callbackNodeUnreachable("\(unreached)") }
     }
 }

@@ -35,7 +35,7 @@ extension XXLJobForms {
         let rows = try await rows(jobs, caller)
         func named(_ id: String) throws(Problem) -> (app: String, view: Value) {
             guard let row = rows.first(where: { $0.view.count("id") == Int(id) }) else {
-                throw .field("id", Refusals.compat.noSuchGroup())
+                throw .field("id", Problems.compat.noSuchGroup())
             }
             return row
         }
@@ -55,7 +55,7 @@ extension XXLJobForms {
             _ = try await groups(jobs, caller)
         case "update":
             guard try named(form.text("id")).app == app else {
-                throw .field("appname", Refusals.compat.groupRenamed())
+                throw .field("appname", Problems.compat.groupRenamed())
             }
             try await save(form, of: app, caller)
         case "remove", "delete":
@@ -63,7 +63,7 @@ extension XXLJobForms {
                 named
             ).map(\.app)
             if let used = jobs.map(\.task.app).first(where: apps.contains) {
-                throw Refusals.compat.groupHasJobs(used)
+                throw Problems.compat.groupHasJobs(used)
             }
             for app in apps { try await member.operations.apps.save(nil, of: app, as: caller) }
         case _: throw call.unknownCall
@@ -82,10 +82,10 @@ extension XXLJobForms {
         group.title = form.text("title")
         try caller.require(.editJob)
         guard AppName.isValid(app), group.name.utf8.count <= 255 else {
-            throw .field("appname", Refusals.compat.appNameNeeded(AppName.form))
+            throw .field("appname", Problems.compat.appNameNeeded(AppName.form))
         }
         guard group.title.utf8.count <= 255 else {
-            throw .field("title", Refusals.compat.accessTokenTooLong())
+            throw .field("title", Problems.compat.accessTokenTooLong())
         }
         if Self.isManual(form) {
             let written = form.text("addressList").split(
@@ -97,7 +97,7 @@ extension XXLJobForms {
                 try XXLJobEndpoint.check(address, in: "addressList")
                 // Reject credentials in the address, because every reader could see them.
                 guard ForeignURL(address).userInfo == nil else {
-                    throw .field("addressList", Refusals.compat.executorAddressInvalid())
+                    throw .field("addressList", Problems.compat.executorAddressInvalid())
                 }
             }
         }

@@ -46,7 +46,7 @@ extension XXLJobForms {
             let schedule =
                 entry.job.isPaused(at: now)
                 ? nil : try await schedules.schedule(of: entry.record, entry.job)
-            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.instant
+            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.scheduledTime
             found[index].row = row.with([
                 "triggerNextTime": .integer(
                     entry.job.next(after: now, by: schedule)?.unixMilliseconds ?? 0
@@ -79,7 +79,7 @@ extension XXLJobForms {
         }
         let rows = try await member.runs(filter).compactMap { run -> Value? in
             let (status, code) =
-                run.state.isOpen ? (3, 0) : run.state.wentWell ? (1, 200) : (2, 500)
+                run.state.isOpen ? (3, 0) : run.state.isSuccessful ? (1, 200) : (2, 500)
             guard let entry = entries[run.key.job], Self.matchesNumber(form, "logStatus", status) else {
                 return nil
             }
@@ -169,7 +169,7 @@ extension XXLJobForms {
             .previous(before: .endOfTime)
         }
         guard ends.count == 2 else {
-            throw .field("filterTime", Refusals.compat.filterTimeInvalid())
+            throw .field("filterTime", Problems.compat.filterTimeInvalid())
         }
         return (ends[0], ends[1].advanced(by: .milliseconds(999)))
     }

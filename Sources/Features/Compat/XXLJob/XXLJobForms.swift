@@ -71,7 +71,7 @@ struct XXLJobForms: Sendable {
         case "start":
             // An error is the only way for the response to say that the job is still paused.
             if let other = try await operations.setDisabled(false, job: name, as: caller) {
-                throw Refusals.compat.pausedByOthers(name, other.summary)
+                throw Problems.compat.pausedByOthers(name, other.summary)
             }
         case "stop": try await operations.setDisabled(true, job: name, as: caller)
         case "trigger":
@@ -81,7 +81,7 @@ struct XXLJobForms: Sendable {
                 inputs[ExecutorTask.addressesInput] = form.text("addressList")
             }
             guard inputs.values.allSatisfy({ $0.utf8.count <= WorkerTask.payloadBytes }) else {
-                throw Refusals.compat.executorFieldsTooLarge()
+                throw Problems.compat.executorFieldsTooLarge()
             }
             _ = try await operations.start(name, inputs: inputs, as: caller)
         case _: throw call.unknownCall
@@ -134,7 +134,7 @@ struct XXLJobForms: Sendable {
         let ids = form.texts("ids[]").isEmpty ? [form.text("id")] : form.texts("ids[]")
         return try ids.map { id throws(Problem) in
             guard let entry = jobs.first(where: { $0.id == Int(id) }) else {
-                throw Refusals.compat.noJobWithID(String(id.prefix(20)).showingTheInvisible)
+                throw Problems.compat.noJobWithID(String(id.prefix(20)).escapingInvisibles)
             }
             return entry
         }
@@ -165,10 +165,10 @@ struct XXLJobForms: Sendable {
                 $0.value == Int(form.text("jobGroup"))
             })?.key
         else {
-            throw .field("jobGroup", Refusals.compat.noSuchGroup())
+            throw .field("jobGroup", Problems.compat.noSuchGroup())
         }
         guard form.text("childJobId").isEmpty else {
-            throw .field("childJobId", Refusals.compat.childJobsUnsupported())
+            throw .field("childJobId", Problems.compat.childJobsUnsupported())
         }
         var job = XXLJob.translate(form, app: app)
         // XXL-JOB ignores unknown form fields, and most forms include an alarm address.

@@ -75,7 +75,7 @@ struct ServiceCommands {
         let user = it.job.spec.text(at: "shell.user") ?? "the task user"
         let target = "shell.command, which reads it on the node as \(user)"
         it.map(Self.section + "EnvironmentFile", as: target) { lines throws(Untranslatable) in
-            for line in lines.allTexts {
+            for line in lines.allStrings {
                 let path = try unit.expanding(String(line.trimmingPrefix("-")))
                 guard path.hasPrefix("/") else {
                     throw Untranslatable(.string(path), write: "a path from /")
@@ -107,7 +107,7 @@ struct ServiceCommands {
     private mutating func read(_ step: String, _ it: inout Translation, of unit: UnitName) {
         let path = Self.section + step
         it.map(path, as: "shell.command") { lines throws(Untranslatable) in
-            for line in lines.allTexts {
+            for line in lines.allStrings {
                 for part in try UnitTokenizer.split(line).split(whereSeparator: \.isSeparator) {
                     var argv = part.map(\.text)
                     let flags = argv[0].prefix { "-@+!:".contains($0) }

@@ -32,7 +32,7 @@ enum SystemdService {
             it.set("shell.user", "root")
             it.infer("shell.user: root, since it names none", fromMissing: path)
             // A copied unit does not show whether it was enabled, or whether it was a user's unit.
-            let texts = (it["service"]?.allTexts ?? []).map { $0.replacing("%%", with: "") }
+            let texts = (it["service"]?.allStrings ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
             if it["enabled"] == nil, isPersonal {
                 it.markChanged(path, .user, "it runs as root, but looks like a user's unit; write User=")
@@ -61,7 +61,7 @@ enum SystemdService {
             .of(try nice.wholeNumber(in: -20...19))
         }
         it.map(section + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
-            let entries = try lines.allTexts.map(UnitTokenizer.split).joined().map(\.text).map(
+            let entries = try lines.allStrings.map(UnitTokenizer.split).joined().map(\.text).map(
                 unit.expanding
             )
             return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))

@@ -80,7 +80,7 @@ enum SystemdTimer {
     private static func readEvents(_ it: inout Translation, of unit: UnitName) -> [String] {
         var found: [(cron: String, zone: String?)] = []
         it.map("Timer.OnCalendar", as: "schedule") { events throws(Untranslatable) in
-            for event in events.allTexts {
+            for event in events.allStrings {
                 found.append(try SystemdTime.schedule(unit.expanding(event)))
             }
             return .null

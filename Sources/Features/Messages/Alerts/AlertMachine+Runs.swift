@@ -34,15 +34,15 @@ package struct RunEnd: Sendable {
     /// Whether all work for the run's scheduled time has finished successfully.
     var isSuccess: Bool {
         switch consequence {
-        case .finished(let state): state.wentWell
+        case .finished(let state): state.isSuccessful
         case .attempt, .shardsPending: false
-        case .unrecorded: run.state.wentWell
+        case .unrecorded: run.state.isSuccessful
         }
     }
 
     /// Whether the run failed and will not be retried.
     var isFailure: Bool {
-        guard RunState.troubles.contains(run.state) else { return false }
+        guard RunState.failures.contains(run.state) else { return false }
         return switch consequence {
         case .finished, .shardsPending: true
         case .attempt: false
@@ -61,7 +61,7 @@ package struct RunEnd: Sendable {
     private var seemsRetried: Bool {
         guard let job, run.kill == nil else { return false }
         if case .approval = job.task, run.state != .lost { return false }
-        if case .worker = job.task, run.reason.hasSuffix(RunRecord.finalNote) { return false }
+        if case .worker = job.task, run.reason.hasSuffix(RunRecord.noRetrySuffix) { return false }
         let afterLoss = if case .retry(let limit) = job.nodeLoss { limit } else { 0 }
         return run.key.attempt <= (run.state == .lost ? afterLoss : job.retries.limit)
     }
@@ -125,7 +125,7 @@ extension AlertMachine {
                 kind != .notStarted || incident.since <= run.claimedAt
             else { continue }
             // A run reported by pings is backdated to its start ping.
-            recover(incident.topic, at: max(run.claimedAt, run.key.instant))
+            recover(incident.topic, at: max(run.claimedAt, run.key.scheduledTime))
         }
     }
 
@@ -138,7 +138,7 @@ extension AlertMachine {
         forgetFormerJob(of: run.name, now: run.key.job, at: end.time)
         endWait(of: run)
         if let overlap = self[run.topic(.notStarted)]?[.overlap].flatMap(Instant.init(rfc3339:)),
-            overlap < run.claimedAt, run.state.wentWell
+            overlap < run.claimedAt, run.state.isSuccessful
         {
             recover(run.topic(.notStarted), at: end.time)
         }
@@ -163,7 +163,7 @@ extension AlertMachine {
         let time = run.finishedAt ?? run.claimedAt
         for topic in [run.topic(.tooLong), run.topic(.approval)]
         where self[topic]?[.run] == run.id.text {
-            if topic.kind == .tooLong, run.state.wentWell {
+            if topic.kind == .tooLong, run.state.isSuccessful {
                 recover(topic, at: time)
             } else {
                 change(topic) { $0[.end] = run.state.rawValue }
@@ -189,8 +189,8 @@ extension AlertMachine {
             // Both timestamps come from the store's clock, never from the notifier's.
             guard let incident = self[topic], incident.last <= end.time else { continue }
             // The last shard of an older scheduled time may be claimed after a newer one's shard.
-            if run.cause.isPart, let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),
-                run.key.instant < failed
+            if run.cause.isShard, let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),
+                run.key.scheduledTime < failed
             {
                 continue
             }
@@ -222,7 +222,7 @@ extension AlertMachine {
             known.failures[end.scheduleKey] ?? .min < fence, known.healthySince ?? .epoch <= end.time
         else { return }
         // Count one failure per scheduled time, however many shards fail.
-        let isSameTime = run.cause.isPart && known[.instant] == incident[.instant]
+        let isSameTime = run.cause.isShard && known[.instant] == incident[.instant]
         recordRecurrence(incident, counting: !isSameTime)
         if !isSameTime { queueNotice(topic.kind, end) }
     }

@@ -116,7 +116,7 @@ package struct AlertMachine: Sendable {
         at now: Instant
     ) {
         var incident = incident
-        incident.facts[Incident.reasonFact] = reason.text.cut(to: 600)
+        incident.facts[Incident.reasonFact] = reason.text.truncated(to: 600)
         incident.codedReason = reason.asValue
         let former = self[incident.topic]
         raise(incident, at: now)

@@ -140,7 +140,7 @@ package struct AlertRenderer {
 
     private static func acknowledgement(of id: String, in tenant: String) -> String {
         "rota incident ack \(id)"
-            + (tenant == ObjectKey.standardTenant ? "" : " --tenant \(tenant)")
+            + (tenant == ObjectKey.defaultTenant ? "" : " --tenant \(tenant)")
     }
 
     private var ackLabel: String { localized("To acknowledge", "确认") }
@@ -251,7 +251,7 @@ package struct AlertRenderer {
         }
         if merged.mayBeSent {
             merged.document.title =
-                merged.document.title.cut(to: 220) + localized(" (possibly sent before)", "（可能已发送过）")
+                merged.document.title.truncated(to: 220) + localized(" (possibly sent before)", "（可能已发送过）")
         }
         return merged
     }

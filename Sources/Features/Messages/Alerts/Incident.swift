@@ -120,11 +120,11 @@ package struct Incident: Equatable, Sendable {
         last = seen ?? since
         self.job = run?.key.job
         labels = job?.labels ?? []
-        facts = [Self.reasonFact: reason.cut(to: 300)]
+        facts = [Self.reasonFact: reason.truncated(to: 300)]
         self[.owner] = job?.owner
         self[.run] = run?.id.text
         self[.node] = run?.node.text
-        self[.instant] = run?.key.instant.description
+        self[.instant] = run?.key.scheduledTime.description
         self[.attempt] = run.map { "\($0.key.attempt)" }
         self[.shard] = run?.key.shard.description
     }

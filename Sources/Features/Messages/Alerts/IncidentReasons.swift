@@ -121,6 +121,6 @@ extension Incident {
     /// Why the incident is open, as a coded reason; a run's own reason is passed through.
     package var reason: Reason {
         codedReason.flatMap(Reason.init(decoding:))
-            ?? Self.reasons.reason(saying: facts[Self.reasonFact] ?? "")
+            ?? Self.reasons.reason(parsing: facts[Self.reasonFact] ?? "")
     }
 }

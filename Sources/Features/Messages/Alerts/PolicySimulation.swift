@@ -79,7 +79,7 @@ extension RunConsequence {
     package static func of(_ runs: [RunRecord]) -> [RunID: Self] {
         var consequences: [RunID: Self] = [:]
         let byTime = Dictionary(grouping: runs) {
-            RunKey(job: $0.key.job, instant: $0.key.instant)
+            RunKey(job: $0.key.job, scheduledTime: $0.key.scheduledTime)
         }
         for attempts in byTime.values {
             let lasts = Dictionary(grouping: attempts, by: \.key.shard).values.compactMap { shard in
@@ -90,7 +90,7 @@ extension RunConsequence {
             guard lasts.allSatisfy({ !$0.state.isOpen }),
                 let last = lasts.max(by: { $0.finishedAt ?? .epoch < $1.finishedAt ?? .epoch })
             else { continue }
-            consequences[last.id] = .finished(lasts.first { !$0.state.wentWell }?.state ?? last.state)
+            consequences[last.id] = .finished(lasts.first { !$0.state.isSuccessful }?.state ?? last.state)
         }
         return consequences
     }

@@ -17,7 +17,7 @@ package enum FollowUp: Sendable {
         case .resolveTest where second.outcome == .sent: first.prefixing("triggered and resolved")
         case .resolveTest:
             first.prefixing(
-                "resolve it by hand, since that has failed (\(second.response.cut(to: 200)))"
+                "resolve it by hand, since that has failed (\(second.response.truncated(to: 200)))"
             )
         }
     }

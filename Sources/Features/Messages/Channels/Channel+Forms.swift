@@ -12,7 +12,7 @@ extension Channel {
     package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
         try TaskTemplate(
             text,
-            knowing: ["title", "text", "to", "id", "secret", "receipt", "field."]
+            allowing: ["title", "text", "to", "id", "secret", "receipt", "field."]
         )
     }
 
@@ -40,7 +40,7 @@ extension Channel {
         let share = (limit - form.utf8.count) / 6 / max(1, template.names.count)
         for (name, value) in values
         where ["title", "text"].contains(name) || name.hasPrefix("field.") {
-            values[name] = value.cut(to: share)
+            values[name] = value.truncated(to: share)
         }
         return ifValid { try template.filled(with: values, limit: limit, escape: escape) } ?? form
     }

@@ -28,7 +28,7 @@ extension Channel {
             spec.idPath.map { [$0] } ?? [
                 "sid", "BizId", "CallId", "result.message_id", "dedup_key",
             ]
-        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").cut(to: 100)
+        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").truncated(to: 100)
         return attempt
     }
 

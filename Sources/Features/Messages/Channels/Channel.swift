@@ -26,7 +26,7 @@ package struct Channel: Equatable, Sendable {
     init(type: ChannelType, spec: ChannelSpec) {
         self.type = type
         self.spec = spec
-        isURLSecretReference = spec.url.map(SecretReference.isMeant) == true
+        isURLSecretReference = spec.url.map(SecretReference.isIndicated) == true
     }
 
     var url: String { spec.url ?? type.standardURL }
@@ -80,7 +80,7 @@ package struct Channel: Equatable, Sendable {
             return type.needsRecipient
                 ? "there is no recipient; write to, here or in the channel" : nil
         }
-        let shown = recipient.cut(to: 80).plain
+        let shown = recipient.truncated(to: 80).sanitized
         return switch type.medium {
         case .mail:
             Mailbox(address: recipient) != nil

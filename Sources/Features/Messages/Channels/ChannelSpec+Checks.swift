@@ -52,7 +52,7 @@ extension Format<String> {
 
     /// A channel's destination: a URL, a secret reference, or an encrypted URL's placeholder.
     static func channelURL(schemes: [String]) -> Self {
-        address(schemes: schemes, or: SecretReference.marks + [Channel.encryptedPrefix])
+        address(schemes: schemes, or: SecretReference.prefixes + [Channel.encryptedPrefix])
             .orSecretReference
             .templates(Channel.parse)
     }
@@ -67,7 +67,7 @@ extension Format<String> {
     /// This format, with a check that anything starting like a secret reference is a valid one.
     var orSecretReference: Self {
         inspected { value, location in
-            guard let text = value.string, SecretReference.isMeant(by: text),
+            guard let text = value.string, SecretReference.isIndicated(by: text),
                 SecretReference(text: text) == nil
             else { return }
             location.report(

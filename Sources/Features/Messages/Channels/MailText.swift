@@ -64,7 +64,7 @@ struct MailText {
         )
         let name =
             safe.inURL == safe
-            ? "filename=\"\(safe)\"" : "filename*=UTF-8''\(safe.cut(to: 250).inURL)"
+            ? "filename=\"\(safe)\"" : "filename*=UTF-8''\(safe.truncated(to: 250).inURL)"
         let file = sheet ?? message.document.csv
         return [
             "Content-Type: \(type)", "Content-Disposition: attachment; \(name)",

@@ -33,14 +33,14 @@ package struct Mailing {
         rules: MessageRules
     ) throws(TaskTemplate.ValidationError) {
         guard let channel = rules.channel(task.channel, in: tenant) else {
-            throw .init(detail: "there is no channel \(task.channel.plain); see rota channel list")
+            throw .init(detail: "there is no channel \(task.channel.sanitized); see rota channel list")
         }
         guard let template = rules.template(task.template, in: tenant, language: channel.language)
         else {
             throw .init(
                 detail:
                     """
-                    there is no template \((task.template.string ?? "").plain); see rota \
+                    there is no template \((task.template.string ?? "").sanitized); see rota \
                     template list
                     """
             )

@@ -15,7 +15,7 @@ package struct MessageAddress: Hashable, Sendable {
         self.recipient = Self.abridged(recipient)
     }
 
-    private static func abridged(_ recipient: String) -> String { recipient.cut(to: 300) }
+    private static func abridged(_ recipient: String) -> String { recipient.truncated(to: 300) }
 }
 
 extension MessageAddress: Document {
@@ -242,11 +242,11 @@ package struct Delivery: Equatable, Sendable {
     package var channel: Channel
     package var message: Message
     /// The values of the tenant's secrets that the channel names.
-    package var secrets: OpenedSecrets
+    package var secrets: DecryptedSecrets
     /// The latest send time on this host's clock, after which another node may be the notifier.
     package var deadline: MonotonicInstant?
 
-    package init(_ message: Message, by channel: Channel, secrets: OpenedSecrets = OpenedSecrets())
+    package init(_ message: Message, by channel: Channel, secrets: DecryptedSecrets = DecryptedSecrets())
     {
         self.message = message
         self.channel = channel
@@ -258,7 +258,7 @@ package struct Delivery: Equatable, Sendable {
         guard let channel = parts[.channel].flatMap({ Channel($0) }), let message = parts[.message]
         else { return nil }
         self.init(Message(message, document: parts[.document] ?? .null), by: channel)
-        secrets = OpenedSecrets(in: value)
+        secrets = DecryptedSecrets(in: value)
         deadline = parts[.deadline]?.integer.map { MonotonicInstant(sinceBoot: .milliseconds($0)) }
     }
 

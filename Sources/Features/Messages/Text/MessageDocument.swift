@@ -32,11 +32,11 @@ package struct MessageDocument: Equatable, Sendable {
     package init(title: String = "", text: String = "") { (self.title, self.text) = (title, text) }
 
     /// The title as one line, or the start of the text if there is no title.
-    var headline: String { (title.isEmpty ? text : title).cut(to: 250).oneLine }
+    var headline: String { (title.isEmpty ? text : title).truncated(to: 250).oneLine }
 
     /// Shortens the least important remaining part; returns `false` once nothing is left.
     mutating func shorten() -> Bool {
-        func shorter(_ text: String) -> String { text.cut(to: text.utf8.count * 7 / 8) }
+        func shorter(_ text: String) -> String { text.truncated(to: text.utf8.count * 7 / 8) }
         if !code.isEmpty {
             // Keep the tail, since the last output explains a failure.
             code = code.count < 20 ? "" : "…" + code.suffix(code.count * 3 / 4)
@@ -91,5 +91,5 @@ extension MessageDocument.Pair: Document {
 }
 
 extension String {
-    var oneLine: String { split(whereSeparator: \.isNewline).joined(separator: " ").plain }
+    var oneLine: String { split(whereSeparator: \.isNewline).joined(separator: " ").sanitized }
 }

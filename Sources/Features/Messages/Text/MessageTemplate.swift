@@ -24,12 +24,12 @@ package struct MessageTemplate: Sendable {
 
     /// Parses one string of a template.
     package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
-        try TaskTemplate(text, knowing: alertNames + MessageTask.names)
+        try TaskTemplate(text, allowing: alertNames + MessageTask.names)
     }
 
     /// The names of the variables that the template uses.
     package var names: [String] {
-        parts.encoded.allTexts.sorted().flatMap { text in
+        parts.encoded.allStrings.sorted().flatMap { text in
             ifValid { try Self.parse(text) }?.names ?? []
         }
     }

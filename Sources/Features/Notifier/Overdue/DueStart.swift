@@ -52,7 +52,7 @@ package struct DueStart {
         switch blocker {
         case nil, .noNode, .noWorker: false
         case .fullPool, .quotaExhausted, .cooldown: true
-        case .busyChain(let other): other != key.instant
+        case .busyChain(let other): other != key.scheduledTime
         case .rateLimitedPool: rateLimitedUntil > cutoff
         }
     }
@@ -60,7 +60,7 @@ package struct DueStart {
     /// Whether the start is queued behind other scheduled times or shards of its job or chain.
     private func awaitsTurn(hasFreeSlot: Bool) -> Bool {
         guard let cause else { return false }
-        if case .part(let owner) = cause {
+        if case .shard(let owner) = cause {
             // Its own node or its workers may be busy, while other nodes have free slots.
             return isJobRunning && (!hasFreeSlot || owner != nil || spec.task.app != nil)
         }
@@ -70,6 +70,6 @@ package struct DueStart {
         if hasWaitingShards || cause.isExpectedToQueue && !hasFreeSlot { return true }
         // A backfill's scheduled times pass through a chain one by one, even without `serial`.
         return (cause.isExpectedToQueue || cause == .after || key.attempt > 1)
-            && timeInChain ?? key.instant != key.instant
+            && timeInChain ?? key.scheduledTime != key.scheduledTime
     }
 }

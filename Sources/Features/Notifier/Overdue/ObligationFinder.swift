@@ -71,7 +71,7 @@ struct ObligationFinder {
                 due.isJobRunning = try await !blockers.isIdle(uid)
                 if job.spec.flow.shards != nil {
                     due.hasWaitingShards = try await host.store.waitingTriggers(of: uid).contains(
-                        where: \.cause.isPart
+                        where: \.cause.isShard
                     )
                 }
                 if !job.spec.isFollower, !job.links.followers.isEmpty,
@@ -91,7 +91,7 @@ struct ObligationFinder {
     private mutating func overdueSchedules(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let due = jobs.compactMap { job in
             (stillUnclaimed(job) ?? job.unclaimed).flatMap {
-                $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
+                $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, scheduledTime: $0)) : nil
             }
         }
         var found: [Obligation] = []
@@ -107,8 +107,8 @@ struct ObligationFinder {
     private func stillUnclaimed(_ job: JobSnapshot) -> Instant? {
         guard !job.isPaused, let cursor = job.cursor else { return nil }
         for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
-        where cursor < key.instant {
-            return key.instant
+        where cursor < key.scheduledTime {
+            return key.scheduledTime
         }
         return nil
     }
@@ -132,7 +132,7 @@ struct ObligationFinder {
             else { return nil }
             let key = RunKey(
                 job: job.uid,
-                instant: ended.map(\.key.instant).min() ?? last.key.instant
+                scheduledTime: ended.map(\.key.scheduledTime).min() ?? last.key.scheduledTime
             )
             return Obligation(
                 .start(key),

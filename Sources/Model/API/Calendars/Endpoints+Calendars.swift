@@ -79,7 +79,7 @@ package struct CalendarView: Payload {
     /// Creates a view without a status; an unreadable calendar shows its stored spec and the error.
     package init(_ record: ObjectRecord) {
         head = ObjectHead(record)
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             spec = SpecTree(try CalendarDocument.decodeBody(record.body).spec.encoded)
         } catch {
             spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)

@@ -3,7 +3,7 @@
 package import Fields
 package import Vocabulary
 
-extension WantedEnd: WireEnum {}
+extension RequiredOutcome: WireEnum {}
 
 /// The state of one job of a chain at one scheduled time.
 package enum StepState: WireEnum {
@@ -46,7 +46,7 @@ extension GraphView {
     /// One job and its position in the graph; only jobs of the requested chain have a state.
     package struct Step: Payload {
         package var name = ""
-        package var after: [String: OpenEnum<WantedEnd>] = [:]
+        package var after: [String: OpenEnum<RequiredOutcome>] = [:]
         package var first: String?
         package var schedule: String?
         package var column = 0
@@ -63,7 +63,7 @@ extension GraphView {
         package init() {}
 
         /// Whether the job has neither ended badly nor been skipped because of a pause.
-        package var isHealthy: Bool { pausedAt == nil && end?.wentWell != false }
+        package var isHealthy: Bool { pausedAt == nil && end?.isSuccessful != false }
 
         /// Whether the job is still waiting or running at this scheduled time.
         package var isInProgress: Bool { [.waiting, .run(.open)].contains(state?.known) }

@@ -131,7 +131,7 @@ package struct TokenRequest: Payload {
             "role",
             \.role,
             "What it may do; by default `reader`.",
-            format: OpenEnum.format(among: Role.ofTokens, advice: Role.choicesText)
+            format: OpenEnum.format(among: Role.tokenRoles, advice: Role.choicesText)
         ),
         Field.optional(
             "app",
@@ -153,7 +153,7 @@ package struct TokenRequest: Payload {
     private static let shortText = Format.text(bytes: 127)
 
     private static func checkName(_ request: Self, _ members: MappingMembers<Self>) {
-        guard request.name.isEmpty || request.name != request.name.plain else { return }
+        guard request.name.isEmpty || request.name != request.name.sanitized else { return }
         members.report(\.name, Reasons.requests.tokenNameInvalid())
     }
 

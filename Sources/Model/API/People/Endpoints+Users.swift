@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension Role: WireEnum {
     /// The roles in the API, including the worker role that only tokens have.
-    package static var exposedCases: [Self] { ofTokens }
+    package static var exposedCases: [Self] { tokenRoles }
 }
 
 extension Endpoints {

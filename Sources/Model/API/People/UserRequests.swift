@@ -19,8 +19,8 @@ package struct ProfileRequest: Payload {
     /// - Throws: A problem if the time zone is not in `zones`.
     package func applied(to user: User, zones: ZoneCatalog) throws(Problem) -> User {
         if let zone = zone ?? nil, zones.rules(named: zone) == nil {
-            let shown = Value.string(zone).inMessage
-            let advice = Reasons.faults.wrongValue(shown, "a zone such as Asia/Shanghai")
+            let shown = Value.string(zone).forDisplay
+            let advice = Reasons.validation.wrongValue(shown, "a zone such as Asia/Shanghai")
             throw .field(Self.name(of: \.zone), advice)
         }
         var user = user
@@ -56,7 +56,7 @@ package struct ProfileRequest: Payload {
 
     private static let text = Format.text(bytes: 254)
     private static let address = text.only("one address, such as ada@example.org") {
-        $0.split(separator: "@").count == 2 && $0 == $0.plain && !$0.contains(where: \.isWhitespace)
+        $0.split(separator: "@").count == 2 && $0 == $0.sanitized && !$0.contains(where: \.isWhitespace)
     }
 }
 

@@ -59,7 +59,7 @@ extension RunView {
 
         /// Creates the view; returns `nil` unless `record` is a manual mark.
         package init?(_ record: RunRecord) {
-            guard record.values.isMark, case .manual = record.cause else { return nil }
+            guard record.values.isMarkedOutcome, case .manual = record.cause else { return nil }
             author = record.cause.detail
             state = OpenEnum(record.state)
             run = record.id

@@ -5,7 +5,7 @@ package import Vocabulary
 
 extension RunState: WireEnum {
     /// The state's name in the API; an open run is shown as "running", which is never stored.
-    package var word: String { isOpen ? Self.runningWord : rawValue }
+    package var word: String { isOpen ? Self.runningName : rawValue }
     /// The stored name of the state, if it differs from that in the API.
     package var synonym: String? { isOpen ? rawValue : nil }
 }
@@ -60,7 +60,7 @@ package struct RunView: Payload {
         id = run.id
         job = run.name.name
         tenant = run.name.tenant
-        scheduledTime = run.key.instant
+        scheduledTime = run.key.scheduledTime
         attempt = run.key.attempt
         shard = run.key.shard.description
         origin = CauseView(run.cause)
@@ -85,7 +85,7 @@ package struct RunView: Payload {
     }
 
     /// Whether the run has ended in a state that lets downstream jobs proceed.
-    package var wentWell: Bool { state.known?.wentWell == true }
+    package var wentWell: Bool { state.known?.isSuccessful == true }
 
     package static let table = FieldTable<Self>(
         [

@@ -82,7 +82,7 @@ extension Field where Owner: Payload {
 extension Problem {
     /// Returns the error for a cursor that no page has issued.
     package static func invalidCursor(_ text: String) -> Self {
-        let shown = String(text.prefix(40)).plain
-        return Refusals.queries.cursorInvalid(shown)
+        let shown = String(text.prefix(40)).sanitized
+        return Problems.queries.cursorInvalid(shown)
     }
 }

@@ -23,7 +23,7 @@ extension Payload {
     }
 
     private static func queryProblem(of members: [String: Value], for problem: Problem) -> Problem {
-        let steps = problem.faults.first?.pointer.split(separator: "/").dropFirst() ?? []
+        let steps = problem.errors.first?.pointer.split(separator: "/").dropFirst() ?? []
         guard let field = table.descriptions.first(where: { $0.name[...] == steps.first }) else {
             return Problem(.badRequest, problem.reason)
         }
@@ -31,8 +31,8 @@ extension Payload {
         let entry = steps.last.flatMap { Int($0) }.flatMap { given?.array?.dropFirst($0).first }
         guard case .word(let words)? = (field.shape.entries + field.shape.choices).first,
             let word = (entry ?? given)?.string
-        else { return Problem(.badRequest, Reasons.faults.atField(field.name, problem.reason)) }
-        return Refusals.queries.unknownValue(field.name, String(word.prefix(40)).plain, words)
+        else { return Problem(.badRequest, Reasons.validation.atField(field.name, problem.reason)) }
+        return Problems.queries.unknownValue(field.name, String(word.prefix(40)).sanitized, words)
     }
 
     /// The payload as query parameters, in the order of its field table and not yet encoded.
@@ -60,7 +60,7 @@ extension Shape {
     /// Converts the query parameter `name` to a value; errors quote it as it appears in a URL.
     fileprivate func value(of name: String, _ texts: [String]) throws(Problem) -> Value {
         let text = texts.first ?? ""
-        let shown = String(text.prefix(40)).plain
+        let shown = String(text.prefix(40)).sanitized
         switch choices.first ?? self {
         case .list(let entry, count: _):
             let words = texts.flatMap { $0.split(separator: ",") }.map(String.init)
@@ -71,13 +71,13 @@ extension Shape {
         case .word where text.isEmpty: return .null
         case .flag:
             if let flag = QueryBoolean.parse(text) { return .bool(flag) }
-            throw Refusals.queries.notABoolean(name, shown)
+            throw Problems.queries.notABoolean(name, shown)
         case .integer(let range):
             if let number = Int(text), range.contains(number) { return .of(number) }
             let bounds = range == .min ... .max ? nil : range
-            throw Refusals.queries.notANumber(name, shown, bounds?.lowerBound, bounds?.upperBound)
+            throw Problems.queries.notANumber(name, shown, bounds?.lowerBound, bounds?.upperBound)
         case .instant where Instant(rfc3339: text) == nil:
-            throw Refusals.queries.notATimestamp(name, shown)
+            throw Problems.queries.notATimestamp(name, shown)
         case .text, .word, .phrase, .number, .duration, .size, .instant, .scalar, .null, .data,
             .map, .mapping, .variants, .oneOf, .named, .patch:
             return .string(text)

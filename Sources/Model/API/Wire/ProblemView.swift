@@ -69,7 +69,7 @@ package struct ProblemView: Payload {
         values = problem.reason.values
         hint = problem.hint
         var remainingBytes = Self.errorValueBytes
-        errors = problem.faults.map { fieldError in
+        errors = problem.errors.map { fieldError in
             var view = Fault()
             view.pointer = fieldError.pointer
             view.detail = fieldError.detail

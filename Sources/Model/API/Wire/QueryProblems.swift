@@ -2,34 +2,34 @@
 
 package import Vocabulary
 
-extension Refusals {
+extension Problems {
     package static let queries = QueryProblems()
 }
 
 /// The catalogue of errors in a request's query string.
 package final class QueryProblems: Catalogue {
-    package let cursorInvalid = Refusal<String>(
+    package let cursorInvalid = ProblemType<String>(
         "cursor-invalid",
         .badRequest,
         "cursor={cursor} is none; take next of the last page."
     )
-    package let unknownValue = Refusal<String, String, [String]>(
+    package let unknownValue = ProblemType<String, String, [String]>(
         "no-such-word",
         .badRequest,
         "There is no {parameter} {word}.",
         hint: "One of {words}"
     )
-    package let notABoolean = Refusal<String, String>(
+    package let notABoolean = ProblemType<String, String>(
         "not-a-flag",
         .badRequest,
         "{parameter}={value} is no yes or no; write {parameter}=1, or leave it out."
     )
-    package let notANumber = Refusal<String, String, Int?, Int?>(
+    package let notANumber = ProblemType<String, String, Int?, Int?>(
         "not-a-number",
         .badRequest,
         "{parameter}={value} is no whole number[[ from {min} to {max}]]."
     )
-    package let notATimestamp = Refusal<String?, String>(
+    package let notATimestamp = ProblemType<String?, String>(
         "not-an-instant",
         .badRequest,
         "[[{parameter}=]]{value} is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."

@@ -43,7 +43,7 @@ package struct JobGraph: Sendable {
         if let start = path.firstIndex(of: name) {
             throw Self.validationError(
                 of: name,
-                Refusals.manifests.chainCycle(path[start...] + [name])
+                Problems.manifests.chainCycle(path[start...] + [name])
             )
         }
         guard path.count <= Self.limit else { throw Self.tooLong(name) }
@@ -52,20 +52,20 @@ package struct JobGraph: Sendable {
             guard let upstreamUID = members[other]?.uid else {
                 throw Self.validationError(
                     of: name,
-                    Refusals.manifests.chainBroken(name, other)
+                    Problems.manifests.chainBroken(name, other)
                 )
             }
             try visit(other, from: path + [name])
             let first = job.spec.isFollower ? nil : chainRoots[other].flatMap { members[$0]?.uid }
             members[name]?.job.links.after[other] = upstreamUID
-            members[name]?.job.links.firsts[other] = first
+            members[name]?.job.links.chainRoots[other] = first
             members[other]?.job.links.followers[name] = uid
         }
         if job.spec.isFollower, let mismatched = upstream.first(where: { chainRoots[$0] != chainRoots[upstream[0]] }) {
             let paths = [upstream[0], mismatched].map { [name] + pathToRoot(from: $0) }
             throw Self.validationError(
                 of: name,
-                Refusals.manifests.chainForked(name, paths[0], paths[1])
+                Problems.manifests.chainForked(name, paths[0], paths[1])
             )
         }
         chainRoots[name] = job.spec.isFollower ? chainRoots[upstream[0]] : name
@@ -82,14 +82,14 @@ package struct JobGraph: Sendable {
     private static func tooLong(_ name: String) -> ValidationError {
         validationError(
             of: name,
-            Refusals.manifests.chainTooLong(name, limit)
+            Problems.manifests.chainTooLong(name, limit)
         )
     }
 
     private static func validationError(of job: String, _ refusal: Problem) -> ValidationError {
         let problem = Problem(
             .fieldInvalid,
-            Reasons.faults.oneFault(refusal.reason),
+            Reasons.validation.singleError(refusal.reason),
             hint: refusal.hint
         ).at("#/spec/after", refusal.reason)
         return ValidationError(job: job, problem: problem)

@@ -20,7 +20,7 @@ extension FlowSpec: Document {
                 """,
             example: "load"
         )
-        .shortened(to: .names(each: .string(WantedEnd.succeeded.rawValue)))
+        .shortened(to: .names(each: .string(RequiredOutcome.succeeded.rawValue)))
         .honored(by: [.schedule, .follower], tasks: .allBut(.ping))
         .rejectedElsewhere {
             $0.timers != nil ? Reasons.jobs.timersInChain() : Reasons.tasks.scheduleOfPing()
@@ -129,21 +129,21 @@ extension FlowSpec: Document {
     ]
 }
 
-extension Format<[String: WantedEnd]> {
+extension Format<[String: RequiredOutcome]> {
     /// A job name, a map from job names to required outcomes, or a list of either.
     fileprivate static var predecessors: Self {
-        let outcomes = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
+        let outcomes = Shape.map(of: .word(RequiredOutcome.allCases.map(\.rawValue)), count: .max)
         let entry = Shape.oneOf([.scalar(bytes: 127), outcomes])
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, location in
-            var after: [String: WantedEnd] = [:]
+            var after: [String: RequiredOutcome] = [:]
             for item in value.array ?? [value] {
                 // `2024` is a valid name too. A fraction is not accepted, as its original digits
                 // are lost.
                 let text =
                     item.string ?? item.integer.map(String.init) ?? item.bool.map(String.init)
-                let wanted = item.object ?? [text ?? "": .string(WantedEnd.succeeded.rawValue)]
+                let wanted = item.object ?? [text ?? "": .string(RequiredOutcome.succeeded.rawValue)]
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
-                    after[name] = word.string.flatMap(WantedEnd.init)
+                    after[name] = word.string.flatMap(RequiredOutcome.init)
                     if !ObjectKey.isValid(name: name) {
                         location.reportInvalid(item, write: "a job's name, a list, or {JOB: failed}")
                     } else if after[name] == nil {

@@ -117,7 +117,7 @@ extension Job {
 
     /// Begins and ends the pauses that are due by `time`, each as of its own time.
     private mutating func advance(to time: Instant) {
-        let begun = plannedPauses.filter { $0.since <= time }.map(\.begun)
+        let begun = plannedPauses.filter { $0.since <= time }.map(\.activated)
         plannedPauses.removeAll { $0.since <= time }
         for pause in begun {
             self = paused(by: pause.parts, at: pause.since)

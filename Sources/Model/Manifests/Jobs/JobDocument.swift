@@ -18,7 +18,7 @@ package enum JobDocument {
         _ value: Value,
         zones: ZoneCatalog,
         at pointer: String = "#/spec"
-    ) throws(DocumentFaults) -> JobSpec {
+    ) throws(FieldErrors) -> JobSpec {
         try DecodingContext.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
     }
 
@@ -30,7 +30,7 @@ package enum JobDocument {
         _ value: Value,
         from time: Instant,
         at pointer: String = "#/pause"
-    ) throws(DocumentFaults) -> Pause? {
+    ) throws(FieldErrors) -> Pause? {
         var pause = try DecodingContext.result(at: pointer) { Pause.manifestFormat.read(value, $0) }
         if let until = pause.until, until <= time { return nil }
         pause.since = time
@@ -66,7 +66,7 @@ package enum JobDocument {
     /// all of it. The schedule was validated when it was committed, and is not parsed here.
     ///
     /// - Throws: All faults at once; invalid JSON is one fault at `#`.
-    package static func decodeBody(_ bytes: [UInt8]) throws(DocumentFaults) -> Job {
+    package static func decodeBody(_ bytes: [UInt8]) throws(FieldErrors) -> Job {
         try Job(stored: bytes)
     }
 
@@ -76,7 +76,7 @@ package enum JobDocument {
     /// Use it to handle a job that ``decodeBody(_:)`` rejects, but never to run that job.
     ///
     /// - Returns: `nil` if not even the task can be decoded.
-    package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [DocumentFault])? {
+    package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [FieldError])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
         let context = DecodingContext()
         return Job.format.read(value, Place("#", in: context)).map { ($0, context.errors) }

@@ -17,7 +17,7 @@ extension JobParameter: Document {
         ),
         Field(
             "default",
-            \.standard,
+            \.defaultValue,
             .anyScalar,
             help: "Its value where a start gives none. Without it, every start has to.",
             example: "eu"
@@ -36,19 +36,19 @@ extension JobParameter: Document {
             help: "A regular expression that the whole of a value has to match.",
             example: "[a-z]+"
         ),
-        Field("min", \.least, .integer(in: .min ... .max), help: "The least number.", example: 1),
+        Field("min", \.minimum, .integer(in: .min ... .max), help: "The least number.", example: 1),
         Field(
             "max",
-            \.most,
+            \.maximum,
             .integer(in: .min ... .max),
             help: "The greatest number.",
             example: 31,
-            narrowed: { .integer(in: ($0.least ?? .min) ... .max) }
+            narrowed: { .integer(in: ($0.minimum ?? .min) ... .max) }
         ),
     ])
     .checked { parameter, members in
-        guard let value = members[\.standard], value.scalarText != nil else { return }
-        _ = parameter.values.read(value, members.location(of: \.standard))
+        guard let value = members[\.defaultValue], value.scalarText != nil else { return }
+        _ = parameter.values.read(value, members.location(of: \.defaultValue))
     }
 
     /// The format that validates this parameter's values.
@@ -70,7 +70,7 @@ extension JobSpec {
     /// - Throws: A fault under `#/parameters` for each unknown, invalid or missing parameter.
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
-        do throws(DocumentFaults) {
+        do throws(FieldErrors) {
             return try DecodingContext.result(at: "#/parameters") { location in
                 let values = given == .null ? [:] : format.read(given ?? [:], location) ?? [:]
                 for name in flow.missingParameters(in: values) {
@@ -89,7 +89,7 @@ extension JobSpec {
 extension FlowSpec {
     /// The parameters that have neither a default nor one of `values`.
     package func missingParameters(in values: [String: String]) -> [String] {
-        parameters.filter { $1.standard == nil && values[$0] == nil }.keys.sorted()
+        parameters.filter { $1.defaultValue == nil && values[$0] == nil }.keys.sorted()
     }
 }
 

@@ -16,7 +16,7 @@ extension JobSpec: Document {
     package static let table = FieldTable<Self>(rows.map(\.field))
         .choosing(for: "job") { members in
             let others = TaskKind.allCases.filter { $0 != .shell }.map(\.rawValue)
-            members.location.report(Refusals.manifests.jobWithoutTask(others))
+            members.location.report(Problems.manifests.jobWithoutTask(others))
         }
         .redirecting("skip", "except", "holidays") { Reasons.jobs.daysNeedCalendar($0) }
         .redirecting("notify", "notifications", "alert", "alerts", "channel", "policy", "slack") {

@@ -40,7 +40,7 @@ extension JobSpec {
             let results = results(namedBy: name)
             guard results.isEmpty else {
                 if !results.contains(where: {
-                    ResultName.isValid($0.trimmingPrefix(ResultName.partsPrefix))
+                    ResultName.isValid($0.trimmingPrefix(ResultName.shardsPrefix))
                 }) {
                     members.report(\.after, Reasons.jobs.resultNeverSet(name))
                 }
@@ -67,9 +67,9 @@ extension JobSpec {
             location.report(
                 Reasons.jobs.inputInCommand()
             )
-        case .pod(let task) where hasFlow && task.spec.allTexts.contains(where: \.namesInput):
+        case .pod(let task) where hasFlow && task.spec.allStrings.contains(where: \.namesInput):
             location.report(Reasons.jobs.inputInCommand())
-        case .container(let task) where hasFlow && task.words.contains(where: \.namesInput):
+        case .container(let task) where hasFlow && task.commandLine.contains(where: \.namesInput):
             location.report(Reasons.jobs.inputInCommand())
         case .sql(let task)
         where task.connection.namesInput || hasFlow && task.statement.namesInput:
@@ -96,7 +96,7 @@ extension JobSpec {
     package var hasShardResults: Bool {
         !flow.after.isEmpty
             && inputNames.contains {
-                results(namedBy: $0).contains { $0.hasPrefix(ResultName.partsPrefix) }
+                results(namedBy: $0).contains { $0.hasPrefix(ResultName.shardsPrefix) }
             }
     }
 }

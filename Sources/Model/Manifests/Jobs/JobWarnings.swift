@@ -12,12 +12,12 @@ extension JobSpec {
         }
         let templates = inputTemplates
         let jsonWarnings = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
-            .flatMap { found in found.template.jsonPlaces.compactMap { warning($0, found.field) } }
+            .flatMap { found in found.template.jsonPlaceholders.compactMap { warning($0, found.field) } }
         let nameWarnings = dataWithBraces.flatMap { found -> [Reason] in
             let known = fills(found.template) ? [] : found.template.names
             return known.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
                 + found.template.unknownNames.map {
-                    Reasons.warnings.nameNotFilled(found.field, $0.inMessage)
+                    Reasons.warnings.nameNotFilled(found.field, $0.forDisplay)
                 }
         }
         var all =
@@ -40,11 +40,11 @@ extension JobSpec {
         let arguments: [String] =
             switch task {
             case .shell(let task): task.arguments
-            case .container(let task): task.words
-            case .pod(let task): task.spec.allTexts.sorted()
+            case .container(let task): task.commandLine
+            case .pod(let task): task.spec.allStrings.sorted()
             case .http, .sql, .approval, .message, .worker, .executor, .ping: []
             }
-        return arguments.compactMap(possibleTemplate).flatMap(\.facts).compactMap { fact in
+        return arguments.compactMap(possibleTemplate).flatMap(\.runVariables).compactMap { fact in
             fact.variable.map { Reasons.warnings.nameInCommand(fact.rawValue, $0) }
         }
     }
@@ -54,12 +54,12 @@ extension JobSpec {
     private var plainTextWarnings: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
-            let path = [FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.standard)]
-            texts.append((path.joined(separator: "."), parameter.standard))
+            let path = [FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.defaultValue)]
+            texts.append((path.joined(separator: "."), parameter.defaultValue))
         }
         return texts.flatMap { field, text in
             (text.flatMap(possibleTemplate)?.names ?? []).map {
-                Reasons.warnings.nameNotFilled(field, $0.inMessage)
+                Reasons.warnings.nameNotFilled(field, $0.forDisplay)
             }
         }
     }
@@ -102,13 +102,13 @@ extension JobSpec {
         return [Reasons.warnings.pingUUIDIsUID()]
     }
 
-    private func warning(_ position: TaskTemplate.JSONPlace, _ field: String) -> Reason? {
+    private func warning(_ position: TaskTemplate.JSONPlaceholder, _ field: String) -> Reason? {
         let name = position.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
         let isFreeText = parameter.map { $0.kind == .text && $0.choices.isEmpty } ?? false
         let escaped = "{{\(TaskTemplate.jsonPrefix)\(name)}}"
         let isExternal =
-            name.hasPrefix(InputName.resultPrefix) || RunVariable(rawValue: name)?.isOfTimer == true
+            name.hasPrefix(InputName.resultPrefix) || RunVariable(rawValue: name)?.isTimerVariable == true
         if let parameter, parameter.kind == .number, parameter.choices.isEmpty, !position.isInString,
             parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])
         {

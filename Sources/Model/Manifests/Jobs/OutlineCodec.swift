@@ -74,7 +74,7 @@ package enum OutlineCodec {
                 placeholder = JSON.bytes(.string(ImageName.placeholder.text))
             }
             if key == TaskKind.pod.rawValue {
-                var cluster = PodSite.standardName
+                var cluster = PodSite.defaultName
                 defer { placeholder = JSON.bytes(PodTask(anyOf: cluster).encoded) }
                 kind = .pod
                 return scanner.forEachField { key, scanner in
@@ -123,7 +123,7 @@ package enum OutlineCodec {
     /// Decodes an outline that ``bytes(of:in:)`` has extracted.
     ///
     /// - Throws: All faults at once.
-    package static func read(_ bytes: [UInt8]) throws(DocumentFaults) -> JobOutline {
+    package static func read(_ bytes: [UInt8]) throws(FieldErrors) -> JobOutline {
         var members = try Value(stored: bytes).object ?? [:]
         let tenant = members.removeValue(forKey: tenantName)?.string ?? ""
         let job = try DecodingContext.result(at: "#") { Job.format.read(.object(members), $0) }

@@ -66,7 +66,7 @@ struct ScheduleCheck {
         _ members: MappingMembers<ScheduleRules>
     ) {
         let bounds = spec.rules.bounds
-        guard !bounds.isOpen else { return }
+        guard !bounds.isUnbounded else { return }
         let location = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         guard let text = spec.schedule else { return }
         // The times that `H` and a calendar's shift produce are not known here.
@@ -111,7 +111,7 @@ struct ScheduleCheck {
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
             guard schedule.neverFires else { return }
             location.report(
-                Reasons.jobs.neverDue(Value.string(text).inMessage)
+                Reasons.jobs.neverDue(Value.string(text).forDisplay)
             )
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.

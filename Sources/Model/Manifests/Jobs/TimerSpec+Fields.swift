@@ -55,7 +55,7 @@ extension HookSpec: Document {
             "header",
             \.header,
             .parsed(.scalar(bytes: 200), advice: "the name of a header") {
-                HookPart($0).flatMap { $0.path == nil ? $0.text : nil }
+                HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }
             } text: {
                 $0
             },
@@ -99,23 +99,23 @@ extension HookSpec: Document {
     ])
 }
 
-extension Format<HookPart> {
+extension Format<HookSelector> {
     fileprivate static let advice = "the name of a header, or a JSON pointer such as /data/id"
 
     fileprivate static var part: Self {
-        .parsed(.scalar(bytes: 200), advice: advice, parse: HookPart.init, text: \.text)
+        .parsed(.scalar(bytes: 200), advice: advice, parse: HookSelector.init, text: \.text)
     }
 }
 
-extension Format<[HookPart: String]> {
+extension Format<[HookSelector: String]> {
     fileprivate static var conditions: Self {
         let texts = Format<[String: String]>.map(of: .looseText(bytes: 1_024), count: 16) {
             name,
             _ in
-            HookPart(name) == nil ? "write " + Format<HookPart>.advice : nil
+            HookSelector(name) == nil ? "write " + Format<HookSelector>.advice : nil
         }
         return texts.converted { texts, _ in
-            Dictionary(texts.compactMap { name, text in HookPart(name).map { ($0, text) } }) { $1 }
+            Dictionary(texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }) { $1 }
         } back: {
             Dictionary($0.map { ($0.text, $1) }) { $1 }
         }
@@ -135,7 +135,7 @@ extension JobSpec {
         guard !members.location.context.isStored else { return }
         let location = members.location[spec.task.kind.rawValue]
         guard spec.timers != nil else {
-            if let fact = spec.inputTemplates.flatMap(\.template.facts).first(where: \.isOfTimer) {
+            if let fact = spec.inputTemplates.flatMap(\.template.runVariables).first(where: \.isTimerVariable) {
                 location.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
             }
             return
@@ -143,12 +143,12 @@ extension JobSpec {
         switch spec.task {
         case .shell(let task) where task.arguments.contains(where: \.namesTimer):
             location.report(Reasons.jobs.inputInCommand())
-        case .container(let task) where task.words.contains(where: \.namesTimer):
+        case .container(let task) where task.commandLine.contains(where: \.namesTimer):
             location.report(Reasons.jobs.inputInCommand())
         case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
             location.report(Reasons.jobs.inputInStatement())
         case .worker(let task):
-            for text in task.payload.allTexts.sorted() where text.namesTimer {
+            for text in task.payload.allStrings.sorted() where text.namesTimer {
                 location.checkPublicTemplate(text)
             }
         case .shell, .container, .http, .sql, .approval, .message, .executor, .ping, .pod: break

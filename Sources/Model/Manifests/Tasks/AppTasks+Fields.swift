@@ -45,8 +45,8 @@ extension WorkerTask: Document {
     }
 
     private var ifUnresponsive: UnresponsiveAction {
-        get { exitsIfDeaf ? .exit : .wait }
-        set { exitsIfDeaf = newValue == .exit }
+        get { exitsIfUnresponsive ? .exit : .wait }
+        set { exitsIfUnresponsive = newValue == .exit }
     }
 
     private static func checkPayload(_ payload: Value, at location: Place) {
@@ -54,7 +54,7 @@ extension WorkerTask: Document {
         if size > payloadBytes {
             location.report(Reasons.fields.tooManyBytes(size, payloadBytes))
         }
-        for text in payload.allTexts.sorted() where text.namesInput {
+        for text in payload.allStrings.sorted() where text.namesInput {
             location.checkPublicTemplate(text)
         }
     }

@@ -121,7 +121,7 @@ extension HTTPTask: Document {
                 || Character(Unicode.Scalar($0)).isASCIILetterOrDigit
         }
         guard isToken, !name.isEmpty, name.utf8.count <= Limits.tagBytes else {
-            let shown = Value.string(name).inMessage
+            let shown = Value.string(name).forDisplay
             return "\(shown) cannot name a header; write one such as X-Source"
         }
         // A line break would smuggle in further headers.

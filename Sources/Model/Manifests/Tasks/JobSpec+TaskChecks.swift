@@ -20,7 +20,7 @@ extension JobSpec {
             if task.needsRows, !members.has(\.task.sqlTask) {
                 members.report(
                     \.task.sqlTask,
-                    Reasons.faults.fieldMissing("where the message's rows come from")
+                    Reasons.validation.fieldMissing("where the message's rows come from")
                 )
             }
             if task.query?.once == true {

@@ -71,7 +71,7 @@ extension MessageTask: Document {
 
     /// The variable names that the task's templates use.
     private var names: [String] {
-        (texts + template.allTexts.sorted()).flatMap { text in
+        (texts + template.allStrings.sorted()).flatMap { text in
             ifValid { try MessageTemplate.parse(text) }?.names ?? []
         }
     }

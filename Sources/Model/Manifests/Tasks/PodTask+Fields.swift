@@ -46,7 +46,7 @@ extension PodTask: Document {
         )
         .checked { task, members in
             guard let name = task.container, !task.containerNames.contains(name) else { return }
-            let names = task.containerNames.map(\.plain).joined(separator: ", ").cut(to: 200)
+            let names = task.containerNames.map(\.sanitized).joined(separator: ", ").truncated(to: 200)
             members.report(\.container, Reasons.tasks.noSuchContainer(names))
         },
         Field(

@@ -9,7 +9,7 @@ extension ShellTask: Document {
 
     package static let table = FieldTable<Self>(commandFields, environmentFields, exitFields)
         .choosing(for: "task") {
-            $0.report(\.command, Reasons.faults.fieldMissing("a command, argv or a script"))
+            $0.report(\.command, Reasons.validation.fieldMissing("a command, argv or a script"))
         }
 
     /// The task's format: a mapping, or just the command if no other field is set.

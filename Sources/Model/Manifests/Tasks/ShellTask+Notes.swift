@@ -7,7 +7,7 @@ extension JobSpec {
     /// Warnings that the shell may hide a failure, shown only on saving since that is often
     /// intended.
     package var shellWarnings: [Reason] {
-        guard let started = task.shellTask?.asStarted else { return [] }
+        guard let started = task.shellTask?.effective else { return [] }
         // The runner splits the arguments of a shell in a pasted command.
         let isSplit = task.shellTask?.script == nil && started.isRunByShell
         return (isSplit ? [] : started.shebangWarnings) + started.hiddenFailureWarnings
@@ -15,12 +15,12 @@ extension JobSpec {
 
     /// The shell that runs the job's command, if its `#!` line names a different program.
     var shellOverridingShebang: String? {
-        var started = task.shellTask?.asStarted
-        if let container = task.containerTask, container.words.count == 3,
-            container.words[1] == "-c"
+        var started = task.shellTask?.effective
+        if let container = task.containerTask, container.commandLine.count == 3,
+            container.commandLine[1] == "-c"
         {
-            started = ShellTask(command: container.words[2])
-            started?.shell = container.words[0]
+            started = ShellTask(command: container.commandLine[2])
+            started?.shell = container.commandLine[0]
         }
         return started?.namesOtherProgram == true ? started?.shell : nil
     }
@@ -32,7 +32,7 @@ extension ShellTask {
     /// Whether the command has a `#!` line for a program other than the task's shell.
     fileprivate var namesOtherProgram: Bool {
         func name(_ path: String?) -> Substring? { path?.split(separator: "/").last }
-        return pastedScript.map { name($0.interpreter.last) != name(shell) } == true
+        return inlineScript.map { name($0.interpreter.last) != name(shell) } == true
     }
 
     /// Whether the command or script is run by a shell of the Bourne family.
@@ -49,7 +49,7 @@ extension ShellTask {
             let argument = arguments.first,
             argument.contains(where: \.isWhitespace), !argument.hasPrefix("-S")
         else { return [] }
-        return [Reasons.warnings.shebangOneArgument(argument.inMessage)]
+        return [Reasons.warnings.shebangOneArgument(argument.forDisplay)]
     }
 
     fileprivate var hiddenFailureWarnings: [Reason] {

@@ -26,10 +26,10 @@ extension Format<[TaskFile]> {
         }
         .checked { texts, location in
             for name in texts.keys.sorted() {
-                let segments = TaskFile.steps(of: name)
+                let segments = TaskFile.segments(of: name)
                 let folders = segments.indices.map { segments[..<$0].joined(separator: "/") }
                 guard let file = folders.first(where: { texts[$0] != nil }) else { continue }
-                location[file].report(Reasons.tasks.fileIsFolder(name.showingTheInvisible))
+                location[file].report(Reasons.tasks.fileIsFolder(name.escapingInvisibles))
             }
         }
         .converted { texts, _ in

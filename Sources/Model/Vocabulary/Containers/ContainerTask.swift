@@ -43,7 +43,7 @@ package struct ContainerTask: Hashable, ProcessTask {
     }
 
     /// The entrypoint followed by the arguments.
-    package var words: [String] { entrypoint + arguments }
+    package var commandLine: [String] { entrypoint + arguments }
 }
 
 extension JobSpec {

@@ -37,7 +37,7 @@ extension ImageName {
         let registry = hasRegistry ? path.removeFirst() : "docker.io"
         if registry == "docker.io", path.isEmpty { path = ["library"] }
         path.append(last[0])
-        guard Self.isRegistry(registry), path.allSatisfy(Self.isStep), last.count <= 2,
+        guard Self.isRegistry(registry), path.allSatisfy(Self.isSegment), last.count <= 2,
             last.dropFirst().allSatisfy(Self.isTag), halves.dropFirst().allSatisfy(Self.isDigest)
         else { return nil }
         self.init(
@@ -48,17 +48,17 @@ extension ImageName {
         )
     }
 
-    private static func namesRegistry(_ step: String) -> Bool {
-        step == "localhost" || step.contains(".") || step.contains(":")
+    private static func namesRegistry(_ segment: String) -> Bool {
+        segment == "localhost" || segment.contains(".") || segment.contains(":")
     }
 
     private static func isRegistry(_ text: String) -> Bool {
         let parts = text.parts(between: ":")
-        return parts.count <= 2 && isStep(parts[0])
+        return parts.count <= 2 && isSegment(parts[0])
             && parts.dropFirst().allSatisfy { UInt16($0)?.description == $0 }
     }
 
-    private static func isStep(_ text: String) -> Bool {
+    private static func isSegment(_ text: String) -> Bool {
         text.allSatisfy { (lowercase + "._-").contains($0) }
             && [text.first, text.last].allSatisfy { lowercase.contains($0 ?? " ") }
     }

@@ -28,11 +28,11 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
 
     /// Returns `text` without redundant slashes, or `nil` if it is not a valid mount path.
     private static func path(_ text: String) -> String? {
-        let steps = text.parts(between: "/").filter { !$0.isEmpty }
-        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024, text == text.plain,
-            !steps.contains("."), !steps.contains("..")
+        let segments = text.parts(between: "/").filter { !$0.isEmpty }
+        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024, text == text.sanitized,
+            !segments.contains("."), !segments.contains("..")
         else { return nil }
-        return "/" + steps.joined(separator: "/")
+        return "/" + segments.joined(separator: "/")
     }
 }
 

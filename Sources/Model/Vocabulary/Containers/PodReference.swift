@@ -7,7 +7,7 @@ package struct PodReference: Equatable, Sendable {
     /// The run that has taken the Pod over from this one.
     package var successor: RunID?
     /// The time at which the run's node stopped watching the Pod.
-    package var leftAt: Instant?
+    package var unwatchedSince: Instant?
 
     package init(site: PodSite, name: String) {
         self.site = site
@@ -23,7 +23,7 @@ package struct PodReference: Equatable, Sendable {
 
 extension SessionID {
     /// The session ID of a run that no node owns.
-    package static let nobody = Self(0)
+    package static let unowned = Self(0)
 }
 
 extension RunRecord {
@@ -31,5 +31,5 @@ extension RunRecord {
     package var outlivesNode: Bool { state.isOpen && values.pod != nil }
 
     /// Whether the run's Pod is waiting for a node to take it over.
-    package var isUnwatched: Bool { outlivesNode && session == .nobody }
+    package var isUnwatched: Bool { outlivesNode && session == .unowned }
 }

@@ -3,10 +3,10 @@
 /// A Kubernetes namespace and its cluster, which is named as in host rules.
 package struct PodSite: Hashable, Sendable, CustomStringConvertible {
     /// The default name of both a cluster and a namespace.
-    package static let standardName = "default"
+    package static let defaultName = "default"
 
-    package var cluster = standardName
-    package var namespace = standardName
+    package var cluster = defaultName
+    package var namespace = defaultName
 
     package init() {}
 
@@ -14,7 +14,7 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
     package init?(_ text: String) {
         let parts = text.parts(between: "/")
         guard parts.count <= 2, parts.allSatisfy(Self.isName) else { return nil }
-        cluster = parts.count == 2 ? parts[0] : Self.standardName
+        cluster = parts.count == 2 ? parts[0] : Self.defaultName
         namespace = parts[parts.count - 1]
     }
 

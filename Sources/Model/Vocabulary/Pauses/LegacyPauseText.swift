@@ -5,7 +5,7 @@
 enum LegacyPauseText {
     /// The size limit that earlier releases have for a reason.
     private static let byteLimit = 1_024
-    private static let mark = "(until "
+    private static let untilPrefix = "(until "
     private static let endless = "resumed"
 
     /// Returns one line for each of `parts`, shortening the longest reasons until all fit.
@@ -26,7 +26,7 @@ enum LegacyPauseText {
         var part = part
         let label = part.owner.kind == .window ? part.reason.lastIndex(of: "(") : nil
         let kept = part.owner == .user ? part.reason.endIndex : label ?? part.reason.startIndex
-        part.reason = String(part.reason[..<kept]).cut(to: limit) + part.reason[kept...]
+        part.reason = String(part.reason[..<kept]).truncated(to: limit) + part.reason[kept...]
         return part
     }
 
@@ -42,15 +42,15 @@ enum LegacyPauseText {
 
     /// Formats one of several pauses, as in `wrong amounts (until resumed)`.
     static func line(_ part: Pause.Part) -> String {
-        let end = "\(mark)\(part.until?.description ?? endless))"
+        let end = "\(untilPrefix)\(part.until?.description ?? endless))"
         return part.reason.isEmpty ? end : "\(inOneLine(part.reason)) \(end)"
     }
 
     private static func part(inLine line: Substring) -> Pause.Part? {
-        guard let end = ending(of: line, after: mark) else { return nil }
+        guard let end = ending(of: line, after: untilPrefix) else { return nil }
         let until = Instant(rfc3339: String(end))
         guard until != nil || end == endless else { return nil }
-        let reason = line[..<end.startIndex].dropLast(mark.count)
+        let reason = line[..<end.startIndex].dropLast(untilPrefix.count)
         return part(String(reason.hasSuffix(" ") ? reason.dropLast() : reason), until: until)
     }
 

@@ -43,11 +43,11 @@ package struct Pause: Hashable, Sendable {
     /// Whether one of the parts belongs to `owner`.
     package func isHeld(by owner: Owner) -> Bool { parts.contains { $0.owner == owner } }
 
-    /// Returns the longest pause in force at `instant`; `present` counts as begun whatever the
+    /// Returns the longest pause in force at `time`; `present` counts as begun whatever the
     /// clock says.
-    package static func inForce(_ present: Self?, planned: [Self], at instant: Instant) -> Self? {
-        var longest = present.flatMap { instant <= $0.end ? $0 : nil }
-        for pause in planned.map(\.begun) where pause.since < instant && instant <= pause.end {
+    package static func inForce(_ present: Self?, planned: [Self], at time: Instant) -> Self? {
+        var longest = present.flatMap { time <= $0.end ? $0 : nil }
+        for pause in planned.map(\.activated) where pause.since < time && time <= pause.end {
             if longest.map({ $0.end < pause.end }) ?? true { longest = pause }
         }
         return longest
@@ -58,7 +58,7 @@ package struct Pause: Hashable, Sendable {
     ///
     /// A run due at the beginning of planned maintenance must not start, and one due at its end
     /// must.
-    package var begun: Self {
+    package var activated: Self {
         let step = Duration.milliseconds(-1)
         var pause = self
         pause.since = since.advanced(by: step)

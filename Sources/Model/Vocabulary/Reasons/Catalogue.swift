@@ -1,12 +1,12 @@
 // How reasons are declared: each once, with its code, the types of its values and its sentence.
 
 /// The catalogues of refusals; each module adds its own.
-package enum Refusals {}
+package enum Problems {}
 
 /// The catalogues of all other reasons; each module adds its own.
 package enum Reasons {}
 
-/// The reasons of one subject, each a stored ``Sentence`` or ``Refusal``.
+/// The reasons of one subject, each a stored ``Sentence`` or ``ProblemType``.
 package protocol Catalogue: AnyObject, Sendable {}
 
 extension Catalogue {
@@ -33,7 +33,7 @@ package struct Sentence<each Named: ReasonValue>: Declaring {
 }
 
 /// A reason to refuse a request; its hint may name further values.
-package struct Refusal<each Named: ReasonValue>: Declaring {
+package struct ProblemType<each Named: ReasonValue>: Declaring {
     package let declaration: Declaration
     private let kind: Problem.Kind
 
@@ -52,9 +52,9 @@ package struct Refusal<each Named: ReasonValue>: Declaring {
 /// A sentence without values.
 package typealias PlainSentence = Sentence<>
 /// A refusal without values.
-package typealias PlainRefusal = Refusal<>
+package typealias PlainProblemType = ProblemType<>
 
-/// The common interface of ``Sentence`` and ``Refusal``, regardless of their value types.
+/// The common interface of ``Sentence`` and ``ProblemType``, regardless of their value types.
 package protocol Declaring: Sendable {
     var declaration: Declaration { get }
 }

@@ -51,7 +51,7 @@ package final class EndingReasons: Catalogue {
         "pod-unwatched",
         "its Pod goes on, and waits for another node to watch it"
     )
-    package let podNotBegun = PlainSentence(
+    package let nodeLeftBeforePod = PlainSentence(
         "pod-not-begun",
         "its node has left before its Pod could start"
     )

@@ -6,17 +6,17 @@ package enum LegacyEndings {
 
     /// The reason prefixes that runners wrote for lost runs whose processes they had ended
     /// themselves.
-    private static let reasonsOfRunners = [
+    private static let runnerPrefixes = [
         "its node lost its session", "its node was stopped", "the runner of its node was ended",
         "the machine of its node was restarted",
     ]
 
-    static func reason(saying text: String) -> Reason? {
-        text.isEmpty ? nil : sentences.reason(saying: text)
+    static func reason(parsing text: String) -> Reason? {
+        text.isEmpty ? nil : sentences.reason(parsing: text)
     }
 
     /// Returns the unconfirmed end that a runner recorded in `text`, a run's reason or log line.
-    package static func doubt(notedIn text: String) -> UnconfirmedEnd? {
+    package static func unconfirmedEnd(recordedIn text: String) -> UnconfirmedEnd? {
         if text.contains("processes of this run did not end after KILL") { return .survivedKill }
         if text.contains("its handler has not confirmed the end") { return .handlerSilent }
         return text.contains("its server has not confirmed the end") ? .serverSilent : nil
@@ -24,12 +24,12 @@ package enum LegacyEndings {
 
     /// Infers from a run's reason `text` whether its end is unconfirmed; `task` is `nil` if the job
     /// is gone.
-    static func doubt(ofReason text: String, isLost: Bool, task: TaskSpec?) -> UnconfirmedEnd? {
-        if let noted = doubt(notedIn: text) { return noted }
+    static func unconfirmedEnd(ofReason text: String, isLost: Bool, task: TaskSpec?) -> UnconfirmedEnd? {
+        if let recorded = unconfirmedEnd(recordedIn: text) { return recorded }
         guard isLost, !text.contains("its handler has stopped"), !text.hasPrefix("not started"),
             !text.contains("has given it up")
         else { return nil }
         if task?.app != nil || text.hasPrefix("its worker") { return .handlerSilent }
-        return task != nil && reasonsOfRunners.contains(where: text.hasPrefix) ? nil : .nodeSilent
+        return task != nil && runnerPrefixes.contains(where: text.hasPrefix) ? nil : .nodeSilent
     }
 }

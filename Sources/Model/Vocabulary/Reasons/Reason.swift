@@ -2,7 +2,7 @@
 
 /// A stable code, named values, and the English sentence that they make.
 ///
-/// A ``Sentence`` or a ``Refusal`` declares one, and is called to make it.
+/// A ``Sentence`` or a ``ProblemType`` declares one, and is called to make it.
 package struct Reason: Hashable, Sendable, CustomStringConvertible {
     /// A stable code, such as `no-such-object`; releases add codes but never change their meaning.
     package let code: String
@@ -32,8 +32,8 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Returns a copy with its text truncated to at most `limit` bytes.
-    package func cut(to limit: Int) -> Self {
-        text.utf8.count > limit ? Self(code: code, values: values, text: text.cut(to: limit)) : self
+    package func truncated(to limit: Int) -> Self {
+        text.utf8.count > limit ? Self(code: code, values: values, text: text.truncated(to: limit)) : self
     }
 
     /// Returns a copy with `change` applied to its message and to every string in its values.
@@ -66,13 +66,13 @@ extension Value {
     /// limit.
     fileprivate var bounded: Value {
         switch self {
-        case .string(let text): return .string(text.cut(to: Problem.textBytes))
+        case .string(let text): return .string(text.truncated(to: Problem.textBytes))
         case .object(let members): return .object(members.mapValues(\.bounded))
         case .array(let entries):
-            var room = Problem.textBytes
+            var remainingBytes = Problem.textBytes
             let first = entries.prefix { entry in
-                defer { room -= entry.said().utf8.count + 1 }
-                return room > 0
+                defer { remainingBytes -= entry.formatted().utf8.count + 1 }
+                return remainingBytes > 0
             }
             return .array(first.map(\.bounded))
         case .null, .bool, .integer, .number, .verbatim: return self

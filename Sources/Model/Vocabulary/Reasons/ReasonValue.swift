@@ -6,13 +6,13 @@ package protocol ReasonValue: Sendable {
     static var typeName: String { get }
     /// The value's API representation; `null` if it is omitted.
     var asValue: Value { get }
-    /// Parses `words` from a stored message as this type; returns `nil` if they are invalid.
-    static func value(saidAs words: String) -> Value?
+    /// Parses `text` from a stored message as this type; returns `nil` if they are invalid.
+    static func value(parsing text: String) -> Value?
 }
 
 extension ReasonValue {
-    /// Returns `words` unchanged, as a string.
-    package static func value(saidAs words: String) -> Value? { .string(words) }
+    /// Returns `text` unchanged, as a string.
+    package static func value(parsing text: String) -> Value? { .string(text) }
 }
 
 extension String: ReasonValue {
@@ -24,7 +24,7 @@ extension Int: ReasonValue {
     package static var typeName: String { "number" }
     package var asValue: Value { .of(self) }
 
-    package static func value(saidAs words: String) -> Value? { Int(words)?.asValue }
+    package static func value(parsing text: String) -> Value? { Int(text)?.asValue }
 }
 
 extension Bool: ReasonValue {
@@ -41,8 +41,8 @@ extension Duration: ReasonValue {
     package static var typeName: String { "duration" }
     package var asValue: Value { .string(DurationText.format(self)) }
 
-    package static func value(saidAs words: String) -> Value? {
-        DurationText.parse(words)?.asValue
+    package static func value(parsing text: String) -> Value? {
+        DurationText.parse(text)?.asValue
     }
 }
 

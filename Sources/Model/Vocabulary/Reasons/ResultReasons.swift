@@ -17,7 +17,7 @@ package final class ResultReasons: Catalogue {
         "result-too-long",
         "is dropped, since its value has more than 1 KiB"
     )
-    package let resultNoText = PlainSentence(
+    package let resultNotUTF8 = PlainSentence(
         "result-no-text",
         "is dropped, since its value is not UTF-8"
     )
@@ -33,14 +33,14 @@ package final class ResultReasons: Catalogue {
         "results-too-large-for-store",
         "is not passed on, since the copies for all later jobs are too large for the store"
     )
-    package let partResultsTooLarge = PlainSentence(
+    package let shardResultsTooLarge = PlainSentence(
         "part-results-too-large",
         """
         is not passed on, since the results of all parts have more than 16 KiB together, or \
         256 KiB for all jobs after them
         """
     )
-    package let resultForgotten = PlainSentence(
+    package let resultExpired = PlainSentence(
         "result-forgotten",
         "is not among what is still kept of that run"
     )

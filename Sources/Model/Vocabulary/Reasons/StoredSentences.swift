@@ -19,16 +19,16 @@ package struct StoredSentences: Sendable {
     /// Returns the reason whose message is `text`, or a relayed reason if no declaration matches.
     ///
     /// Notes may follow a message, each after a semicolon.
-    package func reason(saying text: String) -> Reason {
-        reason(saying: text, notes: Self.noteLimit)
+    package func reason(parsing text: String) -> Reason {
+        reason(parsing: text, notes: Self.noteLimit)
     }
 
-    private func reason(saying text: String, notes: Int) -> Reason {
+    private func reason(parsing text: String, notes: Int) -> Reason {
         // Split off the notes first, or a message that ends in a value would absorb them into it.
-        if notes > 0, let cut = text.firstRange(of: Self.separator),
-            let first = declared(String(text[..<cut.lowerBound]))
+        if notes > 0, let separatorRange = text.firstRange(of: Self.separator),
+            let first = declared(String(text[..<separatorRange.lowerBound]))
         {
-            let rest = reason(saying: String(text[cut.upperBound...]), notes: notes - 1)
+            let rest = reason(parsing: String(text[separatorRange.upperBound...]), notes: notes - 1)
             return Reasons.general.withNote(first, rest)
         }
         return declared(text) ?? .relaying(text)
@@ -52,13 +52,13 @@ extension Declaration {
         guard let steps = wording.plainSteps else { return nil }
         var rest = text[...]
         var found: [String: Value] = [:]
-        for (place, step) in steps.enumerated() {
-            guard rest.hasPrefix(step.words) else { return nil }
-            rest = rest.dropFirst(step.words.count)
+        for (index, step) in steps.enumerated() {
+            guard rest.hasPrefix(step.literal) else { return nil }
+            rest = rest.dropFirst(step.literal.count)
             guard let (name, type) = values.first(where: { $0.name == step.name }) else { break }
-            let next = steps[place + 1].words
+            let next = steps[index + 1].literal
             guard let end = next.isEmpty ? rest.endIndex : rest.firstRange(of: next)?.lowerBound,
-                let value = type.value(saidAs: String(rest[..<end]))
+                let value = type.value(parsing: String(rest[..<end]))
             else { return nil }
             found[name] = value
             rest = rest[end...]

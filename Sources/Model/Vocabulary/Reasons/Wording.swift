@@ -15,7 +15,7 @@
 package struct Wording: Sendable, ExpressibleByStringLiteral {
     /// Literal text, optionally followed by a placeholder.
     struct Step: Sendable {
-        let words: String
+        let literal: String
         var name: String?
         var forms: [String] = []
     }
@@ -24,65 +24,65 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
     package let text: String
     /// The segments with their alternatives; one outside brackets has just one, and is always
     /// included.
-    private let stretches: [(choices: [[Step]], isOptional: Bool)]
+    private let segments: [(choices: [[Step]], isOptional: Bool)]
 
     package init(stringLiteral text: String) {
         self.text = text
         let parts = text.parts(between: "[[").flatMap { $0.parts(between: "]]") }
-        stretches = parts.enumerated().map { place, part in
-            (part.parts(between: "||").map(Self.steps), !place.isMultiple(of: 2))
+        segments = parts.enumerated().map { slot, part in
+            (part.parts(between: "||").map(Self.steps), !slot.isMultiple(of: 2))
         }
     }
 
     /// The placeholder names in order of appearance, including duplicates.
-    var names: [String] { stretches.flatMap(\.choices).joined().compactMap(\.name) }
+    var names: [String] { segments.flatMap(\.choices).joined().compactMap(\.name) }
 
     /// The template's steps; `nil` if it has bracketed alternatives.
-    var plainSteps: [Step]? { stretches.count == 1 ? stretches[0].choices[0] : nil }
+    var plainSteps: [Step]? { segments.count == 1 ? segments[0].choices[0] : nil }
 
     func filled(with values: [String: Value]) -> String {
-        let steps = stretches.flatMap { choices, isOptional in
+        let steps = segments.flatMap { choices, isOptional in
             choices.first { choice in
-                !isOptional || choice.compactMap(\.name).allSatisfy { values[$0]?.isThere == true }
+                !isOptional || choice.compactMap(\.name).allSatisfy { values[$0]?.isPresent == true }
             } ?? []
         }
         return steps.map { step in
-            step.words + (step.name.flatMap { values[$0] }?.said(step.forms) ?? "")
+            step.literal + (step.name.flatMap { values[$0] }?.formatted(step.forms) ?? "")
         }.joined()
     }
 
     private static func steps(of text: String) -> [Step] {
         let pieces = text.parts(between: "{")
         var steps: [Step] = []
-        var words = pieces[0]
+        var literal = pieces[0]
         for piece in pieces.dropFirst() {
-            let place = piece.prefix { $0 != "}" }
-            let parts = String(place).parts(between: "/")
+            let slot = piece.prefix { $0 != "}" }
+            let parts = String(slot).parts(between: "/")
             let isName = !parts[0].isEmpty && parts[0].allSatisfy { $0.isLowercase || $0 == "_" }
-            guard isName, place.endIndex < piece.endIndex else {
-                words += "{" + piece
+            guard isName, slot.endIndex < piece.endIndex else {
+                literal += "{" + piece
                 continue
             }
-            steps.append(Step(words: words, name: parts[0], forms: Array(parts.dropFirst())))
-            words = String(piece[place.endIndex...].dropFirst())
+            steps.append(Step(literal: literal, name: parts[0], forms: Array(parts.dropFirst())))
+            literal = String(piece[slot.endIndex...].dropFirst())
         }
-        return steps + [Step(words: words)]
+        return steps + [Step(literal: literal)]
     }
 }
 
 extension Value {
     /// Formats this value for a message; `forms` are the options after the placeholder's name.
-    func said(_ forms: [String] = []) -> String {
+    func formatted(_ forms: [String] = []) -> String {
         switch self {
         case .null, .bool: ""
         case .integer(let count) where forms.count == 2: forms[count == 1 ? 0 : 1]
         case .integer, .number, .string, .verbatim: scalarText ?? ""
-        case .array(let entries): entries.map { $0.said() }.joined(separator: forms.first ?? ", ")
+        case .array(let entries): entries.map { $0.formatted() }.joined(separator: forms.first ?? ", ")
         case .object: text(Reason.textKey)
         }
     }
 
-    fileprivate var isThere: Bool { ![.null, false, "", []].contains(self) }
+    fileprivate var isPresent: Bool { ![.null, false, "", []].contains(self) }
 }
 
 extension String {

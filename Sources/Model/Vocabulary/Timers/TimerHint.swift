@@ -13,13 +13,13 @@ package struct TimerHint: Equatable, Sendable {
         self.lanes = lanes
     }
 
-    /// `nil` if there are no `places`.
-    package init?(_ places: [TimerPlace], of job: UID) {
-        guard let first = places.min() else { return nil }
+    /// `nil` if there are no `positions`.
+    package init?(_ positions: [TimerPosition], of job: UID) {
+        guard let first = positions.min() else { return nil }
         self.init(
             job: job,
             at: first.at,
-            lanes: TimerLanes(places.map { TimerLanes(lane: $0.mark.lane) })
+            lanes: TimerLanes(positions.map { TimerLanes(lane: $0.keyHash.lane) })
         )
     }
 }

@@ -33,18 +33,18 @@ package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible
 package struct TimerID: Hashable, Comparable, Sendable {
     package let job: UID
     package let key: TimerKey
-    package let mark: TimerHash
+    package let keyHash: TimerHash
 
     package init(_ key: TimerKey, of job: UID) {
         self.job = job
         self.key = key
-        mark = TimerHash(Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits)))
+        keyHash = TimerHash(Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits)))
     }
 
-    package func hash(into hasher: inout Hasher) { hasher.combine(mark) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(keyHash) }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
-        lhs.mark == rhs.mark ? (lhs.job, lhs.key) < (rhs.job, rhs.key) : lhs.mark < rhs.mark
+        lhs.keyHash == rhs.keyHash ? (lhs.job, lhs.key) < (rhs.job, rhs.key) : lhs.keyHash < rhs.keyHash
     }
 }
 
@@ -82,7 +82,7 @@ package struct TimerLanes: OptionSet, Hashable, Sendable {
     package init(rawValue: UInt16) { self.rawValue = rawValue }
     package init(lane: Int) { rawValue = 1 << UInt16(lane) }
 
-    package func has(_ mark: TimerHash) -> Bool { contains(Self(lane: mark.lane)) }
+    package func has(_ keyHash: TimerHash) -> Bool { contains(Self(lane: keyHash.lane)) }
 }
 
 /// Distinguishes the runs of one claim of timers from those of any other.
@@ -101,8 +101,8 @@ package struct ClaimNonce: Hashable, Sendable {
 extension RunID {
     /// Creates a timer's run ID: a ULID with the timer's hash and the claim's nonce as its random
     /// bits.
-    package init(at now: Instant, _ mark: TimerHash, _ nonce: ClaimNonce) {
-        let mark = UInt64(mark.rawValue)
-        self.init(at: now, (mark >> 10) << 24, (mark << 30 | nonce.rawValue) << 24)
+    package init(at now: Instant, _ keyHash: TimerHash, _ nonce: ClaimNonce) {
+        let keyHash = UInt64(keyHash.rawValue)
+        self.init(at: now, (keyHash >> 10) << 24, (keyHash << 30 | nonce.rawValue) << 24)
     }
 }

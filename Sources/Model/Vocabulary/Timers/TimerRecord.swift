@@ -52,7 +52,7 @@ package struct TimerPlan: Equatable, Sendable {
     package var latest: Instant?
     package var data: TimerData
     /// The trace context of the request that set the timer, if it was traced.
-    package var link: TraceContext?
+    package var traceContext: TraceContext?
 
     package init(due: Instant, latest: Instant? = nil, data: TimerData = TimerData()) {
         self.due = due
@@ -68,7 +68,7 @@ package struct TimerAttempt: Equatable, Sendable {
     /// The attempt's number within its round, from 1.
     package var number = 1
     package var due = Instant.epoch
-    package var fence = Fence(0)
+    package var fence = FencingToken(0)
     package var revision = Revision.zero
     package var node = NodeName("")
     package var session = SessionID(0)
@@ -79,7 +79,7 @@ package struct TimerAttempt: Equatable, Sendable {
     package var ending = RunEnding.unexplained
     package var kill: KillOrder?
     /// The ledger keys under which the attempt is counted while it is open.
-    package var places: [String] = []
+    package var ledgerKeys: [String] = []
     /// The job's `outage_grace` when the attempt was claimed.
     package var outageGrace = Duration.zero
 
@@ -90,17 +90,17 @@ package struct TimerAttempt: Equatable, Sendable {
 }
 
 /// A timer's sort position among the timers with the same job and state.
-package struct TimerPlace: Hashable, Comparable, Sendable {
+package struct TimerPosition: Hashable, Comparable, Sendable {
     package let at: Instant
-    package let mark: TimerHash
+    package let keyHash: TimerHash
 
-    package init(at: Instant, mark: TimerHash) {
+    package init(at: Instant, keyHash: TimerHash) {
         self.at = at
-        self.mark = mark
+        self.keyHash = keyHash
     }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
-        lhs.at == rhs.at ? lhs.mark < rhs.mark : lhs.at < rhs.at
+        lhs.at == rhs.at ? lhs.keyHash < rhs.keyHash : lhs.at < rhs.at
     }
 }
 
@@ -126,7 +126,7 @@ package struct TimerRecord: Equatable, Sendable {
     package var losses = 0
     /// The timer's due time as of its first claim, so that returned attempts do not extend the
     /// deadline.
-    package var firstTurn: Instant?
+    package var firstDueTime: Instant?
     /// The retained attempts of all rounds, oldest first.
     package var attempts: [TimerAttempt] = []
     /// The round that follows the run under way.
@@ -134,11 +134,11 @@ package struct TimerRecord: Equatable, Sendable {
     /// Whether a cancel arrived too late to prevent the start, and now prevents further attempts.
     package var isStopped = false
     /// Whether the timer came due during a lost part of the store's history.
-    package var isInDoubt = false
+    package var mayHaveRun = false
     /// Identifies the request that set the timer, so that repeating it changes nothing.
-    package var stamp: UInt64 = 0
+    package var requestStamp: UInt64 = 0
     /// The stamps of earlier requests, oldest first.
-    package var formerStamps: [UInt64] = []
+    package var earlierRequestStamps: [UInt64] = []
     /// The store epoch in which the record was last written.
     package var epoch: UInt32 = 0
 
@@ -149,19 +149,19 @@ package struct TimerRecord: Equatable, Sendable {
         at = max(plan.due, now)
     }
 
-    package var place: TimerPlace { TimerPlace(at: at, mark: id.mark) }
+    package var position: TimerPosition { TimerPosition(at: at, keyHash: id.keyHash) }
 
     /// The newest run of this round.
     package var run: TimerAttempt? { started > 0 ? attempts.last : nil }
 
     /// Whether the task has started in this round, or may have.
-    package var hasStarted: Bool { started > returned || isInDoubt }
+    package var hasStarted: Bool { started > returned || mayHaveRun }
 
     /// Converts `attempt` to the record type used for scheduled runs.
     package func record(of attempt: TimerAttempt) -> RunRecord {
         var record = RunRecord(
             id: attempt.run,
-            key: RunKey(job: id.job, instant: attempt.due, attempt: attempt.number),
+            key: RunKey(job: id.job, scheduledTime: attempt.due, attempt: attempt.number),
             name: attempt.job,
             cause: .timer(id.key),
             fence: attempt.fence,

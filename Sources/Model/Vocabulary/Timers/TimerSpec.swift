@@ -23,10 +23,10 @@ package struct HookSpec: Hashable, Sendable {
     /// The header for the `token` scheme; `nil` for a `Bearer` token in `Authorization`.
     package var header: String?
     /// The source of a delivery's ID for the `token` scheme; `nil` to use the body's digest.
-    package var key: HookPart?
+    package var key: HookSelector?
     /// The values that a request must have to start a run.
-    package var only: [HookPart: String] = [:]
-    package var parameters: [String: HookPart] = [:]
+    package var only: [HookSelector: String] = [:]
+    package var parameters: [String: HookSelector] = [:]
     /// Whether the task gets the body.
     package var passesBody = true
 
@@ -36,7 +36,7 @@ package struct HookSpec: Hashable, Sendable {
 /// A piece of a request: a header by its name, or a value in its JSON body by a pointer.
 ///
 /// - SeeAlso: RFC 6901.
-package struct HookPart: Hashable, Comparable, Sendable {
+package struct HookSelector: Hashable, Comparable, Sendable {
     package let text: String
 
     /// `nil` if `text` is neither a pointer nor the name of a header.
@@ -81,6 +81,6 @@ extension HTTPTask {
 extension String {
     /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
-        TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isOfTimer == true }?.isPlain == false
+        TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain == false
     }
 }

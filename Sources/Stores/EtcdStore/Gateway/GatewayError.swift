@@ -91,7 +91,7 @@ extension GatewayError {
         }
         let text = String(decoding: body.prefix(300), as: UTF8.self)
             .split(whereSeparator: \.isWhitespace).joined(separator: " ")
-        if !text.isEmpty, !text.hasPrefix("<") { why += ": " + text.showingTheInvisible }
+        if !text.isEmpty, !text.hasPrefix("<") { why += ": " + text.escapingInvisibles }
         guard text.contains("CommonName") else { return .lost(why) }
         return .refused(
             """

@@ -21,7 +21,7 @@ extension EtcdLeaseStore {
             return Set(try await allJobs().filter { $0.value.isLive(in: tenant) }.keys)
         }
         let recent = changes.written.values.filter {
-            $0.name.tenant == tenant && RunState.troubles.contains($0.state)
+            $0.name.tenant == tenant && RunState.failures.contains($0.state)
         }
         var jobs = Set(recent.map(\.key.job))
         try await pages(under: keys.failingJobs(in: tenant), at: changes.revision, .keysOnly) {
@@ -41,7 +41,7 @@ extension EtcdLeaseStore {
         let newest = try await read(ranges, at: revision)
         let ids = try newest.responses.flatMap(\.entries).map(closedID)
         var filter = RunFilter()
-        filter.states = RunState.troubles
+        filter.states = RunState.failures
         return try await records(ids, filter, at: newest.revision)
     }
 }

@@ -72,7 +72,7 @@ extension EtcdLeaseStore {
         var runs: [RunID] = []
         for job in works { runs += try await openRuns(of: job, in: slice, at: slice.revision) }
         for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
-            let times = Set(wanted.map(\.instant))
+            let times = Set(wanted.map(\.scheduledTime))
             runs += try await closedRuns(of: job, for: times, from: page, at: slice.revision)
         }
         let unread = runs.filter { slice.model.runs[$0] == nil }

@@ -168,7 +168,7 @@ extension EtcdLeaseStore {
     private func purge(
         _ uid: UID,
         _ stored: EtcdSlice.StoredJob,
-        fence: Fence
+        fence: FencingToken
     ) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
         for index in [keys.closed(of: uid), keys.skips(of: uid), keys.waiting(of: uid)] {

@@ -63,7 +63,7 @@ extension EtcdLeaseStore {
         }
         var found: [RunRecord] = []
         var examined = 0
-        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.troubles)
+        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.failures)
         try await pages(
             under: keys.closed(of: job),
             from: filter.before.map { keys.closed($0, of: job) },
@@ -210,8 +210,8 @@ extension RunFilter {
             && (job.map { $0 == run.key.job } ?? true)
             && (node.map { $0 == run.node } ?? true)
             && (session.map { $0 == run.session } ?? true)
-            && (from.map { $0 <= run.key.instant } ?? true)
-            && (through.map { $0 >= run.key.instant } ?? true)
+            && (from.map { $0 <= run.key.scheduledTime } ?? true)
+            && (through.map { $0 >= run.key.scheduledTime } ?? true)
             && (before.map { $0 > run.id } ?? true)
             && (states.isEmpty || states.contains(run.state))
     }

@@ -141,7 +141,7 @@ extension EtcdLeaseStore {
 
     private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
         func key(_ time: Instant) -> EtcdKey {
-            keys.queueKey(TimerPlace(at: time, mark: TimerHash(0)), of: job, .waiting)
+            keys.queueKey(TimerPosition(at: time, keyHash: TimerHash(0)), of: job, .waiting)
         }
         let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
         return KeyRange(
@@ -208,9 +208,9 @@ private struct TimerSelection {
         at now: Instant,
         preferringOwn: Bool
     ) -> [TimerID] {
-        let due = page.filter { claim.claimableTime(at: TimerPlace(at: $0.at, mark: $0.id.mark)) <= now }
+        let due = page.filter { claim.claimableTime(at: TimerPosition(at: $0.at, keyHash: $0.id.keyHash)) <= now }
             .map(\.id)
-        let own = due.filter { claim.lanes.has($0.mark) }
+        let own = due.filter { claim.lanes.has($0.keyHash) }
         let taken = Set((preferringOwn && !own.isEmpty ? own : due).prefix(max(0, limit)))
         page.removeAll { taken.contains($0.id) }
         return taken.sorted()
@@ -218,10 +218,10 @@ private struct TimerSelection {
 
     /// The positions of the timers not taken, assuming that any lane may have one just past the
     /// page.
-    var rest: [TimerPlace] {
+    var rest: [TimerPosition] {
         let unseen = end.map { end in
-            (0..<TimerLanes.count).map { TimerPlace(at: end, mark: TimerHash(Int64($0))) }
+            (0..<TimerLanes.count).map { TimerPosition(at: end, keyHash: TimerHash(Int64($0))) }
         }
-        return page.map { TimerPlace(at: $0.at, mark: $0.id.mark) } + (unseen ?? [])
+        return page.map { TimerPosition(at: $0.at, keyHash: $0.id.keyHash) } + (unseen ?? [])
     }
 }

@@ -172,7 +172,7 @@ extension EtcdLeaseStore {
         try add([job], reading.responses, in: &slice)
         try await load(allWaitingFor: job, at: reading.revision, into: &slice)
         return slice.model.pending.values.map(\.trigger)
-            .sorted { ($0.key.instant, $0.id) < ($1.key.instant, $1.id) }
+            .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
 
     package func waitingTriggers(

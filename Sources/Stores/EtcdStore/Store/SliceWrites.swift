@@ -169,7 +169,7 @@ extension Cause {
     fileprivate var isCheckedByClaims: Bool {
         switch self {
         case .queued, .replacement: true
-        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .part, .timer:
+        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .shard, .timer:
             false
         }
     }

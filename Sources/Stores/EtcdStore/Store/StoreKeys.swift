@@ -152,7 +152,7 @@ struct StoreKeys: Sendable {
     var timers: EtcdKey { key("z/t/") }
     func timers(_ hash: TimerHash) -> EtcdKey { key("z/t/", hex(hash.rawValue), "/") }
     func timer(_ id: TimerID) -> EtcdKey {
-        key("z/t/", hex(id.mark.rawValue), "/", id.job.text, "/", id.key.text)
+        key("z/t/", hex(id.keyHash.rawValue), "/", id.job.text, "/", id.key.text)
     }
 
     /// The jobs that have timers, or have had some.
@@ -164,12 +164,12 @@ struct StoreKeys: Sendable {
     func timerQueue(of uid: UID, _ state: TimerState) -> EtcdKey {
         key("z/p/", uid.text, "/\(state.code)/")
     }
-    func queueKey(_ position: TimerPlace, of uid: UID, _ state: TimerState) -> EtcdKey {
-        let rest = "\(hex(position.at.unixMilliseconds))/\(hex(position.mark.rawValue))/"
+    func queueKey(_ position: TimerPosition, of uid: UID, _ state: TimerState) -> EtcdKey {
+        let rest = "\(hex(position.at.unixMilliseconds))/\(hex(position.keyHash.rawValue))/"
         return EtcdKey(timerQueue(of: uid, state).bytes + rest.utf8)
     }
     func queueKey(of timer: TimerRecord) -> EtcdKey {
-        EtcdKey(queueKey(timer.place, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
+        EtcdKey(queueKey(timer.position, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
     }
 
     /// The timer that a key under ``timers(_:)`` names.

@@ -13,9 +13,9 @@ struct ClosedRunSummary: Equatable {
 
 extension ClosedRunSummary {
     init(_ run: RunRecord) {
-        scheduledTime = run.key.instant
+        scheduledTime = run.key.scheduledTime
         finishedAt = run.finishedAt ?? run.claimedAt
-        isFailure = !run.state.wentWell
+        isFailure = !run.state.isSuccessful
     }
 
     var bytes: [UInt8] {

@@ -20,7 +20,7 @@ struct GateValue: Equatable {
 /// Comparing this key's revision therefore detects any such change.
 struct CursorValue: Equatable {
     var at: Instant
-    var fence: Fence
+    var fence: FencingToken
     var open = OpenRuns()
     /// How many triggers wait.
     var waiting = 0
@@ -177,7 +177,7 @@ extension CursorValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         at = try reader.instant()
-        fence = Fence(try reader.number())
+        fence = FencingToken(try reader.number())
         let count = Int(try reader.number())
         let ids = try reader.optional { reader throws(UnreadableValue) in
             try reader.list { reader throws(UnreadableValue) in RunID(try reader.text()) }

@@ -35,7 +35,7 @@ struct HeadValue: Equatable {
     /// The newest commit that pruning removed.
     var prunedThrough: UInt64 = 0
     /// The highest fencing token of any job that pruning removed.
-    var fenceFloor = Fence(0)
+    var fenceFloor = FencingToken(0)
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
@@ -54,7 +54,7 @@ extension HeadValue {
         self.epoch = epoch
         head = try reader.position()
         prunedThrough = try reader.unsigned()
-        fenceFloor = Fence(try reader.number())
+        fenceFloor = FencingToken(try reader.number())
     }
 }
 

@@ -128,7 +128,7 @@ extension CompactReader {
                 try list { reader throws(UnreadableValue) in
                     RememberedOutcome.Granted(
                         index: Int(try reader.number()),
-                        fence: Fence(try reader.number())
+                        fence: FencingToken(try reader.number())
                     )
                 }
             )

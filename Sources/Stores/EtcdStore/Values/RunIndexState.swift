@@ -12,7 +12,7 @@ enum RunList {
 
     /// The list that has all runs of `filter` and probably the fewest others, if there is one.
     static func covering(_ filter: RunFilter) -> Self? {
-        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
+        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.failures) {
             return .failures(filter.tenant)
         }
         return filter.node.map(Self.node) ?? filter.tenant.map(Self.tenant)
@@ -20,7 +20,7 @@ enum RunList {
 
     static func containing(_ run: RunRecord) -> [Self] {
         let lists: [Self] = [.tenant(run.name.tenant), .node(run.node)]
-        guard RunState.troubles.contains(run.state) else { return lists }
+        guard RunState.failures.contains(run.state) else { return lists }
         return lists + [.failures(nil), .failures(run.name.tenant)]
     }
 }

@@ -97,6 +97,6 @@ extension Podman.Response {
             lines[$0...].joined(separator: " ").dropFirst(prefix.count)
         }
         let words = last ?? lines.last ?? "podman has ended without a word"
-        self = .failed(String(words).plain.cut(to: 600))
+        self = .failed(String(words).sanitized.truncated(to: 600))
     }
 }

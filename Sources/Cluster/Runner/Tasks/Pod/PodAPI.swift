@@ -16,7 +16,7 @@ enum PodResponse: Equatable, Sendable {
 
     /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
     init(status: Int, body: Value) {
-        let message = (body["message"]?.string ?? "HTTP \(status)").plain.cut(to: 600)
+        let message = (body["message"]?.string ?? "HTTP \(status)").sanitized.truncated(to: 600)
         let isOfPod = body.text(at: "details.kind") == "pods"
         self =
             switch status {
@@ -188,7 +188,7 @@ package struct PodAPI: Sendable {
     private func request(_ method: String, _ path: String) throws(Failure) -> HTTPCall {
         let token: String
         do {
-            token = try SavedText.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
+            token = try TextFileDecoder.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
         } catch { throw Failure(message: "its token cannot be read: \(error)") }
         return HTTPCall(
             method: method,

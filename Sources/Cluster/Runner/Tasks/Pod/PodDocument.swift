@@ -57,7 +57,7 @@ struct PodDocument: Equatable, Sendable {
             sidecars = value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
                 .map { $0.text("name") }
             grace = .seconds(value.count("terminationGracePeriodSeconds") ?? 30)
-            machine = value.text("nodeName").plain.cut(to: 253)
+            machine = value.text("nodeName").sanitized.truncated(to: 253)
         }
     }
 
@@ -145,7 +145,7 @@ struct PodDocument: Equatable, Sendable {
             let reason = value.text("reason")
             code = Code(rawValue: reason)
             text = [reason, value.text("message")].filter { !$0.isEmpty }
-                .joined(separator: ": ").plain.cut(to: 600)
+                .joined(separator: ": ").sanitized.truncated(to: 600)
         }
     }
 }

@@ -76,7 +76,7 @@ struct PodLog {
             let time = line.prefix(40).prefix { $0 != 0x20 }
             guard time.count >= 20, time[4] == UInt8(ascii: "-"), time[10] == UInt8(ascii: "T")
             else {
-                kubeletError = String(decoding: line.prefix(300), as: UTF8.self).plain
+                kubeletError = String(decoding: line.prefix(300), as: UTF8.self).sanitized
                 return
             }
             isRestKept = isNew(String(decoding: time, as: UTF8.self))

@@ -53,7 +53,7 @@ struct PodPlan: Sendable {
     }
 
     private static func terms(of task: PodTask) -> String {
-        var terms = PodTask(anyOf: PodSite.standardName)
+        var terms = PodTask(anyOf: PodSite.defaultName)
         terms.startWithin = task.startWithin
         terms.successCodes = task.successCodes
         terms.skipCodes = task.skipCodes

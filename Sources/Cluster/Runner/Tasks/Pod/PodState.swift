@@ -30,7 +30,7 @@ package struct PodState: Equatable, Sendable {
     package var terms: PodTask {
         let text = pod.metadata.annotations[PodLabel.terms] ?? ""
         return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
-            ?? PodTask(anyOf: PodSite.standardName)
+            ?? PodTask(anyOf: PodSite.defaultName)
     }
 
     var namespace: String { pod.metadata.namespace }

@@ -35,7 +35,7 @@ struct GuardRow: Equatable {
         let timer = grant.cause.timer.map { _ in
             "/" + Hashing.digest(Array(order.idempotencyKey.utf8)).description.prefix(32)
         }
-        scheduledTime = "\(grant.key.instant)\(timer ?? shard)"
+        scheduledTime = "\(grant.key.scheduledTime)\(timer ?? shard)"
         fence = grant.fence.rawValue
         run = grant.run.text
     }

@@ -132,7 +132,7 @@ final class RunFolders: Sendable {
 
     /// Whether `path` is a real folder, rather than a file or a link.
     private static func isFolder(_ path: String) -> Bool {
-        let steps = TaskFile.steps(of: path)
+        let steps = TaskFile.segments(of: path)
         let above = (steps.dropLast() + ["."]).joined(separator: "/")
         guard let real = FileStore.realPath(path + "/."), let parent = FileStore.realPath(above)
         else { return false }
@@ -143,7 +143,7 @@ final class RunFolders: Sendable {
 
     private static func write(_ files: [TaskFile], into folder: OpenFolder) throws(SystemError) {
         for file in files {
-            let steps = TaskFile.steps(of: file.name)
+            let steps = TaskFile.segments(of: file.name)
             try folder.write(
                 Array(file.text.utf8),
                 to: steps.last ?? "",

@@ -28,7 +28,7 @@ final class ShellRun: RunningTask {
         on loop: EventLoop,
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
-        var task = written.asStarted
+        var task = written.effective
         let canStart = { Self.canStart($0, of: order, at: host, secrets: secrets) }
         // Earlier releases ran shell scripts under the task's shell, which must keep working. Any
         // other script fails below, with the reason why its interpreter cannot start.
@@ -157,7 +157,7 @@ final class ShellRun: RunningTask {
 extension RunReport {
     /// Adds the result that a runner before 0.4.0 omits when it ignores a `#!` line in `task`.
     package mutating func recordIgnoredInterpreter(of task: TaskSpec?) {
-        guard exit != nil, case .shell(let task)? = task, task.asStarted != task else { return }
+        guard exit != nil, case .shell(let task)? = task, task.effective != task else { return }
         results[Completion.interpreterResult] =
             "\(task.executable), since this host's runner is of an older release"
     }

@@ -1,7 +1,7 @@
 // The validation errors of a document, each with its location.
 
 /// One validation error in a document.
-package struct DocumentFault: Error, Equatable, Sendable {
+package struct FieldError: Error, Equatable, Sendable {
     /// A JSON pointer as a fragment: `#/spec/schedule`.
     ///
     /// - SeeAlso: RFC 6901.
@@ -20,24 +20,24 @@ package struct DocumentFault: Error, Equatable, Sendable {
     package var detail: String { reason.text }
 }
 
-extension DocumentFault: CustomStringConvertible {
+extension FieldError: CustomStringConvertible {
     package var description: String {
-        let place = span.map { ", characters \($0.lowerBound + 1)–\($0.upperBound)" } ?? ""
-        return "\(pointer)\(place): \(detail)"
+        let range = span.map { ", characters \($0.lowerBound + 1)–\($0.upperBound)" } ?? ""
+        return "\(pointer)\(range): \(detail)"
     }
 }
 
 /// All faults of one document, in the order of its fields; never empty when thrown.
-package struct DocumentFaults: Error, Equatable, Sendable {
-    package var faults: [DocumentFault]
+package struct FieldErrors: Error, Equatable, Sendable {
+    package var errors: [FieldError]
 
-    package init(_ faults: [DocumentFault]) {
-        self.faults = faults
+    package init(_ errors: [FieldError]) {
+        self.errors = errors
     }
 }
 
-extension DocumentFaults: CustomStringConvertible {
+extension FieldErrors: CustomStringConvertible {
     package var description: String {
-        faults.map(\.description).joined(separator: "\n")
+        errors.map(\.description).joined(separator: "\n")
     }
 }

@@ -3,7 +3,7 @@
 internal import Sealing
 package import Vocabulary
 
-extension OpenedSecrets {
+extension DecryptedSecrets {
     private static let field = "secrets"
 
     /// Extracts the secrets that ``added(to:)`` put into `message`.

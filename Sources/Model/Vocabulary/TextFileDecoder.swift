@@ -4,20 +4,20 @@
 ///
 /// The result is the same however a file was saved. Files that members write do not need this, and
 /// raw data, such as a task's output, must not pass through it.
-package enum SavedText {
+package enum TextFileDecoder {
     /// Decodes `bytes` to a string with LF line endings and no byte order mark.
     ///
     /// UTF-16 is detected by its mark. CR LF counts as one line ending, and so does CR in a file
     /// without any LF, as some spreadsheets write it; otherwise a lone CR is kept.
     ///
-    /// - Throws: ``SavedTextError`` if the bytes are not text, or in an unknown encoding.
+    /// - Throws: ``TextFileError`` if the bytes are not text, or in an unknown encoding.
     /// - Complexity: O(bytes).
     /// - SeeAlso: The Unicode Standard 15.0, sections 2.6 and 23.8.
-    package static func read(_ bytes: some Collection<UInt8>) throws(SavedTextError) -> String {
+    package static func read(_ bytes: some Collection<UInt8>) throws(TextFileError) -> String {
         let clean = try cleaned(bytes)
-        if let place = clean.firstIndex(of: 0) { throw .hasNUL(line: line(of: place, in: clean)) }
+        if let offset = clean.firstIndex(of: 0) { throw .hasNUL(line: line(of: offset, in: clean)) }
         guard let text = String(validating: clean, as: UTF8.self) else {
-            throw .notUTF8(line: line(of: firstFault(in: clean), in: clean))
+            throw .notUTF8(line: line(of: firstInvalidOffset(in: clean), in: clean))
         }
         return text
     }
@@ -25,28 +25,28 @@ package enum SavedText {
     /// Returns the lines of ``read(_:)`` without endings, keeping empty ones to preserve numbering.
     package static func lines(
         of bytes: some Collection<UInt8>
-    ) throws(SavedTextError) -> [Substring] {
+    ) throws(TextFileError) -> [Substring] {
         lines(in: try read(bytes))
     }
 
     /// Decodes each line separately, so that a damaged line does not invalidate the others.
     ///
-    /// - Throws: Only ``SavedTextError/cutUTF16``; other errors are returned with their lines.
+    /// - Throws: Only ``TextFileError/invalidUTF16``; other errors are returned with their lines.
     /// - Complexity: O(bytes).
     package static func eachLine(
         of bytes: some Collection<UInt8>
-    ) throws(SavedTextError) -> [SavedLine] {
+    ) throws(TextFileError) -> [DecodedLine] {
         var lines = try cleaned(bytes).split(separator: 0x0A, omittingEmptySubsequences: false)
         if lines.count > 1, lines.last?.isEmpty == true { lines.removeLast() }
         return lines.enumerated().map { index, line in
-            var fault: SavedTextError?
-            if line.contains(0) { fault = .hasNUL(line: index + 1) }
+            var decodingError: TextFileError?
+            if line.contains(0) { decodingError = .hasNUL(line: index + 1) }
             let text = String(validating: line, as: UTF8.self)
-            if text == nil { fault = .notUTF8(line: index + 1) }
-            return SavedLine(
+            if text == nil { decodingError = .notUTF8(line: index + 1) }
+            return DecodedLine(
                 number: index + 1,
                 text: text ?? String(decoding: line, as: UTF8.self),
-                fault: fault
+                decodingError: decodingError
             )
         }
     }
@@ -66,14 +66,14 @@ package enum SavedText {
     /// Surrounding whitespace, empty lines and lines that begin with `#` are ignored; whitespace
     /// within the value is kept.
     ///
-    /// - Throws: ``SavedTextError`` if the file is not text, or has more than one value.
-    package static func oneLine(_ bytes: some Collection<UInt8>) throws(SavedTextError) -> String {
+    /// - Throws: ``TextFileError`` if the file is not text, or has more than one value.
+    package static func oneLine(_ bytes: some Collection<UInt8>) throws(TextFileError) -> String {
         var found: String?
         for (index, line) in try lines(of: bytes).enumerated() {
-            let words = line.trimmed
-            guard !words.isEmpty, !words.hasPrefix("#") else { continue }
-            guard found == nil else { throw .anotherLine(index + 1) }
-            found = String(words)
+            let content = line.trimmed
+            guard !content.isEmpty, !content.hasPrefix("#") else { continue }
+            guard found == nil else { throw .extraLine(index + 1) }
+            found = String(content)
         }
         return found ?? ""
     }
@@ -81,7 +81,7 @@ package enum SavedText {
     /// Returns the bytes as unvalidated UTF-8, with LF line endings and no byte order mark.
     private static func cleaned(
         _ bytes: some Collection<UInt8>
-    ) throws(SavedTextError) -> [UInt8] {
+    ) throws(TextFileError) -> [UInt8] {
         let utf8 = try utf8(bytes)
         let start = utf8.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
         guard utf8.contains(0x0A) else { return utf8[start...].map { $0 == 0x0D ? 0x0A : $0 } }
@@ -100,53 +100,53 @@ package enum SavedText {
     /// This is for parsers that handle lines and damage themselves, such as the iCalendar parser.
     package static func utf8(
         _ bytes: some Collection<UInt8>
-    ) throws(SavedTextError) -> [UInt8] {
+    ) throws(TextFileError) -> [UInt8] {
         let isBigEndian = bytes.starts(with: [0xFE, 0xFF])
         guard isBigEndian || bytes.starts(with: [0xFF, 0xFE]) else { return Array(bytes) }
         let rest = Array(bytes.dropFirst(2))
-        guard rest.count.isMultiple(of: 2), !rest.starts(with: [0, 0]) else { throw .cutUTF16 }
+        guard rest.count.isMultiple(of: 2), !rest.starts(with: [0, 0]) else { throw .invalidUTF16 }
         let units = stride(from: 0, to: rest.count, by: 2).map { index in
             let (first, second) = (UInt16(rest[index]), UInt16(rest[index + 1]))
             return isBigEndian ? first << 8 | second : second << 8 | first
         }
-        guard let text = String(validating: units, as: UTF16.self) else { throw .cutUTF16 }
+        guard let text = String(validating: units, as: UTF16.self) else { throw .invalidUTF16 }
         return Array(text.utf8)
     }
 
     /// Returns the offset of the first invalid UTF-8 sequence.
-    private static func firstFault(in bytes: [UInt8]) -> Int {
+    private static func firstInvalidOffset(in bytes: [UInt8]) -> Int {
         var decoder = Unicode.UTF8.ForwardParser()
         var rest = bytes.makeIterator()
-        var place = 0
-        while case .valid(let scalar) = decoder.parseScalar(from: &rest) { place += scalar.count }
-        return place
+        var offset = 0
+        while case .valid(let scalar) = decoder.parseScalar(from: &rest) { offset += scalar.count }
+        return offset
     }
 
-    private static func line(of place: Int, in bytes: [UInt8]) -> Int {
-        bytes[..<min(place, bytes.count)].count { $0 == 0x0A } + 1
+    private static func line(of offset: Int, in bytes: [UInt8]) -> Int {
+        bytes[..<min(offset, bytes.count)].count { $0 == 0x0A } + 1
     }
 }
 
 /// One line of a file, with its decoding error if it has one.
-package struct SavedLine: Equatable, Sendable {
+package struct DecodedLine: Equatable, Sendable {
     /// The line number, from 1.
     package let number: Int
     /// The line without its ending; invalid bytes appear as U+FFFD.
     package let text: String
-    package let fault: SavedTextError?
+    package let decodingError: TextFileError?
 }
 
 /// Why a file is not read as text, and what to do about it.
-package enum SavedTextError: Error, Equatable, Sendable {
+package enum TextFileError: Error, Equatable, Sendable {
     /// A line, numbered from 1, is not valid UTF-8.
     case notUTF8(line: Int)
     case hasNUL(line: Int)
-    case cutUTF16
+    case invalidUTF16
     /// A file that must hold a single value has a second one on this line.
-    case anotherLine(Int)
+    case extraLine(Int)
 }
 
-extension SavedTextError: CustomStringConvertible {
+extension TextFileError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .notUTF8(let line):
@@ -155,8 +155,8 @@ extension SavedTextError: CustomStringConvertible {
         case .hasNUL(let line):
             "line \(line) has a NUL in it, so this is no text, or UTF-16 without its mark. "
                 + "Save the file as UTF-8"
-        case .cutUTF16: "this begins as UTF-16 and does not go on so. Save the file as UTF-8"
-        case .anotherLine(let line):
+        case .invalidUTF16: "this begins as UTF-16 and does not go on so. Save the file as UTF-8"
+        case .extraLine(let line):
             "line \(line) says a second thing. Write one line; comments begin with #"
         }
     }
@@ -171,13 +171,13 @@ extension StringProtocol {
     }
 
     /// The string in quotation marks, as error messages show user input.
-    package var quoted: String { "\"\(showingTheInvisible)\"" }
+    package var quoted: String { "\"\(escapingInvisibles)\"" }
 
     /// The string with invisible characters replaced by their code points, for error messages.
     ///
     /// Ordinary spaces are kept. Characters such as `U+00A0` and `U+FEFF` make invalid input look
     /// valid.
-    package var showingTheInvisible: String {
+    package var escapingInvisibles: String {
         var shown = ""
         for scalar in unicodeScalars {
             if scalar == " " || !scalar.isInvisible {

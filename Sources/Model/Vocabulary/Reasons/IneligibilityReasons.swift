@@ -1,11 +1,11 @@
 // The messages that explain why a node cannot run a job.
 
 extension Reasons {
-    package static let obstacles = ObstacleReasons()
+    package static let ineligibility = IneligibilityReasons()
 }
 
 /// The reasons why a node is ineligible, each worded to follow the node's name.
-package final class ObstacleReasons: Catalogue {
+package final class IneligibilityReasons: Catalogue {
     package let nodeServesOthers = Sentence<String>(
         "node-serves-others",
         "does not serve the tenant {tenant}"

@@ -1,29 +1,29 @@
 // Refusals that any subject may need.
 
-extension Refusals {
-    package static let general = GeneralRefusals()
+extension Problems {
+    package static let general = GeneralProblems()
 }
 
 /// The refusals for missing objects, rate limits and insufficient roles.
-package final class GeneralRefusals: Catalogue {
-    package let noSuchObject = Refusal<String, String, String?, String?>(
+package final class GeneralProblems: Catalogue {
+    package let noSuchObject = ProblemType<String, String, String?, String?>(
         "no-such-object",
         .notFound,
         "There is no {kind} {name}[[ in tenant {tenant}]].",
         hint: "[[Did you mean {near}?  rota {kind} show {near}||rota {kind} list]]"
     )
-    package let tooOften = Refusal<Reason, Int>(
+    package let rateLimited = ProblemType<Reason, Int>(
         "too-often",
         .rateLimited,
         "{why}",
         hint: "again in {seconds} s"
     )
-    package let roleTooLow = Refusal<String, String, String>(
+    package let roleTooLow = ProblemType<String, String, String>(
         "role-too-low",
         .notAllowed,
         "{caller} is {role}; this needs {needed}."
     )
-    package let clusterRoleNeeded = Refusal<String, String, String, String>(
+    package let clusterRoleNeeded = ProblemType<String, String, String, String>(
         "cluster-role-needed",
         .notAllowed,
         """

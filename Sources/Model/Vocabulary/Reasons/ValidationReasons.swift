@@ -1,17 +1,17 @@
 // The generic error messages for invalid fields.
 
 extension Reasons {
-    package static let faults = FaultReasons()
+    package static let validation = ValidationReasons()
 }
 
 /// The faults that any document can have, and the wrappers that present a fault in a refusal.
-package final class FaultReasons: Catalogue {
-    package let documentWrong = PlainSentence("document-wrong", "The document is wrong.")
-    package let moreFaults = Sentence<Int>(
+package final class ValidationReasons: Catalogue {
+    package let documentInvalid = PlainSentence("document-wrong", "The document is wrong.")
+    package let moreErrors = Sentence<Int>(
         "more-faults",
         "there are more than {limit} faults; mend these first"
     )
-    package let oneFault = Sentence<Reason>("one-fault", "{fault}.")
+    package let singleError = Sentence<Reason>("one-fault", "{fault}.")
     package let atField = Sentence<String, Reason>("at-field", "{field}: {fault}")
     package let wrongValue = Sentence<String, String>(
         "wrong-value",

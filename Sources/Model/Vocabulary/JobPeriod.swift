@@ -1,7 +1,7 @@
 // A job's schedule history, across its edits and pauses.
 
 /// A period of a job's history: its unparsed schedule, in force up to and including `through`.
-package struct JobStretch: Equatable, Sendable {
+package struct JobPeriod: Equatable, Sendable {
     package let schedule: String?
     package let timeZone: String
     package let rules: ScheduleRules
@@ -24,13 +24,13 @@ extension Job {
     /// Each era applies up to and including its `until`; the current spec applies after the last. A
     /// pause applies in `(since, until]` and expires if it has an `until`. Eras that are out of
     /// order are skipped.
-    package var stretches: [JobStretch] {
-        var stretches: [JobStretch] = []
+    package var periods: [JobPeriod] {
+        var periods: [JobPeriod] = []
         var last = Instant.startOfTime
         for era in eras where era.until > last {
             last = era.until
-            stretches.append(
-                JobStretch(
+            periods.append(
+                JobPeriod(
                     schedule: era.schedule,
                     timeZone: era.timeZone,
                     rules: era.rules,
@@ -43,8 +43,8 @@ extension Job {
         func append(isPaused: Bool, through: Instant) {
             guard through > last else { return }
             last = through
-            stretches.append(
-                JobStretch(
+            periods.append(
+                JobPeriod(
                     schedule: spec.schedule,
                     timeZone: spec.timeZone,
                     rules: spec.rules,
@@ -54,12 +54,12 @@ extension Job {
                 )
             )
         }
-        for pause in [pause].compactMap(\.self) + plannedPauses.map(\.begun) {
+        for pause in [pause].compactMap(\.self) + plannedPauses.map(\.activated) {
             append(isPaused: false, through: pause.since)
             append(isPaused: true, through: pause.end)
         }
         append(isPaused: false, through: .endOfTime)
-        return stretches
+        return periods
     }
 
     /// Whether nothing may be claimed for this job at `now`.

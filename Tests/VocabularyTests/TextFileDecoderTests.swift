@@ -23,9 +23,9 @@ import Vocabulary
             (utf16(clean, isBigEndian: false), "UTF-16LE"),
             (utf16(windows, isBigEndian: true), "UTF-16BE with CR LF"),
         ] {
-            #expect(try SavedText.read(saved) == clean, "\(how)")
+            #expect(try TextFileDecoder.read(saved) == clean, "\(how)")
         }
-        #expect(try SavedText.read([]) == "")
+        #expect(try TextFileDecoder.read([]) == "")
     }
 
     @Test func `what is no text is refused with its line and what to do`() {
@@ -33,41 +33,41 @@ import Vocabulary
             (Array("a\r\nb\r\nM".utf8) + [0xFC] + Array("ller\n".utf8), .notUTF8(line: 3)),
             (Array("a\nb\u{0}".utf8), .hasNUL(line: 2)),
             (Array("a\u{0}b\u{0}".utf8), .hasNUL(line: 1)),
-            ([0xFF, 0xFE, 0x61], .cutUTF16),
-            ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], .cutUTF16),
-            ([0xFE, 0xFF, 0xD8, 0x00], .cutUTF16),
-        ] as [([UInt8], SavedTextError)] {
-            #expect(throws: expected) { try SavedText.read(bytes) }
+            ([0xFF, 0xFE, 0x61], .invalidUTF16),
+            ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], .invalidUTF16),
+            ([0xFE, 0xFF, 0xD8, 0x00], .invalidUTF16),
+        ] as [([UInt8], TextFileError)] {
+            #expect(throws: expected) { try TextFileDecoder.read(bytes) }
         }
-        #expect("\(SavedTextError.notUTF8(line: 3))".contains("line 3 is not UTF-8"))
+        #expect("\(TextFileError.notUTF8(line: 3))".contains("line 3 is not UTF-8"))
     }
 
     @Test func `lines are counted as editors count them`() throws {
-        #expect(try SavedText.lines(of: Array("a\r\n\r\nb".utf8)) == ["a", "", "b"])
-        #expect(SavedText.lines(in: "a\r\nb\n") == ["a", "b"])
-        #expect(SavedText.lines(in: "") == [""])
+        #expect(try TextFileDecoder.lines(of: Array("a\r\n\r\nb".utf8)) == ["a", "", "b"])
+        #expect(TextFileDecoder.lines(in: "a\r\nb\n") == ["a", "b"])
+        #expect(TextFileDecoder.lines(in: "") == [""])
     }
 
     @Test func `a file of one word may have comments around it, and no second word`() throws {
         let url = "sqlite:///srv/my data/store.db"
         let saved = "# the store\r\n\r\n  \(url) \r\n"
-        #expect(try SavedText.oneLine(Array(saved.utf8)) == url)
-        #expect(try SavedText.oneLine(Array("\n".utf8)) == "")
-        #expect(throws: SavedTextError.anotherLine(3)) {
-            try SavedText.oneLine(Array("one\n# more\ntwo\n".utf8))
+        #expect(try TextFileDecoder.oneLine(Array(saved.utf8)) == url)
+        #expect(try TextFileDecoder.oneLine(Array("\n".utf8)) == "")
+        #expect(throws: TextFileError.extraLine(3)) {
+            try TextFileDecoder.oneLine(Array("one\n# more\ntwo\n".utf8))
         }
     }
 
     @Test func `what cannot be seen is shown in quotes`() {
-        #expect("\u{FEFF}0 4\u{A0}* x\ty".showingTheInvisible == "U+FEFF0 4U+00A0* xU+0009y")
-        #expect("Müller, 王".showingTheInvisible == "Müller, 王")
+        #expect("\u{FEFF}0 4\u{A0}* x\ty".escapingInvisibles == "U+FEFF0 4U+00A0* xU+0009y")
+        #expect("Müller, 王".escapingInvisibles == "Müller, 王")
     }
 
     @Test func `a damaged line does not take the others along`() throws {
         let bytes = Array("a\r\nM".utf8) + [0xFC] + Array("\n\nb\u{0}\nc".utf8)
-        let lines = try SavedText.eachLine(of: bytes)
+        let lines = try TextFileDecoder.eachLine(of: bytes)
         #expect(lines.map(\.text) == ["a", "M\u{FFFD}", "", "b\u{0}", "c"])
-        #expect(lines.map(\.fault) == [nil, .notUTF8(line: 2), nil, .hasNUL(line: 4), nil])
+        #expect(lines.map(\.decodingError) == [nil, .notUTF8(line: 2), nil, .hasNUL(line: 4), nil])
         #expect(lines.map(\.number) == [1, 2, 3, 4, 5])
     }
 }

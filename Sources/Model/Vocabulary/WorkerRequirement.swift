@@ -23,7 +23,7 @@ package struct AppName: Hashable, Sendable {
 }
 
 /// Which workers can run a job.
-package struct WorkerNeed: Hashable, Sendable {
+package struct WorkerRequirement: Hashable, Sendable {
     package let app: AppName
     package let handler: String
     package let build: Int
@@ -46,7 +46,7 @@ package struct WorkerSlots: Equatable, Sendable {
         (self.app, self.build, self.handlers, self.free) = (app, build, handlers, free)
     }
 
-    package func serves(_ need: WorkerNeed) -> Bool {
+    package func serves(_ need: WorkerRequirement) -> Bool {
         build >= need.build && app == need.app && handlers.contains(need.handler)
     }
 }
