@@ -34,8 +34,8 @@ private struct Run {
 
     mutating func hear(_ item: WorkReport.Item, from worker: WorkerID) {
         now = now.advanced(by: .seconds(4))
-        guard let outcome = lease?.hear(item, from: worker, at: now) else { return }
-        guard outcome.answer != WorkAnswer.refusal else {
+        guard let outcome = lease?.handle(item, from: worker, at: now) else { return }
+        guard outcome.response != WorkResponse.refusal else {
             return check(outcome.output.isEmpty && outcome.end == nil, "a refusal has effects")
         }
         check(worker.app == app && item.fence == FencingToken(7), "a stranger was heard")
@@ -44,7 +44,7 @@ private struct Run {
         starter = worker.name
         guard let end = outcome.end else {
             // A report whose answer was lost is sent again.
-            let again = lease?.hear(item, from: worker, at: now)
+            let again = lease?.handle(item, from: worker, at: now)
             return check(again?.output == [], "output was taken twice")
         }
         let reason = end.reason?.text ?? ""
@@ -57,7 +57,7 @@ private struct Run {
 /// Runners and other nodes read what a node has checked, and must read the same.
 private func checkPassingOn(_ report: WorkReport) {
     let value = try? JSON.parse(JSON.bytes(report.value))
-    guard let again = value.flatMap({ try? WorkReport(passedOn: $0) }) else {
+    guard let again = value.flatMap({ try? WorkReport(forwarded: $0) }) else {
         return check(false, "a report cannot be passed on: \(report)")
     }
     check(again.worker == report.worker, "another worker: \(report)")
@@ -81,10 +81,10 @@ private func readPoll(_ value: Value) {
 
 /// Whatever another node answers, workers are told to report at a sane rate.
 private func readAnswer(_ value: Value) {
-    var answer = WorkAnswer()
+    var answer = WorkResponse()
     answer.merge(value)
     check((50...2_000).contains(answer.value["beat_ms"]?.integer ?? 0), "\(answer)")
-    check(answer.lease <= WorkAnswer().lease, "\(answer)")
+    check(answer.lease <= WorkResponse().lease, "\(answer)")
 }
 
 private func checkRefusal(_ problem: Problem) {

@@ -44,14 +44,14 @@ import Workers
     @Test func `has every field that a report is answered with`() throws {
         let worker = try poll().worker
         var lease = WorkerLease(app: worker.app, fence: FencingToken(42), at: start)
-        var answer = WorkAnswer()
-        let begun = lease.hear(try item(.started), from: worker, at: start)
+        var answer = WorkResponse()
+        let begun = lease.handle(try item(.started), from: worker, at: start)
         #expect(begun.output == Array("::progress 40 pages\n".utf8))
-        answer.runs["begun"] = begun.answer
+        answer.runs["begun"] = begun.response
         lease.cancel(because: "killed by li", grace: .seconds(10))
-        answer.runs["killed"] = lease.hear(try item(.running), from: worker, at: start).answer
-        answer.runs["ended"] = lease.hear(try item(.cancelled), from: worker, at: start).answer
-        answer.runs["refused"] = WorkAnswer.refusal
+        answer.runs["killed"] = lease.handle(try item(.running), from: worker, at: start).response
+        answer.runs["ended"] = lease.handle(try item(.cancelled), from: worker, at: start).response
+        answer.runs["refused"] = WorkResponse.refusal
         let view = try LeasesView(checking: answer.value)
         #expect(view.value == answer.value)
         #expect(view.instructions["killed"]?.graceMilliseconds == 10_000)

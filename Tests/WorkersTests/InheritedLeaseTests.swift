@@ -22,7 +22,7 @@ import Workers
             ["app": "billing", "worker": .string(worker), "runs": [item]],
             tenant: "default"
         )
-        return lease.hear(
+        return lease.handle(
             report.items[0],
             from: report.worker,
             granting: .seconds(6),
@@ -39,8 +39,8 @@ import Workers
     @Test func `only the worker that had begun can end it`() throws {
         var lease = WorkerLease(app: app, fence: FencingToken(1), inheritedAt: time(0))
         lease.cancel(because: "gone", grace: .zero)
-        #expect(try say("started", as: "late", to: &lease, at: 1).answer == WorkAnswer.refusal)
-        #expect(try say("running", to: &lease, at: 2).answer["cancel"] == "gone")
+        #expect(try say("started", as: "late", to: &lease, at: 1).response == WorkResponse.refusal)
+        #expect(try say("running", to: &lease, at: 2).response["cancel"] == "gone")
         #expect(try say("cancelled", as: "late", to: &lease, at: 3).end == nil)
         #expect(try say("cancelled", to: &lease, at: 4).end?.state == .lost)
     }
@@ -57,9 +57,9 @@ import Workers
     @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
     {
         var lease = WorkerLease(app: app, fence: FencingToken(1), at: time(0))
-        #expect(try say("started", to: &lease, at: 1_000).answer == ["go": true])
+        #expect(try say("started", to: &lease, at: 1_000).response == ["go": true])
         lease.revoke()
-        #expect(try say("running", to: &lease, at: 3_000).answer == WorkAnswer.refusal)
+        #expect(try say("running", to: &lease, at: 3_000).response == WorkResponse.refusal)
         #expect(lease.deadline == time(7_500))
         #expect(try say("succeeded", to: &lease, at: 4_000).end?.state == .succeeded)
     }

@@ -26,7 +26,7 @@ import Workers
         machine.open(try poll("old", free: 9), as: 2, at: at(0))
         machine.open(try poll("new", free: 2, build: 2), as: 3, at: at(0))
         for run in ["A", "B", "C"] { try add(run, build: 2) }
-        #expect(step(0) == [.answer(poll: 3, offers: ["A", "B"])])
+        #expect(step(0) == [.respond(poll: 3, offers: ["A", "B"])])
         #expect(step(1) == [.giveBack(RunID("C"))])
     }
 
@@ -38,7 +38,7 @@ import Workers
         try add("B")
         for (number, offer) in [large, "B"].enumerated() {
             machine.open(try poll("a", free: 9), as: number, at: at(0))
-            #expect(step(0) == [.answer(poll: number, offers: [offer])])
+            #expect(step(0) == [.respond(poll: number, offers: [offer])])
         }
     }
 
@@ -47,10 +47,10 @@ import Workers
         machine.open(first, as: 1, at: at(0))
         machine.open(try poll("b"), as: 2, at: at(0))
         try add("R")
-        #expect(step(0) == [.answer(poll: 1, offers: ["R"])])
+        #expect(step(0) == [.respond(poll: 1, offers: ["R"])])
         machine.open(first, as: 3, at: at(1))
         #expect(step(4.9) == [])
-        #expect(step(5) == [.answer(poll: 2, offers: ["R"])])
+        #expect(step(5) == [.respond(poll: 2, offers: ["R"])])
         #expect(machine.isTooLate(first.worker, for: RunID("R")))
     }
 
@@ -59,19 +59,19 @@ import Workers
         machine.open(first, as: 1, at: at(0))
         machine.open(try poll("b"), as: 2, at: at(0))
         try add("R")
-        #expect(step(0) == [.answer(poll: 1, offers: ["R"])])
+        #expect(step(0) == [.respond(poll: 1, offers: ["R"])])
         machine.withdrawOffers(inPoll: 7, at: at(0))
         #expect(step(0) == [])
         machine.withdrawOffers(inPoll: 1, at: at(0))
-        #expect(step(0) == [.answer(poll: 2, offers: ["R"])])
+        #expect(step(0) == [.respond(poll: 2, offers: ["R"])])
         #expect(!machine.isTooLate(first.worker, for: RunID("R")))
     }
 
     @Test mutating func `end for a worker that leaves, whose poll is answered`() throws {
         machine.open(try poll("a", build: 0), as: 1, at: at(0))
-        machine.hear(try report("a", "running", leaving: true), at: at(1))
+        machine.apply(try report("a", "running", leaving: true), at: at(1))
         machine.open(try poll("a", build: 0), as: 2, at: at(1))
-        #expect(step(1) == [.answer(poll: 1, offers: []), .answer(poll: 2, offers: [])])
+        #expect(step(1) == [.respond(poll: 1, offers: []), .respond(poll: 2, offers: [])])
         #expect(machine.builds == [:])
     }
 
@@ -80,13 +80,13 @@ import Workers
         machine.open(try poll("web3/1/x", free: 9, build: 9), as: 1, at: at(0))
         machine.open(try poll("web30/1/x"), as: 2, at: at(0))
         try add("R")
-        #expect(step(0) == [.answer(poll: 2, offers: ["R"])])
+        #expect(step(0) == [.respond(poll: 2, offers: ["R"])])
         #expect(machine.builds == [billing: 1])
     }
 
     @Test mutating func `forget a worker that has not polled for 30 s`() throws {
         machine.open(try poll("a"), as: 1, at: at(0))
-        #expect(step(25) == [.answer(poll: 1, offers: [])])
+        #expect(step(25) == [.respond(poll: 1, offers: [])])
         #expect(step(54) == [] && !machine.isIdle)
         #expect(step(55) == [] && machine.isIdle)
     }

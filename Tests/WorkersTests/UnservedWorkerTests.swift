@@ -29,7 +29,7 @@ import Workers
         machine.open(try poll("a"), as: 1, at: at(0))
         #expect(states == ["idle"] && machine.builds.count == 1)
         try serve("bank")
-        #expect(machine.step(at: at(0)) == [.answer(poll: 1, offers: [])])
+        #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
         #expect(states.isEmpty && machine.builds.isEmpty && machine.slots.isEmpty)
     }
 
@@ -37,7 +37,7 @@ import Workers
         try serve("bank")
         let busy = try report("a", "running")
         #expect(machine.refusal(of: busy) == nil)
-        machine.hear(busy, at: at(0))
+        machine.apply(busy, at: at(0))
         #expect(states == ["draining"] && machine.builds.isEmpty)
     }
 }
@@ -47,7 +47,7 @@ import Workers
         var machine = OfferMachine()
         machine.setOpen(false, as: NodeName("n1"))
         for state in ["running", "succeeded"] {
-            machine.hear(try report("a", state), at: at(0))
+            machine.apply(try report("a", state), at: at(0))
             let refusal = machine.refusal(of: try poll("a", build: 0))
             #expect((refusal == nil) == (state == "running"))
         }
@@ -57,7 +57,7 @@ import Workers
         var machine = OfferMachine()
         machine.open(try poll("a"), as: 1, at: at(0))
         machine.setOpen(false, as: NodeName("n1"))
-        #expect(machine.step(at: at(0)) == [.answer(poll: 1, offers: [])])
+        #expect(machine.step(at: at(0)) == [.respond(poll: 1, offers: [])])
         #expect(machine.refusal(of: try poll("a"))?.kind == .unavailable)
         #expect(machine.refusal(of: try report("a", "running")) == nil)
         machine.setOpen(true, as: NodeName("n1"))

@@ -7,29 +7,29 @@ import Workers
 
     @discardableResult
     private mutating func hear(_ report: WorkReport, _ seconds: Double = 1) -> WorkerLease.Outcome {
-        lease.hear(report.items[0], from: report.worker, at: at(seconds))
+        lease.handle(report.items[0], from: report.worker, at: at(seconds))
     }
 
     @Test mutating func `says go to the first who asks, again if they repeat it, and to no other`()
         throws
     {
-        #expect(hear(try report("a", "started")).answer == ["go": true])
-        #expect(hear(try report("a", "started")).answer == ["go": true])
-        #expect(hear(try report("b", "started")).answer == WorkAnswer.refusal)
+        #expect(hear(try report("a", "started")).response == ["go": true])
+        #expect(hear(try report("a", "started")).response == ["go": true])
+        #expect(hear(try report("b", "started")).response == WorkResponse.refusal)
         #expect(hear(try report("b", "succeeded")).end == nil)
     }
 
     @Test mutating func `refuses another fence, another tenant, and an end without a start`() throws
     {
-        #expect(hear(try report("a", "started", ["fence": 41])).answer == WorkAnswer.refusal)
-        #expect(hear(try report("a", "started", tenant: "other")).answer == WorkAnswer.refusal)
+        #expect(hear(try report("a", "started", ["fence": 41])).response == WorkResponse.refusal)
+        #expect(hear(try report("a", "started", tenant: "other")).response == WorkResponse.refusal)
         #expect(hear(try report("a", "succeeded")).end == nil)
         #expect(lease.expiry.state == .returned)
     }
 
     @Test mutating func `is lost after 30 s of silence, and takes no end then`() throws {
         hear(try report("a", "started"), 1)
-        #expect(hear(try report("a", "running"), 30.9).answer == ["go": true])
+        #expect(hear(try report("a", "running"), 30.9).response == ["go": true])
         #expect(hear(try report("a", "succeeded"), 61).end == nil)
         #expect(lease.expiry.state == .lost)
     }
@@ -51,12 +51,12 @@ import Workers
         hear(try report("a", "started"))
         lease.cancel(because: "killed by li", grace: .seconds(2))
         #expect(
-            hear(try report("a", "running")).answer == [
+            hear(try report("a", "running")).response == [
                 "go": true, "cancel": "killed by li", "grace_ms": 2_000,
             ]
         )
         unstarted.lease.cancel(because: "killed by li", grace: .zero)
-        #expect(unstarted.hear(try report("a", "started")).answer == WorkAnswer.refusal)
+        #expect(unstarted.hear(try report("a", "started")).response == WorkResponse.refusal)
     }
 
     @Test mutating func `lets a failure choose its retry`() throws {

@@ -78,7 +78,7 @@ extension RunManager {
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
-            if SystemClock.monotonic < death.advanced(by: WorkerLease.longest) {
+            if SystemClock.monotonic < death.advanced(by: WorkerLease.maxLength) {
                 let isSuccessBarred = entry.isSuccessBarred || !isOfThisBoot
                 return inherit(order, task, diedBy: death, isSuccessBarred: isSuccessBarred)
             }

@@ -42,22 +42,22 @@ extension RunManager {
 
     /// Handles a worker's report and responds for each run; an end is journaled before the
     /// response.
-    func handleReport(_ report: WorkReport) -> WorkAnswer {
+    func handleReport(_ report: WorkReport) -> WorkResponse {
         let now = SystemClock.monotonic
-        var response = WorkAnswer()
+        var response = WorkResponse()
         for item in report.items {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
             guard let order = runs[run]?.order, !isNew || isTrusted(order),
                 case let lease = leaseLength(for: order),
-                let outcome = runs[run]?.lease?.hear(
+                let outcome = runs[run]?.lease?.handle(
                     item,
                     from: report.worker,
                     granting: lease,
                     at: now
                 )
             else {
-                response.runs[run.text] = WorkAnswer.refusal
+                response.runs[run.text] = WorkResponse.refusal
                 continue
             }
             if isNew, let owner = runs[run]?.lease?.owner {
@@ -72,10 +72,10 @@ extension RunManager {
             } else {
                 barSuccessIfNeeded(of: run, after: outcome.output)
             }
-            response.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
-            if outcome.answer["go"] == true { response.grant(lease, to: run.text) }
-            if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
-                cancelledBy = trust.until.advanced(by: WorkerLease.reaction)
+            response.runs[run.text] = isVoid ? WorkResponse.refusal : outcome.response
+            if outcome.response["go"] == true { response.grant(lease, to: run.text) }
+            if outcome.response != WorkResponse.refusal, outcome.end == nil, let trust {
+                cancelledBy = trust.until.advanced(by: WorkerLease.cancelMargin)
             }
         }
         return response
@@ -85,7 +85,7 @@ extension RunManager {
     private func leaseLength(for order: RunOrder) -> Duration {
         guard let trust else { return .zero }
         let trusted = max(SystemClock.monotonic.duration(to: trust.until), trust.grace)
-        let limit = min(WorkerLease.longest, trusted + order.spec.flow.outageGrace)
+        let limit = min(WorkerLease.maxLength, trusted + order.spec.flow.outageGrace)
         return timeLeft(for: order, atMost: limit)
     }
 

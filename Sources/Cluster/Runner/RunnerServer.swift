@@ -185,7 +185,7 @@ package actor RunnerServer {
         case .settled(let run, let outcome): manager.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
             let report: WorkReport
-            do { report = try WorkReport(passedOn: value) } catch {
+            do { report = try WorkReport(forwarded: value) } catch {
                 return log.error("runner.unreadable-report", ["error": "\(error)"])
             }
             let response = manager.assumeIsolated { $0.handleReport(report) }

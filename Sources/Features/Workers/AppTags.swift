@@ -28,8 +28,8 @@ package struct AppTags: Equatable, Sendable {
     package func gossiped(with own: [String: String]) -> [String: String] {
         var tags = own
         var size = own.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
-        let present = Self.inTurns(builds.map { ($0, $0.tag, "\($1)") })
-        let former = Self.inTurns(gone.map { ($0, $0.goneTag, "\($1)") })
+        let present = Self.interleaved(builds.map { ($0, $0.tag, "\($1)") })
+        let former = Self.interleaved(gone.map { ($0, $0.goneTag, "\($1)") })
         for (name, value) in present + former where tags.count < 32 {
             let more = name.utf8.count + value.utf8.count
             guard size + more <= Self.byteLimit else { continue }
@@ -40,7 +40,7 @@ package struct AppTags: Equatable, Sendable {
     }
 
     /// Every tenant's first tag, then every tenant's second, and so on.
-    private static func inTurns(
+    private static func interleaved(
         _ tags: [(app: AppName, name: String, value: String)]
     ) -> [(String, String)] {
         var counts: [String: Int] = [:]

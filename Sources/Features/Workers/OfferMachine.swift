@@ -8,7 +8,7 @@ package import Vocabulary
 /// decides which worker starts it.
 package struct OfferMachine: Sendable {
     package enum Action: Equatable, Sendable {
-        case answer(poll: Int, offers: [Value])
+        case respond(poll: Int, offers: [Value])
         /// No worker has taken the run.
         case giveBack(RunID)
     }
@@ -16,8 +16,8 @@ package struct OfferMachine: Sendable {
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
-        /// The number of ``WorkerPlaces`` that the worker occupies.
-        var places = 0
+        /// The number of ``WorkerTableUsage`` that the worker occupies.
+        var tableUsage = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
         var capacity: Int?
         var runs: [RunID] = []
@@ -32,11 +32,11 @@ package struct OfferMachine: Sendable {
         /// The poll whose response last contained this offer.
         var poll: Int?
         /// The workers that let this offer expire.
-        var passed: Set<WorkerID> = []
+        var expiredFor: Set<WorkerID> = []
     }
 
     /// How long a worker has to report `started`, and how long a run waits for a poll.
-    private static let offerTerm = Duration.seconds(5)
+    private static let offerTimeout = Duration.seconds(5)
     private static let pollWait = Duration.seconds(1)
     /// The limits on the runs listed per worker and on id length; Rota's own ids have 26 bytes.
     private static let listedRuns = 1_000
@@ -48,7 +48,7 @@ package struct OfferMachine: Sendable {
     private static let payloadBytes = 8 << 20
 
     private var workers: [WorkerID: Worker] = [:]
-    private var places = WorkerPlaces()
+    private var tableUsage = WorkerTableUsage()
     private var offers: [RunID: Offer] = [:]
     /// Runs without a holder, oldest first.
     private var waiting: [RunID] = []
@@ -56,7 +56,7 @@ package struct OfferMachine: Sendable {
     /// This node and the tenants it serves, or `nil` if it serves all.
     private var host: (node: NodeName, served: ServedTenants)?
     /// The reason the node is currently not starting runs, if any.
-    private var closure: Problem?
+    private var closedReason: Problem?
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
 
@@ -67,26 +67,26 @@ package struct OfferMachine: Sendable {
     /// Restricts `node` to the runs of `tenants`, and ends the open polls of other tenants.
     package mutating func serve(_ tenants: ServedTenants, as node: NodeName) {
         host = (node, tenants)
-        for id in workers.keys where !isServed(id) { answer(id, with: []) }
+        for id in workers.keys where !isServed(id) { respond(id, with: []) }
     }
 
     /// Sets whether `node` can start runs; while it cannot, polls go to other nodes.
     package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
-        guard isOpen != (closure == nil) else { return }
-        closure = isOpen ? nil : Problems.workers.nodeTakesNoRuns(node)
-        for id in workers.keys where !isOpen { answer(id, with: []) }
+        guard isOpen != (closedReason == nil) else { return }
+        closedReason = isOpen ? nil : Problems.workers.nodeTakesNoRuns(node)
+        for id in workers.keys where !isOpen { respond(id, with: []) }
     }
 
     /// Registers poll `number`, which replaces the worker's previous poll.
     package mutating func open(_ poll: WorkPoll, as number: Int, at now: MonotonicInstant) {
-        answer(poll.worker, with: [])
+        respond(poll.worker, with: [])
         guard workers[poll.worker]?.isLeaving != true, refusal(of: poll) == nil else {
-            return actions.append(.answer(poll: number, offers: []))
+            return actions.append(.respond(poll: number, offers: []))
         }
         var worker = workers[poll.worker] ?? Worker(seen: now)
-        let needed = WorkerPlaces.needed(for: poll.slots.handlers)
-        places.take(needed - worker.places, for: poll.worker.app)
-        worker.places = needed
+        let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
+        tableUsage.allocate(needed - worker.tableUsage, for: poll.worker.app)
+        worker.tableUsage = needed
         worker.seen = now
         worker.capacity = poll.capacity
         worker.handlers = poll.slots.handlers
@@ -95,8 +95,8 @@ package struct OfferMachine: Sendable {
     }
 
     /// Handles the closing of a poll's connection.
-    package mutating func hangUp(_ number: Int, of worker: WorkerID) {
-        if workers[worker]?.poll?.number == number { answer(worker, with: []) }
+    package mutating func handleDisconnect(_ number: Int, of worker: WorkerID) {
+        if workers[worker]?.poll?.number == number { respond(worker, with: []) }
     }
 
     /// Requeues the runs offered in poll `number`, whose response was not fully sent.
@@ -112,11 +112,11 @@ package struct OfferMachine: Sendable {
     }
 
     /// Processes a `report` that a worker sent directly to this node.
-    package mutating func hear(_ report: WorkReport, at now: MonotonicInstant) {
+    package mutating func apply(_ report: WorkReport, at now: MonotonicInstant) {
         if workers[report.worker] == nil {
-            guard places.refusal(of: 1, for: report.worker.app) == nil else { return }
-            places.take(1, for: report.worker.app)
-            workers[report.worker] = Worker(seen: now, places: 1)
+            guard tableUsage.refusal(of: 1, for: report.worker.app) == nil else { return }
+            tableUsage.allocate(1, for: report.worker.app)
+            workers[report.worker] = Worker(seen: now, tableUsage: 1)
         }
         workers[report.worker]?.seen = now
         workers[report.worker]?.runs = report.items.filter {
@@ -124,7 +124,7 @@ package struct OfferMachine: Sendable {
         }.prefix(Self.listedRuns).map(\.run)
         guard report.isLeaving else { return }
         workers[report.worker]?.isLeaving = true
-        answer(report.worker, with: [])
+        respond(report.worker, with: [])
     }
 
     /// Queues a claimed run; `document` is the offer that a worker receives.
@@ -146,10 +146,10 @@ package struct OfferMachine: Sendable {
         for (id, worker) in workers {
             if let poll = worker.poll {
                 workers[id]?.seen = now
-                if poll.until <= now { answer(id, with: []) }
-            } else if worker.seen.duration(to: now) >= WorkerLease.silence {
+                if poll.until <= now { respond(id, with: []) }
+            } else if worker.seen.duration(to: now) >= WorkerLease.reportTimeout {
                 workers[id] = nil
-                places.take(-worker.places, for: id.app)
+                tableUsage.allocate(-worker.tableUsage, for: id.app)
             }
         }
         for (run, var offer) in offers.filter({ $1.until <= now }).sorted(by: { $0.key < $1.key }) {
@@ -158,7 +158,7 @@ package struct OfferMachine: Sendable {
                 actions.append(.giveBack(run))
                 continue
             }
-            offer.passed.insert(holder)
+            offer.expiredFor.insert(holder)
             offer.until = now.advanced(by: Self.pollWait)
             offers[run] = offer
             waiting.append(run)
@@ -170,31 +170,31 @@ package struct OfferMachine: Sendable {
     /// - Complexity: O(waiting runs × open polls).
     package mutating func step(at now: MonotonicInstant) -> [Action] {
         var polls = waiting.isEmpty ? [] : openPolls.map { (id: $0, slots: $1, given: [Value]()) }
-        var room = polls.map { _ in Self.payloadBytes }
+        var bytesLeft = polls.map { _ in Self.payloadBytes }
         func free(_ index: Int) -> Int { polls[index].slots.free - polls[index].given.count }
         for run in exchange(&waiting, with: []) {
             guard let offer = offers[run] else { continue }
-            let able = polls.indices.filter {
-                free($0) > 0 && room[$0] > 0 && polls[$0].slots.serves(offer.need)
-                    && !offer.passed.contains(polls[$0].id)
+            let eligible = polls.indices.filter {
+                free($0) > 0 && bytesLeft[$0] > 0 && polls[$0].slots.serves(offer.need)
+                    && !offer.expiredFor.contains(polls[$0].id)
             }
-            guard let best = able.max(by: { free($0) < free($1) }) else {
+            guard let best = eligible.max(by: { free($0) < free($1) }) else {
                 waiting.append(run)
                 continue
             }
             polls[best].given.append(offer.document)
-            room[best] -= offer.document["payload_text"]?.string?.utf8.count ?? 0
+            bytesLeft[best] -= offer.document["payload_text"]?.string?.utf8.count ?? 0
             offers[run]?.holder = polls[best].id
             offers[run]?.poll = workers[polls[best].id]?.poll?.number
-            offers[run]?.until = now.advanced(by: Self.offerTerm)
+            offers[run]?.until = now.advanced(by: Self.offerTimeout)
         }
-        for poll in polls where !poll.given.isEmpty { answer(poll.id, with: poll.given) }
+        for poll in polls where !poll.given.isEmpty { respond(poll.id, with: poll.given) }
         return exchange(&actions, with: [])
     }
 
-    private mutating func answer(_ worker: WorkerID, with offers: [Value]) {
+    private mutating func respond(_ worker: WorkerID, with offers: [Value]) {
         if let poll = workers[worker]?.poll.take() {
-            actions.append(.answer(poll: poll.number, offers: offers))
+            actions.append(.respond(poll: poll.number, offers: offers))
         }
     }
 
@@ -207,10 +207,10 @@ package struct OfferMachine: Sendable {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
         // 0.2.0 libraries, which send no capacity, would move their reports along with the poll.
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
-        if let closure, !isBound { return closure }
-        let needed = WorkerPlaces.needed(for: poll.slots.handlers)
-        return places.refusal(
-            of: needed - (workers[poll.worker]?.places ?? 0),
+        if let closedReason, !isBound { return closedReason }
+        let needed = WorkerTableUsage.needed(for: poll.slots.handlers)
+        return tableUsage.refusal(
+            of: needed - (workers[poll.worker]?.tableUsage ?? 0),
             for: poll.worker.app
         )
     }
@@ -219,7 +219,7 @@ package struct OfferMachine: Sendable {
     package func refusal(of report: WorkReport) -> Problem? {
         guard report.items.isEmpty, !report.isLeaving else { return nil }
         if let refusal = refusal(ofTenant: report.worker.app.tenant) { return refusal }
-        return workers[report.worker] == nil ? places.refusal(of: 1, for: report.worker.app) : nil
+        return workers[report.worker] == nil ? tableUsage.refusal(of: 1, for: report.worker.app) : nil
     }
 
     /// Rejects an unserved tenant so that its worker tries the next node; on 403 or 404 it exits.
@@ -251,7 +251,7 @@ package struct OfferMachine: Sendable {
 
     /// Whether `worker` let its offer of `run` expire.
     package func isTooLate(_ worker: WorkerID, for run: RunID) -> Bool {
-        offers[run]?.passed.contains(worker) == true
+        offers[run]?.expiredFor.contains(worker) == true
     }
 
     /// Whether `worker` may finish its current runs but receives no new ones.
@@ -269,7 +269,7 @@ package struct OfferMachine: Sendable {
             let state =
                 worker.isLeaving
                 ? "leaving"
-                : silence > Self.offerTerm
+                : silence > Self.offerTimeout
                     ? "silent"
                     : isDrained(id) ? "draining" : worker.runs.isEmpty ? "idle" : "working"
             let view: Value = [

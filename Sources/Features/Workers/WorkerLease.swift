@@ -5,16 +5,16 @@ package import Vocabulary
 /// Lets exactly one worker start a run, and accepts that worker's output and result only once.
 package struct WorkerLease: Sendable {
     /// The `why` of a cancellation by a worker that was told to stop.
-    private static let stop = "stop"
+    private static let stopReason = "stop"
     /// The time without a report after which a run is lost.
-    static let silence = Duration.seconds(30)
-    /// The longest lease, which makes a worker give up well before `silence` elapses.
-    package static let longest = Duration.seconds(20)
+    static let reportTimeout = Duration.seconds(30)
+    /// The longest lease, which makes a worker give up well before `reportTimeout` elapses.
+    package static let maxLength = Duration.seconds(20)
     /// The timeout for giving back an unstarted run, whose node may have forgotten the offer.
-    static let patience = Duration.seconds(15)
+    static let startTimeout = Duration.seconds(15)
 
     /// How long after the end of its lease a worker has to cancel the handler.
-    package static let reaction = Duration.milliseconds(500)
+    package static let cancelMargin = Duration.milliseconds(500)
 
     /// How a run has ended.
     package struct End: Equatable, Sendable {
@@ -25,7 +25,7 @@ package struct WorkerLease: Sendable {
 
     /// The result of processing a report.
     package struct Outcome: Equatable, Sendable {
-        package var answer = WorkAnswer.refusal
+        package var response = WorkResponse.refusal
         package var output: [UInt8] = []
         package var end: End?
     }
@@ -37,7 +37,7 @@ package struct WorkerLease: Sendable {
     /// The latest expiry of any lease granted for this run.
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
-    private var hasToldCancellation = false
+    private var hasSentCancellation = false
     /// Whether a runner that has died may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
@@ -48,7 +48,7 @@ package struct WorkerLease: Sendable {
         self.app = app
         self.fence = fence
         grantedUntil = now
-        deadline = now.advanced(by: Self.patience)
+        deadline = now.advanced(by: Self.startTimeout)
     }
 
     /// Creates the lease of a run whose runner had died by `death`, losing track of its owner.
@@ -57,8 +57,8 @@ package struct WorkerLease: Sendable {
     package init(app: AppName, fence: FencingToken, inheritedAt death: MonotonicInstant) {
         self.init(app: app, fence: fence, at: death)
         isInherited = true
-        grantedUntil = death.advanced(by: Self.longest)
-        deadline = grantedUntil.advanced(by: Self.reaction)
+        grantedUntil = death.advanced(by: Self.maxLength)
+        deadline = grantedUntil.advanced(by: Self.cancelMargin)
     }
 
     /// Whether it is certain that no handler has begun.
@@ -78,7 +78,7 @@ package struct WorkerLease: Sendable {
     /// Stops renewals, and moves ``deadline`` to when the handler has certainly been cancelled.
     package mutating func revoke() {
         isRevoked = true
-        deadline = min(deadline, grantedUntil.advanced(by: Self.reaction))
+        deadline = min(deadline, grantedUntil.advanced(by: Self.cancelMargin))
     }
 
     /// Makes every later response ask the worker to stop.
@@ -89,27 +89,27 @@ package struct WorkerLease: Sendable {
     /// Processes a report from `worker`; once the run ends, the caller must drop the lease.
     ///
     /// `length` is the duration of the lease granted if the response lets the worker continue.
-    package mutating func hear(
+    package mutating func handle(
         _ item: WorkReport.Item,
         from worker: WorkerID,
-        granting length: Duration = longest,
+        granting length: Duration = maxLength,
         at now: MonotonicInstant
     ) -> Outcome {
         guard worker.app == app, item.fence == fence, now < deadline else { return Outcome() }
-        let takesIt =
+        let becomesOwner =
             isInherited ? item.state != .started : item.state == .started && cancellation.isEmpty
-        if owner == nil, takesIt { owner = worker }
+        if owner == nil, becomesOwner { owner = worker }
         guard owner?.name == worker.name else { return Outcome() }
         var outcome = Outcome(end: end(of: item, worker))
         outcome.output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
         if !outcome.output.isEmpty { received = item.offset + item.text.utf8.count }
-        hasToldCancellation = !cancellation.isEmpty
+        hasSentCancellation = !cancellation.isEmpty
         if outcome.end != nil {
-            outcome.answer = ["go": false, "taken": true]
+            outcome.response = ["go": false, "taken": true]
         } else if !isRevoked {
-            deadline = now.advanced(by: Self.silence)
+            deadline = now.advanced(by: Self.reportTimeout)
             grantedUntil = max(grantedUntil, now.advanced(by: length))
-            outcome.answer = Value.object(cancellation).with(["go": true])
+            outcome.response = Value.object(cancellation).with(["go": true])
         }
         return outcome
     }
@@ -120,11 +120,11 @@ package struct WorkerLease: Sendable {
         case .succeeded: return End(state: .succeeded, reason: nil)
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         case .cancelled:
-            let words =
-                item.why == Self.stop ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
-            return End(state: .lost, reason: words(worker.name))
+            let makeReason =
+                item.why == Self.stopReason ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
+            return End(state: .lost, reason: makeReason(worker.name))
         // The failure may have been caused by the cancellation.
-        case .failed where isInherited && hasToldCancellation:
+        case .failed where isInherited && hasSentCancellation:
             return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)

@@ -12,7 +12,7 @@ package struct WorkerID: Hashable, Sendable {
     package init(_ value: Value, tenant: String) throws(Problem) {
         let fields = Fields(value)
         app = AppName(try fields.name("app"), in: tenant)
-        guard AppName.isValid(app.name) else { throw fields.wrong("app", AppName.form) }
+        guard AppName.isValid(app.name) else { throw fields.invalid("app", AppName.form) }
         (name, build) = (try fields.name("worker"), try fields.number("build") ?? 0)
     }
 
@@ -37,7 +37,7 @@ package struct WorkPoll: Sendable {
         worker = try WorkerID(value, tenant: tenant)
         guard let handlers = value["handlers"]?.array, handlers.count <= 1_000,
             handlers.allSatisfy({ (1...255).contains($0.string?.utf8.count ?? 0) })
-        else { throw fields.wrong("handlers", "a list of at most 1000 names") }
+        else { throw fields.invalid("handlers", "a list of at most 1000 names") }
         slots = WorkerSlots(
             app: worker.app,
             build: worker.build,
@@ -75,13 +75,13 @@ package struct WorkReport: Sendable {
         init(_ value: Value, at pointer: String) throws(Problem) {
             let fields = Fields(value, at: pointer)
             guard let state = State(rawValue: value.text("state")) else {
-                throw fields.wrong(
+                throw fields.invalid(
                     "state",
                     "one of " + State.allCases.map(\.rawValue).joined(separator: ", ")
                 )
             }
             guard let fence = try fields.number("fence") else {
-                throw fields.wrong("fence", "the fence of the offer")
+                throw fields.invalid("fence", "the fence of the offer")
             }
             (run, self.fence, self.state) = (
                 RunID(try fields.name("run")), FencingToken(Int64(fence)), state
@@ -106,13 +106,13 @@ package struct WorkReport: Sendable {
     package init(_ value: Value, tenant: String) throws(Problem) {
         (worker, isLeaving) = (try WorkerID(value, tenant: tenant), value["leaving"] == true)
         guard let runs = (value["runs"] ?? []).array else {
-            throw Fields(value).wrong("runs", "a list")
+            throw Fields(value).invalid("runs", "a list")
         }
         for (index, run) in runs.enumerated() { items.append(try Item(run, at: "#/runs/\(index)")) }
     }
 
     /// Decodes a ``value`` that a node has validated and forwarded.
-    package init(passedOn value: Value) throws(Problem) {
+    package init(forwarded value: Value) throws(Problem) {
         try self.init(value, tenant: value.text("tenant"))
     }
 
@@ -127,13 +127,13 @@ package struct WorkReport: Sendable {
 }
 
 /// The response to a report; the status of any run that it omits is currently unknown.
-package struct WorkAnswer: Sendable {
+package struct WorkResponse: Sendable {
     /// The entry for a run that the worker does not own, or no longer owns.
     package static let refusal: Value = ["go": false]
 
     /// The response entries, by run id.
     package var runs: [String: Value] = [:]
-    package var lease = WorkerLease.longest
+    package var lease = WorkerLease.maxLength
 
     /// The lease durations of the runs that continue.
     private var leases: [String: Duration] = [:]
@@ -142,10 +142,10 @@ package struct WorkAnswer: Sendable {
 
     /// Merges the ``value`` of another response; the shorter lease becomes the overall one.
     package mutating func merge(_ other: Value?) {
-        guard let words = other?["runs"]?.object else { return }
-        runs.merge(words) { $1 }
-        for (run, word) in words where word["go"] == true {
-            grant(.milliseconds((word["lease_ms"] ?? other?["lease_ms"])?.integer ?? 0), to: run)
+        guard let entries = other?["runs"]?.object else { return }
+        runs.merge(entries) { $1 }
+        for (run, entry) in entries where entry["go"] == true {
+            grant(.milliseconds((entry["lease_ms"] ?? other?["lease_ms"])?.integer ?? 0), to: run)
         }
     }
 
@@ -175,13 +175,13 @@ private struct Fields {
 
     init(_ value: Value, at pointer: String = "#") { (self.value, self.pointer) = (value, pointer) }
 
-    func wrong(_ name: String, _ form: String) -> Problem {
+    func invalid(_ name: String, _ form: String) -> Problem {
         let shown = value[name].map {
             $0.string.map { "\"\(String($0.unicodeScalars.prefix(40)).sanitized)\"" } ?? $0.integer?
                 .description
                 ?? $0.kindDescription
         }
-        return Problems.workers.workerFieldWrong(name, shown, form).at(
+        return Problems.workers.workerFieldInvalid(name, shown, form).at(
             "\(pointer)/\(name)",
             Problems.workers.writeForm(form)
         )
@@ -189,22 +189,22 @@ private struct Fields {
 
     func text(_ name: String) throws(Problem) -> String {
         guard let found = value[name], found != .null else { return "" }
-        guard let text = found.string else { throw wrong(name, "a text") }
+        guard let text = found.string else { throw invalid(name, "a text") }
         return text
     }
 
     func name(_ name: String) throws(Problem) -> String {
         let text = try text(name)
         guard (1...255).contains(text.utf8.count), text == text.sanitized else {
-            throw wrong(name, "one line of 1 to 255 bytes")
+            throw invalid(name, "one line of 1 to 255 bytes")
         }
         return text
     }
 
-    func number(_ name: String, from least: Int64 = 0) throws(Problem) -> Int? {
+    func number(_ name: String, from minimum: Int64 = 0) throws(Problem) -> Int? {
         guard let found = value[name], found != .null else { return nil }
-        guard let number = found.integer, (least...1 << 53).contains(number) else {
-            throw wrong(name, "a whole number from \(least) on")
+        guard let number = found.integer, (minimum...1 << 53).contains(number) else {
+            throw invalid(name, "a whole number from \(minimum) on")
         }
         return Int(number)
     }

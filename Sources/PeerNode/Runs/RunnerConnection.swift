@@ -576,9 +576,9 @@ package actor RunnerConnection {
         guard let trust = trust ?? nil, let grace = graces.max() else { return stopped() }
         let end = max(
             trust.until,
-            SystemClock.monotonic.advanced(by: min(grace, WorkerLease.longest))
+            SystemClock.monotonic.advanced(by: min(grace, WorkerLease.maxLength))
         )
-        loop.call(at: end.advanced(by: WorkerLease.reaction)) { [weak self] in
+        loop.call(at: end.advanced(by: WorkerLease.cancelMargin)) { [weak self] in
             self?.assumeIsolated { $0.stopped() }
         }
     }

@@ -35,7 +35,7 @@ final class WorkRoutes: Sendable {
             Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
                 .json(
                     await node.broker.handle(
-                        try WorkReport(passedOn: call.document()),
+                        try WorkReport(forwarded: call.document()),
                         isDirect: false
                     ).0.value
                 )
@@ -71,7 +71,7 @@ final class WorkRoutes: Sendable {
                 if let owner = try await owner(of: item.run, in: call.tenant) {
                     itemsByOwner[owner, default: []].append(item)
                 } else {
-                    response.runs[item.run.text] = WorkAnswer.refusal
+                    response.runs[item.run.text] = WorkResponse.refusal
                 }
             } catch { break }
         }

@@ -65,7 +65,7 @@ actor WorkerBroker {
         return PollBody(offers) { [number = pollCount] in
             self.loop.call {
                 self.assumeIsolated {
-                    $0.machine.hangUp(number, of: poll.worker)
+                    $0.machine.handleDisconnect(number, of: poll.worker)
                     $0.machine.withdrawOffers(inPoll: number, at: SystemClock.monotonic)
                     $0.stepSoon()
                 }
@@ -91,17 +91,17 @@ actor WorkerBroker {
 
     /// Handles the items of `report` for local runs, and returns the response and the remaining
     /// items.
-    func handle(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
+    func handle(_ report: WorkReport, isDirect: Bool) async -> (WorkResponse, others: [WorkReport.Item])
     {
         if isDirect {
-            machine.hear(report, at: SystemClock.monotonic)
+            machine.apply(report, at: SystemClock.monotonic)
             if report.isLeaving || ticks == nil { stepSoon() }
         }
-        var (own, others, response) = (report, [WorkReport.Item](), WorkAnswer())
+        var (own, others, response) = (report, [WorkReport.Item](), WorkResponse())
         own.items = []
         for item in report.items {
             if item.state == .started, machine.isTooLate(report.worker, for: item.run) {
-                response.runs[item.run.text] = WorkAnswer.refusal
+                response.runs[item.run.text] = WorkResponse.refusal
             } else if !isDirect || runner.assumeIsolated({ $0.has(item.run) }) {
                 own.items.append(item)
             } else {
@@ -139,7 +139,7 @@ actor WorkerBroker {
         isStepPlanned = false
         for action in machine.step(at: SystemClock.monotonic) {
             switch action {
-            case .answer(let number, let offers): polls.removeValue(forKey: number)?.yield(offers)
+            case .respond(let number, let offers): polls.removeValue(forKey: number)?.yield(offers)
             case .giveBack(let run): runner.assumeIsolated { $0.giveBack(run) }
             }
         }

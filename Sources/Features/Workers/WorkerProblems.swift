@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Problems {
-    package static let workers = WorkerRefusals()
+    package static let workers = WorkerProblems()
 }
 
 /// The refusals of the worker protocol.
-package final class WorkerRefusals: Catalogue {
+package final class WorkerProblems: Catalogue {
     package let nodeTakesNoRuns = ProblemType<NodeName>(
         "node-takes-no-runs",
         .unavailable,
@@ -20,13 +20,13 @@ package final class WorkerRefusals: Catalogue {
         "Node {node} does not serve tenant {tenant}: its host rule names others.",
         hint: "Set ROTA_URL to a node that serves {tenant}"
     )
-    package let workerFieldWrong = ProblemType<String, String?, String>(
+    package let workerFieldInvalid = ProblemType<String, String?, String>(
         "worker-field-wrong",
         .fieldInvalid,
         "{field} is [[{value}||missing]]; write {form}."
     )
     package let writeForm = Sentence<String>("write-form", "write {form}")
-    package let workerPlacesFull = ProblemType<String?, String?, Int>(
+    package let workerLimitReached = ProblemType<String?, String?, Int>(
         "worker-places-full",
         .rateLimited,
         """

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// Counts the places that workers occupy on a node, independently for each tenant.
-package struct WorkerPlaces: Sendable {
+package struct WorkerTableUsage: Sendable {
     package static let appLimit = 1_000
     package static let tenantLimit = 2_000
     /// The bytes of handler names that cost a worker one place beyond its first.
@@ -27,7 +27,7 @@ package struct WorkerPlaces: Sendable {
     }
 
     /// Allocates `count` places to `app`, or releases them if `count` is negative.
-    mutating func take(_ count: Int, for app: AppName) {
+    mutating func allocate(_ count: Int, for app: AppName) {
         let ofApp = byApp[app, default: 0] + count
         let ofTenant = byTenant[app.tenant, default: 0] + count
         byApp[app] = ofApp > 0 ? ofApp : nil
@@ -36,6 +36,6 @@ package struct WorkerPlaces: Sendable {
 
     /// An error that sends the worker to the next node; a quota's 403 would make it exit.
     private static func full(app: String? = nil, tenant: String? = nil, _ limit: Int) -> Problem {
-        Problems.workers.workerPlacesFull(app, tenant, limit)
+        Problems.workers.workerLimitReached(app, tenant, limit)
     }
 }

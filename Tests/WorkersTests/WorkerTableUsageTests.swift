@@ -11,7 +11,7 @@ import Workers
 
     private mutating func flood(_ app: String, with count: Int) throws {
         for number in 0..<count {
-            machine.hear(try hello("w\(number)", app: app, in: "acme"), at: at(0))
+            machine.apply(try hello("w\(number)", app: app, in: "acme"), at: at(0))
         }
     }
 
@@ -25,7 +25,7 @@ import Workers
         let ofTenant = machine.refusal(of: try hello("new", app: "third", in: "acme"))
         #expect(ofTenant?.detail.hasPrefix("Tenant acme has all of its 2000 places") == true)
         #expect(try machine.refusal(of: hello("new", app: "billing", in: "bank")) == nil)
-        #expect(machine.view(of: "acme", at: at(0), .epoch).count == WorkerPlaces.tenantLimit)
+        #expect(machine.view(of: "acme", at: at(0), .epoch).count == WorkerTableUsage.tenantLimit)
     }
 
     @Test mutating func `still hears those it knows, and those who have runs`() throws {
@@ -47,7 +47,7 @@ import Workers
             ]
             machine.open(try WorkPoll(poll, tenant: "acme"), as: number, at: at(0))
         }
-        #expect(machine.slots.count == WorkerPlaces.appLimit / 16)
+        #expect(machine.slots.count == WorkerTableUsage.appLimit / 16)
     }
 
     @Test func `is told by tags of every tenant, however many apps one has`() {

@@ -10,7 +10,7 @@ import Workers
             ["lease_ms": 90, "runs": ["cut-off": ["go": true]]],
             ["lease_ms": 0, "runs": ["refused": ["go": false]]],
         ]
-        var answer = WorkAnswer()
+        var answer = WorkResponse()
         for part in isReversed ? parts.reversed() : parts { answer.merge(part) }
         let runs: Value = [
             "well": ["go": true, "lease_ms": 5_400], "cut-off": ["go": true],
