@@ -23,7 +23,7 @@ extension NodeContext {
             guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowManagers else {
                 return
             }
-            try await operations.catchUpWindows()
+            try await operations.windows.catchUpWindows()
         }
     }
 

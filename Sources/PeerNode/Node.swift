@@ -37,7 +37,7 @@ package struct Node: Sendable {
             try await authorizer.principal(of: request)
         }
         router.compatHandler = context.compat.respond
-        router.tenancy = context.operations.tenancy
+        router.tenancy = context.operations.editor.tenancy
         server.gate.open(router)
         return Node(context: context, server: server)
     }
@@ -98,7 +98,7 @@ package struct Node: Sendable {
             { await ServiceManager.report { await context.statusLine() } },
             { await context.maintainStatus() },
             { await context.doctor.keepChecking { await context.checkResults() } },
-            { await context.operations.saveRefusals(under: context.monitor) },
+            { await context.operations.rejections.saveRefusals(under: context.monitor) },
             { await context.publishProfile() },
             { await context.pruneLogs() },
             { await context.pruneStore() },

@@ -44,7 +44,7 @@ extension NodeContext {
         let completions = completions(store, runner, spans, loop, eventQueue, log)
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let operations = Operations(services, zones: zones, clock: EditClock(gossip))
-        let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
+        let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps.registry) {
             eventQueue.post(.apps)
         }
         let dispatcher = dispatcher(settings, services, operations, loop, log) { update in
@@ -263,8 +263,8 @@ extension NodeContext {
                     log.warning("sessions.unavailable", ["error": "\(error)"])
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }
-                let completed = try await operations.apps.addingExecutors(jobs)
-                return try await operations.withSecrets(completed, renewKeys: services.keys.fetch)
+                let completed = try await operations.apps.registry.addingExecutors(jobs)
+                return try await operations.secrets.withSecrets(completed, renewKeys: services.keys.fetch)
             },
             notify: notify
         )

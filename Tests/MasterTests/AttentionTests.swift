@@ -21,13 +21,13 @@ struct `What a master says needs somebody` {
         let yard = try await ClusterYard()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
         let operations = yard.master.context.operations
-        let mark = try await operations.backup(as: admin).begin()
-        try await operations.restore(as: admin).begin(mark)
+        let mark = try await operations.backups.backup(as: admin).begin()
+        try await operations.backups.restore(as: admin).begin(mark)
         let item = try #require(try await items(yard)[""])
         #expect(item["kind"] == "restore" && item.text("what").contains(mark.id))
         let findings = try await yard.ask("GET", "/v1/cluster/checks").document.items("items")
         #expect(findings.contains { $0.object?.values.contains(item["what"] ?? .null) == true })
-        _ = try await operations.restore(as: admin).finish(mark.id)
+        _ = try await operations.backups.restore(as: admin).finish(mark.id)
         #expect(try await items(yard).isEmpty)
         try await yard.end()
     }

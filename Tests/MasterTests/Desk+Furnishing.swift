@@ -62,7 +62,7 @@ extension Desk {
         try await runs(1, of: "hello", ending: .failed)
         try await incident(.failed, of: "hello", since: yard.master.context.clock.now)
         let admin = Caller(name: "li", tenant: "default", role: .admin)
-        try await yard.master.context.operations.setDrained(true, host: "web3", as: admin)
+        try await yard.master.context.operations.apps.setDrained(true, host: "web3", as: admin)
         for line in [
             "job add yearly --schedule @yearly --shell true",
             "job backfill yearly --from 2020-01-01 --to 2020-06-01 --yes",

@@ -85,11 +85,11 @@ import Vocabulary
         let yard = try await ClusterYard()
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
         let operations = yard.master.context.operations
-        let mark = try await operations.backup(as: admin).begin()
-        try await operations.restore(as: admin).begin(mark)
+        let mark = try await operations.backups.backup(as: admin).begin()
+        try await operations.backups.restore(as: admin).begin(mark)
         try await yard.put("order", ["shell": "true", "timers": [:]])
         #expect(try await yard.ask("DELETE", path + "/a").status == 503)
-        _ = try await operations.restore(as: admin).finish(mark.id)
+        _ = try await operations.backups.restore(as: admin).finish(mark.id)
         #expect(try await yard.ask("DELETE", path + "/a").status == 200)
         try await yard.end()
     }

@@ -278,7 +278,7 @@ import Vocabulary
 
     @Test func `hears through the inbox of an alert that nobody has answered`() async throws {
         try await Desk.with { desk in
-            let log = desk.yard.master.context.operations.messages
+            let log = desk.yard.master.context.operations.messageLog
             var alert = Message(
                 key: [],
                 tenant: "default",

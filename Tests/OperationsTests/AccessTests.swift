@@ -16,39 +16,39 @@ import Vocabulary
         let (options, run) = (BackfillOptions(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
-        case .sendMessage: _ = try await operations.send(MessageRequest(), key: nil, as: caller)
-        case .silenceIncidents: _ = try await operations.endSilence("none", as: caller)
-        case .pauseJob: _ = try await operations.pause("a", as: caller)
-        case .resumeJob: _ = try await operations.resume("a", as: caller)
-        case .startJob: _ = try await operations.start("a", as: caller)
+        case .sendMessage: _ = try await operations.messages.send(MessageRequest(), key: nil, as: caller)
+        case .silenceIncidents: _ = try await operations.messages.endSilence("none", as: caller)
+        case .pauseJob: _ = try await operations.pauses.pause("a", as: caller)
+        case .resumeJob: _ = try await operations.pauses.resume("a", as: caller)
+        case .startJob: _ = try await operations.runs.start("a", as: caller)
         case .approveRun:
-            _ = try await operations.decideApproval(RunID("r"), approving: true, reason: "", as: caller)
-        case .backfillJob: _ = try await operations.backfill("a", options, as: caller)
+            _ = try await operations.runs.decideApproval(RunID("r"), approving: true, reason: "", as: caller)
+        case .backfillJob: _ = try await operations.backfills.backfill("a", options, as: caller)
         case .cancelStarts:
-            _ = try await operations.cancelStarts(of: "a", as: caller)
-        case .killRun: _ = try await operations.kill(run, as: caller)
-        case .retryRun: _ = try await operations.retry(run, as: caller)
-        case .markRun: _ = try await operations.mark(run, MarkOptions(.succeeded), as: caller)
+            _ = try await operations.runs.cancelStarts(of: "a", as: caller)
+        case .killRun: _ = try await operations.runs.kill(run, as: caller)
+        case .retryRun: _ = try await operations.repairs.retry(run, as: caller)
+        case .markRun: _ = try await operations.repairs.mark(run, MarkOptions(.succeeded), as: caller)
         case .changeTimers:
-            _ = try await operations.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
-        case .drainNode: _ = try await operations.drain(NodeName("n1"), as: caller)
-        case .editJob: _ = try await operations.add("b", spec, as: caller)
+            _ = try await operations.timers.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
+        case .drainNode: _ = try await operations.drains.drain(NodeName("n1"), as: caller)
+        case .editJob: _ = try await operations.jobs.add("b", spec, as: caller)
         case .editCalendar:
-            _ = try await operations.put("c", [:], expecting: .absent, as: caller)
-        case .applyManifests: _ = try await operations.apply([], as: caller)
-        case .editTenant: try await operations.update([:], as: caller)
-        case .governTenants: try await operations.removeTenant(as: caller)
+            _ = try await operations.calendars.put("c", [:], expecting: .absent, as: caller)
+        case .applyManifests: _ = try await operations.manifests.apply([], as: caller)
+        case .editTenant: try await operations.tenants.update([:], as: caller)
+        case .governTenants: try await operations.tenants.removeTenant(as: caller)
         case .manageUsers:
-            _ = try await operations.add(.init(checking: ["name": "ada"]), as: caller)
-        case .manageTokens: _ = try await operations.list(as: caller)
+            _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: caller)
+        case .manageTokens: _ = try await operations.tokens.list(as: caller)
         case .governAccess:
-            _ = try await operations.create(
+            _ = try await operations.tokens.create(
                 TokenScope(name: "x", tenant: "*", role: .reader),
                 as: caller
             )
-        case .readAudit: _ = try await operations.list(AuditFilter(), as: caller)
-        case .backUpCluster: _ = try operations.backup(as: caller)
-        case .restoreCluster: _ = try operations.restore(as: caller)
+        case .readAudit: _ = try await operations.auditLog.list(AuditFilter(), as: caller)
+        case .backUpCluster: _ = try operations.backups.backup(as: caller)
+        case .restoreCluster: _ = try operations.backups.restore(as: caller)
         }
     }
 
@@ -78,7 +78,7 @@ import Vocabulary
     @Test func `whoever is of one tenant, where all share something`() async throws {
         let workshop = try Workshop()
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.drain(NodeName("n1"), as: .editor)
+            try await workshop.operations.drains.drain(NodeName("n1"), as: .editor)
         }
         #expect(problem?.kind == .notAllowed)
     }
@@ -86,17 +86,17 @@ import Vocabulary
     @Test func `what belongs to another tenant`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        let trigger = try await workshop.operations.start("a", as: .editor)
+        let trigger = try await workshop.operations.runs.start("a", as: .editor)
         let run = try await workshop.claim(trigger).grant.run
         let operations = workshop.operations
         let pause = await #expect(throws: Problem.self) {
-            try await operations.pause("a", as: .stranger)
+            try await operations.pauses.pause("a", as: .stranger)
         }
         let kill = await #expect(throws: Problem.self) {
-            try await operations.kill(run, as: .stranger)
+            try await operations.runs.kill(run, as: .stranger)
         }
         let retry = await #expect(throws: Problem.self) {
-            try await operations.retry(run, as: .stranger)
+            try await operations.repairs.retry(run, as: .stranger)
         }
         #expect([pause, kill, retry].map(\.?.kind) == [.notFound, .notFound, .notFound])
         #expect(try await workshop.pause(of: "a") == nil)

@@ -16,7 +16,7 @@ import Vocabulary
     init() async throws {
         shop = try Workshop()
         try await shop.make("payroll")
-        _ = try await shop.operations.apply(
+        _ = try await shop.operations.manifests.apply(
             ["db", "billing/db"].map {
                 ["kind": "pool", "name": .string($0), "spec": ["limit": 1]]
             },
@@ -27,7 +27,7 @@ import Vocabulary
     /// The refusal of a declaration; empty if it is taken.
     private func declaring(_ specs: [String: Value], as caller: Caller? = nil) async -> String {
         await refusal {
-            try await shop.operations.declare(
+            try await shop.operations.apps.declare(
                 specs.map { ["name": .string($0), "spec": $1] },
                 of: "billing",
                 build: 1,
@@ -39,7 +39,7 @@ import Vocabulary
 
     private func patching(_ name: String, _ patch: Value, as caller: Caller) async -> String {
         await refusal {
-            try await shop.operations.patchJob(name, with: patch, expecting: .anything, as: caller)
+            try await shop.operations.jobs.patchJob(name, with: patch, expecting: .anything, as: caller)
         }
     }
 
@@ -122,7 +122,7 @@ import Vocabulary
         let operations = shop.operations
         let name = "billing/y"
         try await shop.make(name, spec)
-        _ = try await operations.replace(
+        _ = try await operations.jobs.replace(
             name,
             with: ["shell": "true"],
             expecting: .anything,
@@ -130,16 +130,16 @@ import Vocabulary
         )
         let patch = Value.object(["shell": .null]).with(spec.object ?? [:])
         let refusals = [
-            await refusal { try await operations.add("billing/z", spec, as: editor) },
-            await refusal { try await operations.add("billing/z", spec, as: editor, .dryRun) },
+            await refusal { try await operations.jobs.add("billing/z", spec, as: editor) },
+            await refusal { try await operations.jobs.add("billing/z", spec, as: editor, .dryRun) },
             await refusal {
-                try await operations.replace(name, with: spec, expecting: .anything, as: editor)
+                try await operations.jobs.replace(name, with: spec, expecting: .anything, as: editor)
             },
             await patching(name, patch, as: editor),
-            await refusal { try await operations.rollBack(name, to: "1", as: editor) },
-            await refusal { try await operations.putForeignJob("billing/z", spec, as: editor) },
+            await refusal { try await operations.jobs.rollBack(name, to: "1", as: editor) },
+            await refusal { try await operations.foreignJobs.putForeignJob("billing/z", spec, as: editor) },
             await refusal {
-                try await operations.apply([["name": .string(name), "spec": spec]], as: editor)
+                try await operations.manifests.apply([["name": .string(name), "spec": spec]], as: editor)
             },
         ]
         #expect(refusals.allSatisfy { $0.contains("a token of the app billing") }, "\(refusals)")
@@ -151,7 +151,7 @@ import Vocabulary
             await patching("billing/y", ["worker": ["handler": "erase"]], as: editor)
                 .contains("for the app hr")
         )
-        #expect(await refusal { try await shop.operations.pause("billing/y", as: editor) } == "")
+        #expect(await refusal { try await shop.operations.pauses.pause("billing/y", as: editor) } == "")
     }
 
     @Test func `cannot take away what an editor has granted`() async throws {
@@ -166,7 +166,7 @@ import Vocabulary
         for patch in patches {
             #expect(await patching(name, patch, as: editor).contains("a token of the app billing"))
         }
-        let omitted = try await shop.operations.declare(
+        let omitted = try await shop.operations.apps.declare(
             [["name": .string(name)]],
             of: "billing",
             build: 1,
@@ -202,7 +202,7 @@ import Vocabulary
         #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
         let problem = await #expect(throws: Problem.self) {
-            try await shop.operations.replace(
+            try await shop.operations.jobs.replace(
                 "wages",
                 with: ["shell": "true"],
                 expecting: .anything,
@@ -212,7 +212,7 @@ import Vocabulary
         #expect(problem?.detail.contains("results in listen") == true)
         #expect(await patching("wages", ["owner": "li"], as: .editor) == "")
         #expect(await patching("listen", ["after": .null], as: .editor) == "")
-        _ = try await shop.operations.apply(theirs, as: .editor)
+        _ = try await shop.operations.manifests.apply(theirs, as: .editor)
         #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let listen = try await shop.operations.editor.job("listen", tenant: "acme").job
         #expect(listen.spec.flow.after.isEmpty)
@@ -221,16 +221,16 @@ import Vocabulary
     @Test func `ends only its own executor's run, also of a deleted job`() async throws {
         let operations = shop.operations
         let job = try await shop.make("sweep", ["executor": ["app": "hr", "handler": "sweep"]])
-        _ = try await operations.start("sweep", as: .editor)
+        _ = try await operations.runs.start("sweep", as: .editor)
         let trigger = try #require(await shop.store.waitingTriggers(of: job.uid).first)
         let id = try await shop.claim(trigger).grant.run
-        let run = try await operations.run(id, of: .editor)
+        let run = try await operations.runs.run(id, of: .editor)
         func mayEnd(_ app: String) async -> Bool {
             let caller = Caller.of(app, role: .worker)
-            return await refusal { try await operations.requireExecutor(of: run, caller) }.isEmpty
+            return await refusal { try await operations.jobs.requireExecutor(of: run, caller) }.isEmpty
         }
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
-        _ = try await operations.remove("sweep", expecting: .anything, as: .editor)
+        _ = try await operations.jobs.remove("sweep", expecting: .anything, as: .editor)
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         #expect(await declaring(["sweep": [:]]) == "")
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
@@ -240,12 +240,12 @@ import Vocabulary
         let operations = shop.operations
         let refusals = [
             await patching("payroll", ["owner": "me"], as: editor),
-            await refusal { try await operations.add("bare", ["shell": "true"], as: editor) },
+            await refusal { try await operations.jobs.add("bare", ["shell": "true"], as: editor) },
             await refusal {
-                try await operations.remove("payroll", expecting: .anything, as: editor)
+                try await operations.jobs.remove("payroll", expecting: .anything, as: editor)
             },
             await refusal {
-                try await operations.remove(
+                try await operations.manifests.remove(
                     .pool,
                     "billing/db",
                     expecting: .anything,
@@ -279,7 +279,7 @@ import Vocabulary
 
     @Test func `declares no job in an operator's role`() async {
         let reason = await refusal {
-            try await shop.operations.declare(
+            try await shop.operations.apps.declare(
                 [["name": "close"]],
                 of: "billing",
                 build: 1,
@@ -294,7 +294,7 @@ import Vocabulary
         func mayWork(_ role: Role, app: String?) async -> Bool {
             let caller = Caller.of(app, role: role)
             return await refusal {
-                try await shop.operations.apps.register(
+                try await shop.operations.apps.registry.register(
                     "http://127.0.0.1:9/",
                     token: "",
                     of: "billing",

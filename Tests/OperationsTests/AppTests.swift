@@ -22,7 +22,7 @@ import Vocabulary
         of app: String = "billing"
     ) async throws -> Value {
         let items = specs.map { ["name": .string($0), "spec": $1] as Value }
-        return try await shop.operations.declare(
+        return try await shop.operations.apps.declare(
             items,
             of: app,
             build: build,
@@ -45,13 +45,13 @@ import Vocabulary
 
     @Test func `follow their code, but for what an operator has changed`() async throws {
         try await declare(["close": ["schedule": "0 2 * * *", "timeout": "1m"]])
-        _ = try await shop.operations.patchJob(
+        _ = try await shop.operations.jobs.patchJob(
             "close",
             with: ["schedule": "0 3 * * *"],
             expecting: .anything,
             as: .editor
         )
-        _ = try await shop.operations.pause("close", reason: "audit", as: .editor)
+        _ = try await shop.operations.pauses.pause("close", reason: "audit", as: .editor)
         let answer = try await declare(
             ["close": ["schedule": "0 4 * * *", "timeout": "2m"]],
             build: 2
@@ -75,7 +75,7 @@ import Vocabulary
     {
         let both: [String: Value] = ["a": ["schedule": "@daily"], "b": ["schedule": "@daily"]]
         try await declare(both)
-        _ = try await shop.operations.remove("b", expecting: .anything, as: .editor)
+        _ = try await shop.operations.jobs.remove("b", expecting: .anything, as: .editor)
         try await declare(["b": ["schedule": "@daily"]], build: 2)
         #expect(try await shop.pause(of: "a")?.reason == "the code of billing no longer names it")
         try await declare(both, build: 3)
@@ -100,14 +100,14 @@ import Vocabulary
 
     @Test func `are paused together, and a resume takes back that pause only`() async throws {
         try await declare(["a": [:], "b": [:]])
-        _ = try await shop.operations.pause("a", reason: "audit", as: .editor)
+        _ = try await shop.operations.pauses.pause("a", reason: "audit", as: .editor)
         #expect(
-            try await shop.operations.setPaused(true, app: "billing", as: .editor) == ["a", "b"]
+            try await shop.operations.apps.setPaused(true, app: "billing", as: .editor) == ["a", "b"]
         )
         #expect(
             try await shop.pause(of: "b")?.until == nil && shop.fleet.words.last == "changed a b"
         )
-        _ = try await shop.operations.setPaused(false, app: "billing", as: .editor)
+        _ = try await shop.operations.apps.setPaused(false, app: "billing", as: .editor)
         let later = Workshop.start.advanced(by: .seconds(1))
         #expect(
             try await shop.operations.editor.job("a", tenant: "acme").job.pause(at: later)?.reason
@@ -123,7 +123,7 @@ import Vocabulary
     {
         try await declare(["a": [:]])
         try await shop.finish(
-            try await shop.claim(try await shop.operations.start("a", as: .editor)),
+            try await shop.claim(try await shop.operations.runs.start("a", as: .editor)),
             as: .returned
         )
         let job = try await shop.operations.editor.job("a", tenant: "acme").record
@@ -131,7 +131,7 @@ import Vocabulary
     }
 
     @Test func `keep the numbers that XXL-JOB's scripts know them by`() async throws {
-        let apps = shop.operations.apps
+        let apps = shop.operations.apps.registry
         #expect(try await apps.numbers(of: ["a": nil, "b": 1], in: "acme") == ["a": 2, "b": 1])
         #expect(
             try await apps.numbers(of: ["a": 7, "c": 1], in: "acme") == ["a": 2, "b": 1, "c": 3]

@@ -39,7 +39,7 @@ extension ManifestKind {
         pruning: [ManifestKind] = []
     ) async throws -> [ManifestStep] {
         try await workshop.operations
-            .apply(manifests, pruning: Set(pruning), marking: marking, as: .editor).steps
+            .manifests.apply(manifests, pruning: Set(pruning), marking: marking, as: .editor).steps
     }
 
     private func record(_ kind: ManifestKind, _ name: String) async -> ObjectRecord? {
@@ -154,9 +154,9 @@ extension ManifestKind {
     @Test func `keeps a job that is edited, paused or given a follower`() async throws {
         try await apply([job("a")], SetAssignment("shop"))
         let operations = workshop.operations
-        _ = try await operations.pause("a", reason: "disk", until: nil, as: .editor)
+        _ = try await operations.pauses.pause("a", reason: "disk", until: nil, as: .editor)
         try await workshop.make("b", ["shell": "true", "after": "a"])
-        _ = try await operations.replace(
+        _ = try await operations.jobs.replace(
             "a",
             with: ["shell": "false"],
             expecting: .anything,
@@ -169,7 +169,7 @@ extension ManifestKind {
     @Test func `gets a job back that is brought back`() async throws {
         try await apply([job("a"), job("b")], SetAssignment("shop"))
         try await apply([job("b")], SetAssignment("shop"), pruning: [.job])
-        _ = try await workshop.operations.rollBack("a", to: "1", as: .editor)
+        _ = try await workshop.operations.jobs.rollBack("a", to: "1", as: .editor)
         #expect(await set(of: .job, "a") == "shop")
     }
 

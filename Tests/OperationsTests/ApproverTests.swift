@@ -38,36 +38,36 @@ import Vocabulary
     func `is started by hand only by an approver`(name: String) async throws {
         for caller in [bo, .editor] {
             #expect(
-                await refusal { try await operations.start(name, as: caller) }
+                await refusal { try await operations.runs.start(name, as: caller) }
                     == "\(name) comes after the approval sign-off, "
                     + "so only ada may start it by hand."
             )
         }
         #expect(await waiting().isEmpty)
-        #expect(await refusal { try await operations.start(name, as: ada) } == "")
+        #expect(await refusal { try await operations.runs.start(name, as: ada) } == "")
     }
 
     @Test func `is started by anybody if anybody may answer`() async throws {
-        _ = try await operations.patchJob(
+        _ = try await operations.jobs.patchJob(
             "sign-off",
             with: ["approval": ["by": .null]],
             expecting: .anything,
             as: .editor
         )
-        #expect(await refusal { try await operations.start("release", as: bo) } == "")
+        #expect(await refusal { try await operations.runs.start("release", as: bo) } == "")
     }
 
     @Test func `needs an approver of each approval before it`() async throws {
         try await shop.make("audit", ["after": "build", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": ["audit", "sign-off"], "shell": "true"])
-        #expect(await refusal { try await operations.start("pay", as: ada) }.contains("audit"))
-        #expect(await refusal { try await operations.start("pay", as: bo) }.contains("sign-off"))
+        #expect(await refusal { try await operations.runs.start("pay", as: ada) }.contains("audit"))
+        #expect(await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off"))
     }
 
     @Test func `needs an approver of an approval behind another, too`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": "audit", "shell": "true"])
-        #expect(await refusal { try await operations.start("pay", as: bo) }.contains("sign-off"))
+        #expect(await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off"))
     }
 
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
@@ -76,15 +76,15 @@ import Vocabulary
             from: Workshop.start.advanced(by: .seconds(-7_200)),
             to: Workshop.start
         )
-        #expect(await refusal { try await operations.start("pay", as: bo) } != "")
-        #expect(await refusal { try await operations.backfill("pay", options, as: bo) } != "")
+        #expect(await refusal { try await operations.runs.start("pay", as: bo) } != "")
+        #expect(await refusal { try await operations.backfills.backfill("pay", options, as: bo) } != "")
         #expect(await waiting().isEmpty)
-        #expect(await refusal { try await operations.backfill("pay", options, as: ada) } == "")
+        #expect(await refusal { try await operations.backfills.backfill("pay", options, as: ada) } == "")
     }
 
     @Test(arguments: [RunState.failed, .succeeded])
     func `is retried only by an approver`(end: RunState) async throws {
-        _ = try await operations.start("build", as: bo)
+        _ = try await operations.runs.start("build", as: bo)
         let first = try await run("build", to: .succeeded)
         try await run("sign-off", to: .succeeded)
         let release = try await run("release", to: end)
@@ -92,51 +92,51 @@ import Vocabulary
         let before = await waiting()
         #expect(
             await refusal {
-                try await operations.retry(release, isAgain: end == .succeeded, as: bo)
+                try await operations.repairs.retry(release, isAgain: end == .succeeded, as: bo)
             } != ""
         )
-        let ofChain = await refusal { try await operations.retryChain(of: first, as: bo) }
+        let ofChain = await refusal { try await operations.runs.retryChain(of: first, as: bo) }
         #expect(ofChain.isEmpty == (end == .succeeded))
         #expect(await waiting() == before)
         #expect(
             await refusal {
-                try await operations.retry(release, isAgain: end == .succeeded, as: ada)
+                try await operations.repairs.retry(release, isAgain: end == .succeeded, as: ada)
             } == ""
         )
     }
 
     @Test func `is retried only by an approver after it has run alone`() async throws {
-        _ = try await operations.start("release", as: ada)
+        _ = try await operations.runs.start("release", as: ada)
         let release = try await run("release", to: .failed)
-        #expect(await refusal { try await operations.retry(release, as: bo) } != "")
-        #expect(await refusal { try await operations.retryChain(of: release, as: bo) } != "")
+        #expect(await refusal { try await operations.repairs.retry(release, as: bo) } != "")
+        #expect(await refusal { try await operations.runs.retryChain(of: release, as: bo) } != "")
         #expect(await waiting().isEmpty)
     }
 
     @Test func `is asked again by anybody if the approvals before it were given`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": "audit", "shell": "true"])
-        _ = try await operations.start("build", as: bo)
+        _ = try await operations.runs.start("build", as: bo)
         try await run("build", to: .succeeded)
         try await run("sign-off", to: .succeeded)
         let refused = try await run("audit", to: .failed)
-        #expect(await refusal { try await operations.retry(refused, as: bo) } == "")
+        #expect(await refusal { try await operations.repairs.retry(refused, as: bo) } == "")
         #expect(await waiting().sorted() == ["audit", "release"])
     }
 
     @Test func `is not asked again round an approval that was never given`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
-        _ = try await operations.start("audit", as: ada)
+        _ = try await operations.runs.start("audit", as: ada)
         let refused = try await run("audit", to: .failed)
-        #expect(await refusal { try await operations.retry(refused, as: bo) }.contains("sign-off"))
+        #expect(await refusal { try await operations.repairs.retry(refused, as: bo) }.contains("sign-off"))
     }
 
     @Test func `lets anybody retry what comes before, and ask again`() async throws {
-        _ = try await operations.start("build", as: bo)
-        _ = try await operations.retry(try await run("build", to: .failed), as: bo)
+        _ = try await operations.runs.start("build", as: bo)
+        _ = try await operations.repairs.retry(try await run("build", to: .failed), as: bo)
         try await run("build", to: .succeeded)
         let refused = try await run("sign-off", to: .failed)
-        #expect(try await operations.retryChain(of: refused, as: bo) == ["sign-off"])
+        #expect(try await operations.runs.retryChain(of: refused, as: bo) == ["sign-off"])
         #expect(await waiting() == ["sign-off"])
     }
 
@@ -144,9 +144,9 @@ import Vocabulary
         try await shop.make("prepare", ["after": "build", "shell": "true"])
         try await shop.make("deploy", ["after": ["sign-off", "prepare"], "shell": "true"])
         try await shop.make("notify", ["after": "deploy", "shell": "true"])
-        _ = try await operations.start("build", as: bo)
+        _ = try await operations.runs.start("build", as: bo)
         try await run("build", to: .succeeded)
-        _ = try await operations.retry(try await run("prepare", to: .failed), as: bo)
+        _ = try await operations.repairs.retry(try await run("prepare", to: .failed), as: bo)
         #expect(await waiting().sorted() == ["prepare", "sign-off"])
     }
 }

@@ -102,6 +102,6 @@ import Vocabulary
             }
             #expect(problem?.hint == "Update n2 first")
         }
-        _ = try await shop.operations.pause("earlier", as: .editor)
+        _ = try await shop.operations.pauses.pause("earlier", as: .editor)
     }
 }

@@ -13,13 +13,13 @@ import Vocabulary
 
     init() throws {
         (old, new) = (try Workshop(), try Workshop())
-        backup = try old.operations.backup(as: admin)
-        restore = try new.operations.restore(as: admin)
+        backup = try old.operations.backups.backup(as: admin)
+        restore = try new.operations.backups.restore(as: admin)
     }
 
     @Test func `are not for the admin of one tenant`() {
-        #expect(throws: Problem.self) { try old.operations.backup(as: .stranger) }
-        #expect(throws: Problem.self) { try old.operations.restore(as: .stranger) }
+        #expect(throws: Problem.self) { try old.operations.backups.backup(as: .stranger) }
+        #expect(throws: Problem.self) { try old.operations.backups.restore(as: .stranger) }
     }
 
     @Test func `hold every skip once, also of a job that has more than a page`() async throws {
@@ -50,7 +50,7 @@ import Vocabulary
 
     @Test func `hold an instant that waits in a queue as skipped`() async throws {
         let job = try await old.make("a", ["shell": "true", "overlap": "queue"])
-        let session = try await old.claim(old.operations.start("a", as: .editor)).session
+        let session = try await old.claim(old.operations.runs.start("a", as: .editor)).session
         let due = Workshop.start.advanced(by: .milliseconds(1))
         let run = PlannedRun(scheduledTime: due, run: RunID("queued"), cause: .schedule)
         let item = ClaimItem(
@@ -69,7 +69,7 @@ import Vocabulary
         try await old.make("a")
         let start = try await backup.begin().revision
         let first = try await backup.objects(after: nil, since: start)
-        _ = try await old.operations.put("days", [:], expecting: .absent, as: .editor)
+        _ = try await old.operations.calendars.put("days", [:], expecting: .absent, as: .editor)
         try await old.make(
             "b",
             ["shell": "true", "schedule": "0 * * * *", "calendar": ["except": ["days"]]]
@@ -90,7 +90,7 @@ import Vocabulary
             ["name": "b", "spec": ["message": ["channel": "one", "template": ["title": "x"]]]],
             ["kind": "policy", "name": "p", "spec": ["when": "failed", "channel": "two"]],
         ]
-        _ = try await old.operations.apply(manifests, as: .editor)
+        _ = try await old.operations.manifests.apply(manifests, as: .editor)
         let second = try await backup.objects(after: first.next, since: start)
         #expect(second.objects.map(\.record.key.name) == ["one", "two", "b", "p"])
     }
@@ -103,7 +103,7 @@ import Vocabulary
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         try await restore.begin(mark)
         _ = try await restore.add([objects[0]], from: mark)
-        let run = try await new.claim(new.operations.start("a", as: .editor)).grant.run
+        let run = try await new.claim(new.operations.runs.start("a", as: .editor)).grant.run
         let own = try await new.make("b")
         try await restore.begin(mark)
         #expect(try await restore.add(objects, from: mark) == [own.key])
@@ -116,8 +116,8 @@ import Vocabulary
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         for name in ["former", "own"] {
             try await old.make(name)
-            _ = try await old.operations.remove(name, expecting: .anything, as: .editor)
-            if name == "former" { try await old.operations.removeTenant(as: root) }
+            _ = try await old.operations.jobs.remove(name, expecting: .anything, as: .editor)
+            if name == "former" { try await old.operations.tenants.removeTenant(as: root) }
         }
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
@@ -125,9 +125,9 @@ import Vocabulary
         try await restore.add(try await backup.ledger(after: ""))
         #expect(try await restore.add(objects, from: mark) == [])
         _ = try await restore.finish(mark.id)
-        #expect(try await new.operations.versions(of: "own", as: .editor).items.count == 2)
+        #expect(try await new.operations.jobs.versions(of: "own", as: .editor).items.count == 2)
         await #expect(throws: Problem.self) {
-            try await new.operations.versions(of: "former", as: .editor)
+            try await new.operations.jobs.versions(of: "former", as: .editor)
         }
     }
 
@@ -136,10 +136,10 @@ import Vocabulary
         try await restore.begin(mark)
         await #expect(throws: Problem.self) { try await restore.begin(other) }
         await #expect(throws: Problem.self) { try await restore.backup(other.id) }
-        await #expect(throws: Problem.self) { try await new.operations.backup(as: admin).begin() }
+        await #expect(throws: Problem.self) { try await new.operations.backups.backup(as: admin).begin() }
         _ = try await restore.finish(mark.id)
         await #expect(throws: Problem.self) { try await restore.backup(mark.id) }
-        _ = try await new.operations.backup(as: admin).begin()
+        _ = try await new.operations.backups.backup(as: admin).begin()
     }
 
     @Test func `suggest no backfill beyond their commit when they are sent again`() async throws {
@@ -147,7 +147,7 @@ import Vocabulary
         let mark = try await backup.begin()
         let objects = try await backup.objects(after: nil, since: mark.revision).objects
         let shop = try Workshop(storeFollowsClock: true)
-        let restore = try shop.operations.restore(as: admin)
+        let restore = try shop.operations.backups.restore(as: admin)
         shop.clock.advance(by: .seconds(7_200))
         let committed = shop.clock.now
         try await restore.begin(mark)
@@ -159,7 +159,7 @@ import Vocabulary
         _ = try await restore.add(objects, from: mark)
         _ = try await restore.finish(mark.id)
         let times = Reasons.overdue.droppedTimes("a", mark.createdAt, committed)
-        let listed = try await shop.operations.droppedWork().values.map(\.text)
+        let listed = try await shop.operations.backups.droppedWork().values.map(\.text)
         #expect(listed == [Reasons.overdue.droppedByRestore([times]).text])
     }
 }

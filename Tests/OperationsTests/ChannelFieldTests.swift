@@ -15,7 +15,7 @@ import Vocabulary
 
     private func apply(_ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": "channel", "name": .string(name), "spec": spec]
-        _ = try await workshop.operations.apply([manifest], as: .editor)
+        _ = try await workshop.operations.manifests.apply([manifest], as: .editor)
     }
 
     @Test(arguments: [

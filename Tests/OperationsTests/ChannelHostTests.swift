@@ -8,7 +8,7 @@ import Vocabulary
         func apply(_ url: Value) async throws {
             let spec: Value = ["type": "http", "url": url, "secret": "hunter2"]
             let manifest: Value = ["kind": "channel", "name": "chat", "spec": spec]
-            _ = try await shop.operations.apply([manifest], as: .editor)
+            _ = try await shop.operations.manifests.apply([manifest], as: .editor)
         }
         try await apply("https://chat.example/{{to}}/say")
         let problem = await #expect(throws: Problem.self) {

@@ -15,7 +15,7 @@ import Vocabulary
         var seen: [Int] = []
         for _ in 0..<minutes {
             for hour in hours {
-                _ = try await shop.operations.declare(
+                _ = try await shop.operations.apps.declare(
                     [["name": "nightly", "spec": ["schedule": .string("0 \(hour) * * *")]]],
                     of: "billing",
                     build: build,
@@ -25,14 +25,14 @@ import Vocabulary
                 let spec = try await shop.operations.editor.job("nightly", tenant: "acme").job.spec
                 seen += (0..<24).filter { spec.schedule == "0 \($0) * * *" }
             }
-            try await shop.operations.saveRefusals()
+            try await shop.operations.rejections.saveRefusals()
             shop.clock.advance(by: .seconds(60))
         }
         return seen
     }
 
     private func listed() async throws -> [String] {
-        try await shop.operations.listedRefusals().map(\.reason.code)
+        try await shop.operations.rejections.listedRefusals().map(\.reason.code)
     }
 
     @Test(arguments: [2, 20], [1, 2])
@@ -43,7 +43,7 @@ import Vocabulary
         try await run(Array(1...count))
         #expect(try await Set(run(Array(1...count), minutes: 11)) == [1])
         #expect(try await listed() == ["job-contested"])
-        #expect(try await shop.operations.listedRefusals().first?.summary.code == "app-contested")
+        #expect(try await shop.operations.rejections.listedRefusals().first?.summary.code == "app-contested")
         #expect(try await run([left], minutes: 2).last == left)
         #expect(try await listed() == [])
     }
@@ -67,7 +67,7 @@ import Vocabulary
     @Test(arguments: [false, true])
     func `says what it holds back, which is nothing of an only worker`(isOnly: Bool) async throws {
         try await run([1, 2, 1])
-        let answer = try await shop.operations.declare(
+        let answer = try await shop.operations.apps.declare(
             [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],
             of: "billing",
             build: 0,

@@ -24,7 +24,7 @@ import Vocabulary
         var seen: Set<Character> = []
         for _ in 0..<minutes {
             for (jobs, build) in living {
-                _ = try await shop.operations.declare(
+                _ = try await shop.operations.apps.declare(
                     jobs.map { ["name": .string(String($0)), "spec": ["schedule": "@daily"]] },
                     of: "billing",
                     build: build,
@@ -40,7 +40,7 @@ import Vocabulary
 
     private func paused() async throws -> String {
         let later = shop.clock.now.advanced(by: .seconds(1))
-        return try await shop.operations.jobs(in: "acme") { _ in true }
+        return try await shop.operations.apps.jobs(in: "acme") { _ in true }
             .filter { $0.job.pause(at: later) != nil }.map(\.record.key.name).joined()
     }
 
@@ -57,7 +57,7 @@ import Vocabulary
 
     @Test func `declare their jobs although a timer that waits will fail by it`() async throws {
         func declare(_ spec: Value, build: Int) async throws {
-            _ = try await shop.operations.declare(
+            _ = try await shop.operations.apps.declare(
                 [["name": "a", "spec": spec]],
                 of: "billing",
                 build: build,
@@ -68,13 +68,13 @@ import Vocabulary
         try await declare(["timers": [:]], build: 1)
         var request = TimerRequest()
         request.delay = .seconds(3_600)
-        _ = try await shop.operations.changeTimers(
+        _ = try await shop.operations.timers.changeTimers(
             of: "a",
             [TimerItem(.set, "k", request)],
             as: worker
         )
         try await declare(["timers": [:], "parameters": ["day": [:]]], build: 2)
-        let jobs = try await shop.operations.jobs(in: "acme") { _ in true }
+        let jobs = try await shop.operations.apps.jobs(in: "acme") { _ in true }
         #expect(jobs.flatMap(\.job.spec.flow.parameters.keys) == ["day"])
     }
 
@@ -128,9 +128,9 @@ import Vocabulary
 
     @Test func `do not bring back a job of the other that somebody has deleted`() async throws {
         try await run(("a", 1), ("b", 1))
-        _ = try await shop.operations.remove("a", expecting: .anything, as: .editor)
+        _ = try await shop.operations.jobs.remove("a", expecting: .anything, as: .editor)
         try await run(("b", 1), ("a", 1))
-        #expect(try await shop.operations.jobs(in: "acme") { _ in true }.count == 1)
+        #expect(try await shop.operations.apps.jobs(in: "acme") { _ in true }.count == 1)
     }
 
     @Test func `go on from what a node without sets has recorded`() async throws {

@@ -35,7 +35,7 @@ import Vocabulary
     /// The refusal of `manifests`, or `nil` if they are applied.
     private func refusal(_ manifests: [Value], pruning: Set<ManifestKind> = []) async -> Problem? {
         do throws(Problem) {
-            _ = try await operations.apply(manifests, pruning: pruning, as: .editor)
+            _ = try await operations.manifests.apply(manifests, pruning: pruning, as: .editor)
             return nil
         } catch { return error }
     }
@@ -46,7 +46,7 @@ import Vocabulary
         try await make("a", bytes: 1_000)
         try await make("b", bytes: Limits.storedBodyBytes + 1)
         // This has the member's copy catch up with the store.
-        _ = try await operations.jobs(in: "acme") { _ in false }
+        _ = try await operations.apps.jobs(in: "acme") { _ in false }
         #expect(await refusal([manifest("c"), manifest("b")])?.kind == .tooLarge)
         #expect(await refusal([manifest("c")], pruning: [.job])?.kind == .tooLarge)
         #expect(
@@ -72,7 +72,7 @@ import Vocabulary
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
         try await shop.make("c")
         let refusal = await #expect(throws: Problem.self) {
-            try await operations.jobs(in: "acme") { _ in true }
+            try await operations.apps.jobs(in: "acme") { _ in true }
         }
         #expect(refusal?.kind == .tooLarge)
     }
@@ -92,8 +92,8 @@ import Vocabulary
         _ = try await shop.store.commit([edit], id: .random, author: "li")
         let problem = await refusal([manifest("c", ["after": "a", "schedule": "@daily"])])
         #expect(problem?.kind == .tooLarge && problem?.detail.contains("after ties") == true)
-        #expect(try await operations.graph(around: "a", as: .editor).order == ["a"])
-        _ = try await operations.pause("a", reason: "too large", as: .editor)
+        #expect(try await operations.runs.graph(around: "a", as: .editor).order == ["a"])
+        _ = try await operations.pauses.pause("a", reason: "too large", as: .editor)
         #expect(try await shop.pause(of: "a")?.reason == "too large")
     }
 
@@ -135,7 +135,7 @@ import Vocabulary
     @Test func `gives a sweep the first jobs where all are too many`() async throws {
         for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
         for name in ["c", "d"] { try await shop.make(name) }
-        let found = try await operations.firstJobs(in: "acme") { _, _ in true }
+        let found = try await operations.editor.firstJobs(in: "acme") { _, _ in true }
         #expect(found.jobs.map(\.record.key.name) == ["a", "b", "c"])
         #expect(!found.fits)
     }
@@ -146,7 +146,7 @@ import Vocabulary
             try await shop.make(name, ["worker": ["app": "billing", "handler": "close"]])
         }
         for name in ["a", "b"] { try await pad(name, to: Limits.unpagedJobsBytes / 2) }
-        #expect(try await operations.setPaused(true, app: "billing", as: .editor) == names)
+        #expect(try await operations.apps.setPaused(true, app: "billing", as: .editor) == names)
         for name in names { #expect(try await shop.pause(of: name) != nil) }
     }
 
@@ -158,7 +158,7 @@ import Vocabulary
         try await shop.make("b", ["shell": "true", "after": "a"])
         let after = try await operations.editor.job("a", tenant: "acme").job
         #expect(after.spec == before.spec && Array(after.links.followers.keys) == ["b"])
-        let held = try await operations.graph(around: "b", as: .editor).members["a"]?.job.spec
+        let held = try await operations.runs.graph(around: "b", as: .editor).members["a"]?.job.spec
         #expect(held?.task == .shell(ShellTask(command: "")) && held?.flow.parameters == [:])
     }
 }
@@ -171,7 +171,7 @@ import Vocabulary
         let body = [UInt8](repeating: 0x20, count: 10_000)
         try await shop.store.post((saved + ["local/message/1"]).map { .put($0, body) })
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
-        let backup = try shop.operations.backup(as: admin)
+        let backup = try shop.operations.backups.backup(as: admin)
         var pages: [[String]] = []
         repeat {
             pages.append(try await backup.ledger(after: pages.last?.last ?? "").map(\.key))

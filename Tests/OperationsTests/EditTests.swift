@@ -12,11 +12,11 @@ import Vocabulary
         let first = try await workshop.make("a").version
         func replace(_ expectation: ObjectExpectation) async throws(Problem) -> WrittenObject {
             workshop.clock.interrupt {
-                _ = try? await operations.pause("a", reason: "moving", as: .editor)
+                _ = try? await operations.pauses.pause("a", reason: "moving", as: .editor)
             }
             return
                 try await operations
-                .replace("a", with: other, expecting: expectation, as: .editor)
+                .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
         let based = await #expect(throws: Problem.self) { try await replace(.versions([first])) }
         #expect(based?.kind == .changed)
@@ -27,9 +27,9 @@ import Vocabulary
     @Test func `that name an old version are refused, and say who was faster`() async throws {
         let workshop = try Workshop()
         let first = try await workshop.make("a").version
-        _ = try await workshop.operations.pause("a", as: .editor)
+        _ = try await workshop.operations.pauses.pause("a", as: .editor)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.patchJob(
+            try await workshop.operations.jobs.patchJob(
                 "a",
                 with: ["shell": "false"],
                 expecting: .versions([first]),
@@ -45,11 +45,11 @@ import Vocabulary
     @Test func `are made once under one id`() async throws {
         let workshop = try Workshop()
         let once = Intent.change(RequestID("r1"))
-        let first = try await workshop.operations.add("a", other, as: .editor, once)
-        let again = try await workshop.operations.add("a", other, as: .editor, once)
+        let first = try await workshop.operations.jobs.add("a", other, as: .editor, once)
+        let again = try await workshop.operations.jobs.add("a", other, as: .editor, once)
         #expect(first.isNew && again.record == first.record)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.add("a", other, as: .editor)
+            try await workshop.operations.jobs.add("a", other, as: .editor)
         }
         #expect(problem?.kind == .nameTaken)
     }
@@ -58,13 +58,13 @@ import Vocabulary
         let workshop = try Workshop()
         let made = try await workshop.make("a")
         let words = workshop.fleet.words
-        let tried = try await workshop.operations.pause("a", reason: "x", as: .editor, .dryRun)
+        let tried = try await workshop.operations.pauses.pause("a", reason: "x", as: .editor, .dryRun)
         #expect(tried.version == Version(2))
-        _ = try await workshop.operations.remove("a", expecting: .present, as: .editor, .dryRun)
+        _ = try await workshop.operations.jobs.remove("a", expecting: .present, as: .editor, .dryRun)
         #expect(try await workshop.operations.editor.record(made.key) == made)
         #expect(workshop.fleet.words == words)
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.add("b", ["shel": "true"], as: .editor, .dryRun)
+            try await workshop.operations.jobs.add("b", ["shel": "true"], as: .editor, .dryRun)
         }
         #expect(problem?.errors.first?.pointer == "#/spec/shel")
     }
@@ -74,7 +74,7 @@ import Vocabulary
         let key = ObjectKey(tenant: "acme", kind: .job, name: "a")
         func replace(_ expectation: ObjectExpectation) async throws(Problem) -> WrittenObject {
             try await workshop.operations
-                .replace("a", with: other, expecting: expectation, as: .editor)
+                .jobs.replace("a", with: other, expecting: expectation, as: .editor)
         }
         let lacking = await #expect(throws: Problem.self) { try await replace(.present) }
         #expect(lacking == .lacking(key))
@@ -89,7 +89,7 @@ import Vocabulary
     @Test func `come with a word to the nodes`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        _ = try await workshop.operations.remove("a", expecting: .anything, as: .editor)
+        _ = try await workshop.operations.jobs.remove("a", expecting: .anything, as: .editor)
         #expect(workshop.fleet.words == ["changed a", "changed a"])
     }
 }
@@ -99,21 +99,21 @@ import Vocabulary
         let workshop = try Workshop()
         let operations = workshop.operations
         try await workshop.make("a")
-        _ = try await operations.pause("a", reason: "disk", as: .editor)
-        _ = try await operations.pause("a", reason: "audit", as: .editor)
-        _ = try await operations.resume("a", from: "disk", as: .editor)
+        _ = try await operations.pauses.pause("a", reason: "disk", as: .editor)
+        _ = try await operations.pauses.pause("a", reason: "audit", as: .editor)
+        _ = try await operations.pauses.resume("a", from: "disk", as: .editor)
         #expect(try await workshop.pause(of: "a")?.reason == "audit")
-        let free = try await operations.resume("a", as: .editor)
+        let free = try await operations.pauses.resume("a", as: .editor)
         #expect(try await workshop.pause(of: "a") == nil)
         // What is not paused stays as it is.
-        #expect(try await operations.resume("a", as: .editor) == free)
+        #expect(try await operations.pauses.resume("a", as: .editor) == free)
     }
 
     @Test func `that would be over already are refused`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.pause("a", until: Workshop.start, as: .editor)
+            try await workshop.operations.pauses.pause("a", until: Workshop.start, as: .editor)
         }
         #expect(problem?.errors.first?.pointer == "#/until")
     }

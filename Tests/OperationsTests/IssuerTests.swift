@@ -36,15 +36,15 @@ import Vocabulary
         let name = tenant == "*" ? "acme" : tenant
         let caller = Caller(name: "root", tenant: name, role: .admin, clusterRole: .admin)
         let patch = Value.object([tenant == "*" ? "cluster_role" : "role": role])
-        return try await operations.update("ada", .init(checking: patch), as: caller)
+        return try await operations.users.update("ada", .init(checking: patch), as: caller)
     }
 
     @Test func `that is beyond a tenant's admin sends them to an admin of the cluster`()
         async throws
     {
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: local)
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: local)
         let wider = await #expect(throws: Problem.self) {
-            try await operations.update(
+            try await operations.users.update(
                 "ada",
                 .init(checking: ["cluster_role": "admin"]),
                 as: local
@@ -52,7 +52,7 @@ import Vocabulary
         }
         _ = try await setRole("reader", in: "bank")
         let link = await #expect(throws: Problem.self) {
-            try await operations.link(forUser: "ada", as: local)
+            try await operations.users.link(forUser: "ada", as: local)
         }
         #expect(link?.detail.hasPrefix("ada has rights beyond tenant acme") == true)
         for problem in [wider, link] {
@@ -66,7 +66,7 @@ import Vocabulary
         tenant: String
     ) async throws {
         let accounts = operations.accounts
-        let code = try await operations.add(.init(checking: ["name": "ada"]), as: local).code
+        let code = try await operations.users.add(.init(checking: ["name": "ada"]), as: local).code
         let session = try await accounts.signIn(
             ada,
             code: code,
@@ -80,7 +80,7 @@ import Vocabulary
             keeping: session.id
         )
         _ = try await accounts.signIn(ada, password: "changed by li", browser: "")
-        let kept = try await operations.link(forUser: "ada", as: local)
+        let kept = try await operations.users.link(forUser: "ada", as: local)
         #expect(try await setRole("admin", in: "acme").revoked == [])
         #expect(try await login().sessions.count == 2)
 
@@ -100,9 +100,9 @@ import Vocabulary
 
     @Test func `keeps what came from an admin of the cluster`() async throws {
         let accounts = operations.accounts
-        let code = try await operations.add(.init(checking: ["name": "ada"]), as: root).code
+        let code = try await operations.users.add(.init(checking: ["name": "ada"]), as: root).code
         let own = try await accounts.signIn(ada, code: code, password: "chosen by ada", browser: "")
-        let link = try await operations.link(forUser: "ada", as: local)
+        let link = try await operations.users.link(forUser: "ada", as: local)
         _ = try await accounts.signIn(ada, code: link, password: nil, browser: "")
         let changed = try await setRole("admin", in: "*")
         #expect(changed.revoked == ["sessions"] && changed.code == nil)
@@ -112,7 +112,7 @@ import Vocabulary
 
     @Test func `of release 0.2.0 ends with every right that may be new to its issuer`() async throws
     {
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: root)
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: root)
         let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
             ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),
             ("reader", "bank", false), ("reader", "*", true), ("admin", "*", true),
@@ -126,8 +126,8 @@ import Vocabulary
     }
 
     @Test func `gives a former tenant's admin no way into the next of that name`() async throws {
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: local)
-        let changed = try await operations.update(
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: local)
+        let changed = try await operations.users.update(
             "ada",
             .init(checking: ["role": .null]),
             as: local

@@ -29,7 +29,7 @@ import Vocabulary
     }
 
     private func warnings(_ task: Value) async throws -> [String] {
-        try await shop.operations.apply([["name": "pay", "spec": spec(task)]], as: .editor)
+        try await shop.operations.manifests.apply([["name": "pay", "spec": spec(task)]], as: .editor)
             .steps.flatMap(\.warnings).map(\.text)
     }
 
@@ -137,6 +137,6 @@ import Vocabulary
             #expect(problem?.hint == "Update n2 first")
         }
         try await shop.make("inspect", ["shell": "docker inspect --format '{{json .node}}'"])
-        _ = try await shop.operations.pause("earlier", as: .editor)
+        _ = try await shop.operations.pauses.pause("earlier", as: .editor)
     }
 }

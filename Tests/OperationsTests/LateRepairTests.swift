@@ -16,12 +16,12 @@ import Vocabulary
     ) async throws {
         try await shop.make("extract", ["shell": "true", "schedule": "0 6 * * *", "serial": true])
         try await shop.make("load", ["shell": "true", "after": "extract"])
-        _ = try await shop.operations.start("extract", as: .editor)
+        _ = try await shop.operations.runs.start("extract", as: .editor)
         try await shop.pass(.succeeded)
         let failed = try await shop.pass(.failed)
         shop.clock.advance(by: .seconds(hours * 3_600))
         _ = try await shop.store.acceptHistory()
-        _ = try? await shop.operations.retry(failed, as: .editor, .random)
+        _ = try? await shop.operations.repairs.retry(failed, as: .editor, .random)
         #expect(await shop.waiting().count == (hours < 6 ? 1 : 0))
     }
 
@@ -32,19 +32,19 @@ import Vocabulary
         shop.clock.advance(by: Self.day)
         try await shop.skipUntilNow("sync")
         let options = BackfillOptions(from: Workshop.start, to: shop.clock.now)
-        _ = try await shop.operations.backfill("sync", options, as: .editor)
+        _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         try await shop.pass(.succeeded)
         for edit in 0...JobSpec.eraLimit + 1 {
             shop.clock.advance(by: .seconds(60))
             let patch: Value = ["jitter": .string("\(50 + edit)m")]
-            _ = try await shop.operations.patchJob(
+            _ = try await shop.operations.jobs.patchJob(
                 "sync",
                 with: patch,
                 expecting: .anything,
                 as: .editor
             )
         }
-        let second = try await shop.operations.backfill("sync", options, as: .editor)
+        let second = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(second.items.map(\.verdict.isStart) == [false])
     }
 }

@@ -22,13 +22,13 @@ import Vocabulary
         let workshop = try Workshop()
         let manifests = [job("a", ["calendar": ["except": ["days"]]]), calendar]
         let before = await workshop.store.pulse().head.revision
-        let tried = try await workshop.operations.apply(manifests, as: .editor, .dryRun)
+        let tried = try await workshop.operations.manifests.apply(manifests, as: .editor, .dryRun)
         #expect(await workshop.store.pulse().head.revision == before)
-        let applied = try await workshop.operations.apply(manifests, as: .editor)
+        let applied = try await workshop.operations.manifests.apply(manifests, as: .editor)
         #expect(actions(applied) == ["a: create", "days: create"])
         #expect(actions(tried) == actions(applied))
         #expect(applied.revision.sequence == before.sequence + 1)
-        let again = try await workshop.operations.apply(manifests, as: .editor)
+        let again = try await workshop.operations.manifests.apply(manifests, as: .editor)
         #expect(actions(again) == ["a: unchanged", "days: unchanged"])
         #expect(again.revision == applied.revision)
     }
@@ -37,7 +37,7 @@ import Vocabulary
         let workshop = try Workshop()
         let manifests = [job("a"), job("b", ["scedule": 1]), job("C")]
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.apply(manifests, as: .editor)
+            try await workshop.operations.manifests.apply(manifests, as: .editor)
         }
         let pointers = problem?.errors.map(\.pointer)
         #expect(pointers == ["#/items/1/spec/scedule", "#/items/2/name"])
@@ -49,10 +49,10 @@ import Vocabulary
         try await workshop.make("a")
         try await workshop.make("b")
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.apply([calendar], pruning: [.job], as: .editor)
+            try await workshop.operations.manifests.apply([calendar], pruning: [.job], as: .editor)
         }
         #expect(problem == .wouldPruneAll(.job))
-        let applied = try await workshop.operations.apply([job("b")], pruning: [.job], as: .editor)
+        let applied = try await workshop.operations.manifests.apply([job("b")], pruning: [.job], as: .editor)
         #expect(actions(applied) == ["b: update", "a: delete"])
     }
 }

@@ -13,26 +13,26 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func adopt(_ document: Value) async throws {
-        _ = try await operations.putForeignJob("pay", ["shell": "true"], original: document, as: .editor)
+        _ = try await operations.foreignJobs.putForeignJob("pay", ["shell": "true"], original: document, as: .editor)
     }
 
     private func document() async throws -> Value? {
-        try await operations.originals(of: [key])[0]?.document
+        try await operations.foreignJobs.originals(of: [key])[0]?.document
     }
 
     @Test(arguments: ["its own endpoint", "Rota's API", "pruning"])
     func `outlasts an edit, and goes when the job is deleted through`(way: String) async throws {
         try await adopt(["owner": "li"])
         let edit: Value = ["kind": "job", "name": "pay", "spec": ["shell": "date"]]
-        _ = try await operations.apply([edit], as: .editor)
+        _ = try await operations.manifests.apply([edit], as: .editor)
         #expect(try await document() == ["owner": "li"])
         if way == "Rota's API" {
-            _ = try await operations.remove("pay", expecting: .anything, as: .editor)
+            _ = try await operations.jobs.remove("pay", expecting: .anything, as: .editor)
         } else if way == "pruning" {
             let other = edit.with(["name": "other"])
-            _ = try await operations.apply([other], pruning: [.job], as: .editor)
+            _ = try await operations.manifests.apply([other], pruning: [.job], as: .editor)
         } else {
-            try await operations.removeForeignJob(try await operations.editor.record(key), as: .editor)
+            try await operations.foreignJobs.removeForeignJob(try await operations.editor.record(key), as: .editor)
         }
         #expect(try await document() == Value?.none)
     }

@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     private func post(disabled: Bool) async throws {
-        _ = try await shop.operations.putForeignJob(
+        _ = try await shop.operations.foreignJobs.putForeignJob(
             "pay",
             ["shell": "true"],
             replacing: ["shell"],
@@ -40,27 +40,27 @@ import Vocabulary
         until: Instant?
     ) async throws {
         let users = Pause.Part(reason: reason, until: until)
-        _ = try await shop.operations.pause("pay", reason: reason, until: until, as: .editor)
+        _ = try await shop.operations.pauses.pause("pay", reason: reason, until: until, as: .editor)
         try await post(disabled: false)
         #expect(try await parts == [users])
         try await post(disabled: true)
         #expect(try await parts == [users, .disabledByClient])
-        let rest = try await shop.operations.setDisabled(false, job: "pay", as: .editor)
+        let rest = try await shop.operations.pauses.setDisabled(false, job: "pay", as: .editor)
         #expect(rest?.parts == [users])
     }
 
     @Test func `each have room for a long reason`() async throws {
         let reasons = ["a", "b", "c"].map { String(repeating: $0, count: 1_000) }
         for reason in reasons {
-            _ = try await shop.operations.pause("pay", reason: reason, as: .editor)
+            _ = try await shop.operations.pauses.pause("pay", reason: reason, as: .editor)
         }
-        _ = try await shop.operations.resume("pay", from: reasons[1], as: .editor)
+        _ = try await shop.operations.pauses.resume("pay", from: reasons[1], as: .editor)
         #expect(try await parts.map(\.reason) == [reasons[0], reasons[2]])
     }
 
     @Test func `are stored as text while a member is too old for their owners`() async throws {
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        _ = try await shop.operations.pause("pay", reason: "wrong amounts", as: .editor)
+        _ = try await shop.operations.pauses.pause("pay", reason: "wrong amounts", as: .editor)
         try await post(disabled: true)
         #expect(try await shop.pause(of: "pay")?.storedParts == [])
         try await post(disabled: false)

@@ -10,7 +10,7 @@ import Vocabulary
         let shop = try Workshop()
         let uid = try await shop.make("beat", ["ping": [:]]).uid
         let problem = await #expect(throws: Problem.self) {
-            try await shop.operations.patchJob(
+            try await shop.operations.jobs.patchJob(
                 "beat",
                 with: ["ping": ["uuid": .string(uid.text)]],
                 expecting: .anything,

@@ -9,13 +9,13 @@ import Vocabulary
         let shop = try Workshop()
         let pod: Value = ["spec": ["containers": [["name": "main"]]]]
         try await shop.make("a", ["pod": pod, "kill_grace": "1m", "node_loss": "retry(3)"])
-        let run = try await shop.claim(shop.operations.start("a", as: .editor)).grant.run
-        let session = try await shop.operations.run(run, of: .editor).session
+        let run = try await shop.claim(shop.operations.runs.start("a", as: .editor)).grant.run
+        let session = try await shop.operations.runs.run(run, of: .editor).session
         var profile = NodeProfile.blank
         profile.stuckPods = [isStuck ? run.text : "another": "rack-7"]
         try await shop.store.post([profile.write(for: session)])
         for state in [.open, end, end] {
-            #expect(try await shop.operations.kill(run, as: .editor).state == state)
+            #expect(try await shop.operations.runs.kill(run, as: .editor).state == state)
             shop.clock.advance(by: .seconds(45))
         }
         #expect(await shop.waiting().isEmpty)

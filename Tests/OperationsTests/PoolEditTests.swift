@@ -10,7 +10,7 @@ import Vocabulary
         let shop = try Workshop(storeFollowsClock: true)
         func setLimit(_ limit: Value) async throws {
             let pool: Value = ["kind": "pool", "name": "db", "spec": ["limit": limit]]
-            _ = try await shop.operations.apply([pool], as: .editor)
+            _ = try await shop.operations.manifests.apply([pool], as: .editor)
         }
         func start(_ name: String, priority: Value) async throws -> Trigger {
             let job = try await shop.make(

@@ -15,7 +15,7 @@ private let channel: Value = ["type": "sendmail", "to": "ada@example.com"]
 extension Workshop {
     fileprivate func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]
-        _ = try await operations.apply([manifest], as: admin)
+        _ = try await operations.manifests.apply([manifest], as: admin)
     }
 
     /// Adds one thing that `quota` counts; `false` if runs or timers use it.
@@ -30,18 +30,18 @@ extension Workshop {
         case .pools: try await apply(.pool, name, ["limit": 1])
         case .secrets: try await apply(.secret, name, ["value": "hunter2"])
         case .users:
-            _ = try await operations.add(.init(checking: ["name": .string(name)]), as: admin)
+            _ = try await operations.users.add(.init(checking: ["name": .string(name)]), as: admin)
         case .messages: try await send(key: name)
         case .tokens:
             let scope = TokenScope(name: name, tenant: "acme", role: .reader)
-            _ = try await operations.create(scope, as: admin)
+            _ = try await operations.tokens.create(scope, as: admin)
         }
         return true
     }
 
     fileprivate func send(key: String, to recipients: [String] = ["ada@example.com"]) async throws {
         let request = MessageRequest(channel: "ops", to: recipients, title: "", text: "hello")
-        _ = try await operations.send(request, key: key, as: admin)
+        _ = try await operations.messages.send(request, key: key, as: admin)
     }
 }
 
@@ -58,35 +58,35 @@ extension Workshop {
     func `hold for every kind`(quota: Quota) async throws {
         let before = try await operations.editor.use(of: quota, in: "acme")
         let limit = before + (quota == .logBytes ? 100 << 20 : 1)
-        try await operations.update(["quotas": [quota.rawValue: .of(limit)]], as: admin)
+        try await operations.tenants.update(["quotas": [quota.rawValue: .of(limit)]], as: admin)
         #expect(try await workshop.add("first", under: quota))
         let problem = await #expect(throws: Problem.self) {
             try await workshop.add("second", under: quota)
         }
         #expect(problem?.extra["quota"] == .string(quota.rawValue))
         #expect(try await operations.editor.use(of: quota, in: "acme") == limit)
-        try await operations.update(["quotas": [quota.rawValue: .null]], as: admin)
+        try await operations.tenants.update(["quotas": [quota.rawValue: .null]], as: admin)
         #expect(try await workshop.add("second", under: quota))
     }
 
     @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
         // So that the tenant is over its quota, and not only at it.
         try await workshop.apply(.channel, "spare", channel)
-        try await operations.update(["quotas": ["channels": 1]], as: admin)
+        try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
         try await workshop.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
         let manifests: [Value] = [
             ["kind": "calendar", "name": "days", "spec": ["weekdays": ["mon"]]],
             ["kind": "channel", "name": "more", "spec": channel],
         ]
         let problem = await #expect(throws: Problem.self) {
-            try await operations.apply(manifests, as: admin)
+            try await operations.manifests.apply(manifests, as: admin)
         }
         #expect(problem?.extra["quota"] == "channels")
     }
 
     @Test func `count messages for an hour, each once, and all of a request or none`() async throws
     {
-        try await operations.update(["quotas": ["messages": 2]], as: admin)
+        try await operations.tenants.update(["quotas": ["messages": 2]], as: admin)
         for _ in 1...3 { try await workshop.send(key: "same") }
         let two = ["ada@example.com", "bob@example.com"]
         await #expect(throws: Problem.self) { try await workshop.send(key: "two", to: two) }
@@ -97,7 +97,7 @@ extension Workshop {
 
     @Test(arguments: [0, 10])
     func `count a mailing once that the store has interrupted`(stored: Int) async throws {
-        try await operations.update(["quotas": ["messages": 30]], as: admin)
+        try await operations.tenants.update(["quotas": ["messages": 30]], as: admin)
         let now = workshop.clock.now
         let mailing = (0..<25).map { number in
             Message(
@@ -121,25 +121,25 @@ extension Workshop {
     }
 
     @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
-        try await operations.update(["quotas": ["jobs": 3, "pools": 4]], as: admin)
+        try await operations.tenants.update(["quotas": ["jobs": 3, "pools": 4]], as: admin)
         let stored = try await Ledger(workshop.store).value("tenant/acme")
         #expect(stored?["quotas"] == ["jobs": 3])
         #expect(try await operations.editor.tenant("acme").quotas == [.jobs: 3, .pools: 4])
     }
 
     @Test func `are refused while a member would not obey them`() async throws {
-        try await operations.update(["quotas": ["pools": 4]], as: admin)
+        try await operations.tenants.update(["quotas": ["pools": 4]], as: admin)
         workshop.fleet.outdated.withLock { $0 = [NodeName("m2")] }
         let problem = await #expect(throws: Problem.self) {
-            try await operations.update(["quotas": ["channels": 1]], as: admin)
+            try await operations.tenants.update(["quotas": ["channels": 1]], as: admin)
         }
         #expect(problem?.detail == "The release of m2 knows no quota of channels.")
-        try await operations.update(["quotas": ["jobs": 1]], as: admin)
+        try await operations.tenants.update(["quotas": ["jobs": 1]], as: admin)
     }
 
     @Test(arguments: TenantLimit.allCases)
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
-        try await operations.update(["quotas": ["jobs": 9]], as: admin)
+        try await operations.tenants.update(["quotas": ["jobs": 9]], as: admin)
         let now = workshop.clock.now
         let times = #""seen":"\#(now)","heard":"\#(now)""#
         let end = #""until":"2030-01-01T00:00:00Z""#
@@ -158,16 +158,16 @@ extension Workshop {
         func add(_ name: String, as caller: Caller) async throws {
             switch limit {
             case .silences:
-                _ = try await operations.silence(name, for: .seconds(60), reason: "", as: caller)
+                _ = try await operations.messages.silence(name, for: .seconds(60), reason: "", as: caller)
             case .windows:
-                _ = try await operations.add(name, ["shell": "true"], as: caller)
+                _ = try await operations.jobs.add(name, ["shell": "true"], as: caller)
                 var request = WindowRequest()
                 request.jobs = [name]
                 request.until = now.advanced(by: .seconds(60))
-                _ = try await operations.add(request, as: caller)
-            case .drains: try await operations.setDrained(true, host: name, as: caller)
+                _ = try await operations.windows.add(request, as: caller)
+            case .drains: try await operations.apps.setDrained(true, host: name, as: caller)
             case .apps:
-                _ = try await operations.declare(
+                _ = try await operations.apps.declare(
                     [],
                     of: name,
                     build: 0,
@@ -175,7 +175,7 @@ extension Workshop {
                     as: caller
                 )
             case .executors:
-                try await operations.apps.register(
+                try await operations.apps.registry.register(
                     "http://\(name)/",
                     token: "t",
                     of: "app",
@@ -191,7 +191,7 @@ extension Workshop {
 
     @Test func `give a new app the place of one that is silent and has no jobs`() async throws {
         func declare(_ app: String, _ jobs: [Value] = []) async throws {
-            _ = try await operations.declare(jobs, of: app, build: 0, newestLiveBuild: 0, as: admin)
+            _ = try await operations.apps.declare(jobs, of: app, build: 0, newestLiveBuild: 0, as: admin)
         }
         try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
         try await declare("gone")
@@ -205,7 +205,7 @@ extension Workshop {
         try await declare("new")
         await #expect(throws: Problem.self) { try await declare("newer") }
         let kept = try await Ledger(workshop.store).values(
-            under: Operations.codeKey(of: "", in: "acme")
+            under: AppService.codeKey(of: "", in: "acme")
         )
         #expect(kept.map(\.name) == ["busy", "new"])
         try await declare("busy")
@@ -213,11 +213,11 @@ extension Workshop {
 
     @Test func `forget the numbers of XXL-JOB's apps that are gone, at the limit`() async throws {
         let names = (0..<TenantLimit.apps.count).map { ("app\($0)", Int?.some($0 + 1)) }
-        _ = try await operations.apps.numbers(
+        _ = try await operations.apps.registry.numbers(
             of: Dictionary(uniqueKeysWithValues: names),
             in: "acme"
         )
-        let numbers = try await operations.apps.numbers(of: ["app7": nil, "new": nil], in: "acme")
+        let numbers = try await operations.apps.registry.numbers(of: ["app7": nil, "new": nil], in: "acme")
         #expect(numbers == ["app7": 8, "new": 1_001])
     }
 
@@ -233,13 +233,13 @@ extension Workshop {
             let order = BackfillOrder(job: job.key, scheduledTimes: part, isRerun: false, isDryRun: false)
             _ = try await workshop.store.backfill(order, id: .random, author: "li")
         }
-        _ = try await operations.start("tick", as: admin)
+        _ = try await operations.runs.start("tick", as: admin)
         let byHand = await #expect(throws: Problem.self) {
-            try await operations.start("tick", as: admin)
+            try await operations.runs.start("tick", as: admin)
         }
         #expect(byHand?.kind == .quota)
         let backfill = await #expect(throws: Problem.self) {
-            try await operations.backfill(
+            try await operations.backfills.backfill(
                 "tick",
                 BackfillOptions(from: minute(2), to: minute(1)),
                 as: admin
@@ -250,19 +250,19 @@ extension Workshop {
                 == true
         )
         // A repetition adds nothing, and other jobs have their own room.
-        _ = try await operations.backfill(
+        _ = try await operations.backfills.backfill(
             "tick",
             BackfillOptions(from: minute(3), to: minute(2)),
             as: admin
         )
-        _ = try await operations.start("other", as: admin)
+        _ = try await operations.runs.start("other", as: admin)
         // Nor does an instant that has run.
         let first = try #require(await workshop.store.waitingTriggers(of: job.uid).first)
         try await workshop.finish(workshop.claim(first), as: .succeeded)
-        _ = try await operations.start("tick", as: admin)
+        _ = try await operations.runs.start("tick", as: admin)
         let options = BackfillOptions(from: first.key.scheduledTime, to: first.key.scheduledTime)
         #expect(
-            try await operations.backfill("tick", options, as: admin).items.map(\.verdict) == [
+            try await operations.backfills.backfill("tick", options, as: admin).items.map(\.verdict) == [
                 .hasRun
             ]
         )
@@ -271,7 +271,7 @@ extension Workshop {
     @Test func `bound what is kept of another scheduler's document`() async throws {
         func adopt(bytes: Int) async throws {
             let original: Value = ["notes": .string(String(repeating: "x", count: bytes))]
-            _ = try await operations.putForeignJob(
+            _ = try await operations.foreignJobs.putForeignJob(
                 "j\(bytes)",
                 ["shell": "true"],
                 original: original,
@@ -286,7 +286,7 @@ extension Workshop {
     @Test func `name a notifier that records nothing, and to each its own omissions`() async throws
     {
         func concerned(_ tenant: String?) async throws -> [String?] {
-            try await operations.notifierIncidents(of: tenant).map(\.tenant)
+            try await operations.messages.notifierIncidents(of: tenant).map(\.tenant)
         }
         #expect(try await concerned("acme") == [])
         workshop.clock.advance(by: .seconds(31))

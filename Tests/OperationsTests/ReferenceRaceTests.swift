@@ -15,7 +15,7 @@ import Vocabulary
     @Test func `is not deleted if a job joins it, a pool, while the deletion is under way`()
         async throws
     {
-        _ = try await operations.apply(
+        _ = try await operations.manifests.apply(
             [["kind": "pool", "name": "db", "spec": ["limit": 1]]],
             as: .editor
         )
@@ -28,7 +28,7 @@ import Vocabulary
             try await operations.editor.linking([deletion], in: "acme") {
                 _,
                 _ async throws(Problem) in
-                _ = try await operations.apply([job], as: .editor)
+                _ = try await operations.manifests.apply([job], as: .editor)
                 throw .concurrentChange
             }
         }
@@ -49,11 +49,11 @@ import Vocabulary
         )
         _ = try await operations.editor.change([edit], as: .editor, .once)
         let manifest: Value = ["kind": "channel", "name": "old", "spec": spec]
-        let step = try #require(await operations.apply([manifest], as: .editor).steps.first)
+        let step = try #require(await operations.manifests.apply([manifest], as: .editor).steps.first)
         #expect(step.action == .unchanged)
         #expect(step.warnings.first?.text.hasPrefix("headers: a message would choose") == true)
         await #expect(throws: Problem.self) {
-            try await operations.apply(
+            try await operations.manifests.apply(
                 [manifest.with(["spec": spec.with(["rate": 5])])],
                 as: .editor
             )

@@ -11,50 +11,50 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func refuse(_ source: RefusedRequests.Source, for subject: String) {
-        operations.recordRefusal(Problems.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
+        operations.rejections.recordRefusal(Problems.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
     }
 
     @Test func `are listed for any number of jobs`() async throws {
         for number in 0..<250 { refuse(.webhook, for: "job\(number)") }
-        try await operations.saveRefusals()
-        #expect(try await operations.listedRefusals().count == 250)
+        try await operations.rejections.saveRefusals()
+        #expect(try await operations.rejections.listedRefusals().count == 250)
     }
 
     @Test func `are listed for no more apps than a tenant may have`() async throws {
         for number in 0..<TenantLimit.apps.count { refuse(.declaration, for: "app\(number)") }
-        try await operations.saveRefusals()
+        try await operations.rejections.saveRefusals()
         refuse(.declaration, for: "another")
-        try await operations.saveRefusals()
-        #expect(try await operations.listedRefusals().count == TenantLimit.apps.count)
+        try await operations.rejections.saveRefusals()
+        #expect(try await operations.rejections.listedRefusals().count == TenantLimit.apps.count)
     }
 
     @Test func `count once although the store's answer was lost`() async throws {
         refuse(.ping, for: "a")
-        try await operations.save(operations.rejectionTally.pendingBatches())
+        try await operations.rejections.save(operations.rejectionTally.pendingBatches())
         refuse(.ping, for: "a")
-        for _ in 1...3 { try await operations.saveRefusals() }
-        #expect(try await operations.listedRefusals().map(\.count) == [2])
+        for _ in 1...3 { try await operations.rejections.saveRefusals() }
+        #expect(try await operations.rejections.listedRefusals().map(\.count) == [2])
     }
 
     @Test func `are pruned with their job, and by age only without credentials`() async throws {
         let job = try await shop.make("a")
         for source in RefusedRequests.Source.allCases { refuse(source, for: "a") }
-        try await operations.saveRefusals()
+        try await operations.rejections.saveRefusals()
         func kept() async throws -> [RefusedRequests.Source] {
-            try await operations.pruneRefusals()
-            return try await operations.refusals(of: job, app: "a").map(\.source)
+            try await operations.rejections.pruneRefusals()
+            return try await operations.rejections.refusals(of: job, app: "a").map(\.source)
         }
         #expect(try await kept() == RefusedRequests.Source.allCases)
         shop.clock.advance(by: .seconds(8 * 86_400))
         #expect(try await kept() == [.webhook, .ping, .declaration])
-        _ = try await operations.remove("a", expecting: .anything, as: .editor)
+        _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
         #expect(try await kept() == [.declaration])
     }
 
     @Test(arguments: [(1, 1), (2, 0)])
     func `are not saved once newer code is accepted`(build: Int, listed: Int) async throws {
         func declare(_ build: Int) async throws {
-            _ = try await operations.declare(
+            _ = try await operations.apps.declare(
                 [],
                 of: "a",
                 build: build,
@@ -66,15 +66,15 @@ import Vocabulary
         refuse(.declaration, for: "a")
         shop.clock.advance(by: .seconds(1))
         try await declare(build)
-        try await operations.saveRefusals()
-        #expect(try await operations.listedRefusals().count == listed)
+        try await operations.rejections.saveRefusals()
+        #expect(try await operations.rejections.listedRefusals().count == listed)
     }
 
     @Test func `have a last save that tells why it has failed`() async {
         let error = StoreError.full("no room")
-        let saved = await Operations.failure(within: .seconds(600)) {}
-        let failed = await Operations.failure(within: .seconds(600)) { throw error }
-        let hung = await Operations.failure(within: .zero) {
+        let saved = await RejectionService.failure(within: .seconds(600)) {}
+        let failed = await RejectionService.failure(within: .seconds(600)) { throw error }
+        let hung = await RejectionService.failure(within: .zero) {
             for await _ in AsyncStream<Void>(Void.self, { _ in }) {}
         }
         #expect([saved, failed, hung] == [nil, "\(error)", "timed out"])
@@ -84,7 +84,7 @@ import Vocabulary
         let key = RefusedRequests.Source.ping.key(of: "a", in: "acme")
         try await shop.store.post([.put(key, [255])])
         for job in ["a", "b"] { refuse(.ping, for: job) }
-        try await operations.saveRefusals()
-        #expect(try await operations.listedRefusals().count == 2)
+        try await operations.rejections.saveRefusals()
+        #expect(try await operations.rejections.listedRefusals().count == 2)
     }
 }

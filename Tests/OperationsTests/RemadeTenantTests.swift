@@ -14,24 +14,24 @@ import Vocabulary
     init() async throws {
         shop = try Workshop()
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
-        try await shop.operations.update([:], as: root)
-        try await shop.operations.removeTenant(as: root)
+        try await shop.operations.tenants.update([:], as: root)
+        try await shop.operations.tenants.removeTenant(as: root)
     }
 
     @Test func `is made anew in no way, until that member has gone`() async throws {
         let operations = shop.operations
         let token = TokenScope(name: "ci", tenant: "bank", role: .reader)
         let ways: [() async throws -> Void] = [
-            { try await operations.update([:], as: root) },
-            { _ = try await operations.add("a", ["shell": "true"], as: root) },
-            { _ = try await operations.add(.init(checking: ["name": "ada"]), as: root) },
-            { _ = try await operations.create(token, as: root) },
+            { try await operations.tenants.update([:], as: root) },
+            { _ = try await operations.jobs.add("a", ["shell": "true"], as: root) },
+            { _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: root) },
+            { _ = try await operations.tokens.create(token, as: root) },
         ]
         for way in ways {
             let problem = await #expect(throws: Problem.self) { try await way() }
             #expect(problem?.kind == .conflict && problem?.hint.hasPrefix("Update n2 ") == true)
         }
-        #expect(try await operations.list() == ["default"])
+        #expect(try await operations.tenants.list() == ["default"])
         shop.fleet.outdated.withLock { $0 = [] }
         for way in ways { try await way() }
     }

@@ -32,11 +32,11 @@ import Vocabulary
         try await shop.make("a.x", ["shell": "true", "after": "a"])
         let task: Value = ["command": "true", "environment": ["N": .string(old)]]
         try await shop.make("load", ["shell": task, "after": ["a", "a.x"]])
-        let renamed = try await operations.renameJob("a", to: "b", as: .editor).record
+        let renamed = try await operations.renames.renameJob("a", to: "b", as: .editor).record
         let (record, load) = try await job("load")
         #expect(record.revision == renamed.revision && load.links.after["b"] == uid)
         #expect(load.spec.task.program?.environment == ["N": new])
-        _ = try await operations.renameJob("load", to: "store", as: .editor)
+        _ = try await operations.renames.renameJob("load", to: "store", as: .editor)
         #expect(try await job("b").job.links.followers.keys.sorted() == ["a.x", "store"])
     }
 
@@ -45,11 +45,11 @@ import Vocabulary
         try await shop.make("load", ["shell": "true", "after": "a"])
         _ = try await shop.store.trigger(first.key, id: .random, author: "li")
         let run = try await shop.pass(.succeeded)
-        _ = try await operations.renameJob("a", to: "b", as: .editor)
+        _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
         try await shop.make("a")
         let steps = try await shop.store.steps(of: shop.waiting().map(\.key))
         #expect(steps.map { $0?.upstreamStates } == [["b": .succeeded]])
-        #expect(try await operations.run(run, of: .editor).name.name == "b")
+        #expect(try await operations.runs.run(run, of: .editor).name.name == "b")
         try await shop.pass(.succeeded)
     }
 
@@ -68,12 +68,12 @@ import Vocabulary
             var window = WindowRequest()
             window.jobs = ["a"]
             window.until = Workshop.start.advanced(by: .seconds(7_200))
-            _ = try await operations.add(window, as: .editor, .once)
+            _ = try await operations.windows.add(window, as: .editor, .once)
         case _:
             var worker = Caller(name: "billing", tenant: "acme", role: .worker)
             worker.app = "billing"
             let jobs: [Value] = [["name": "a", "spec": ["schedule": "@daily"]]]
-            _ = try await operations.declare(
+            _ = try await operations.apps.declare(
                 jobs,
                 of: "billing",
                 build: 1,
@@ -83,7 +83,7 @@ import Vocabulary
         }
         let before = try await job("a").record
         let problem = await #expect(throws: Problem.self) {
-            try await operations.renameJob("a", to: "b", as: caller)
+            try await operations.renames.renameJob("a", to: "b", as: caller)
         }
         #expect(problem?.reason.code == code)
         #expect(try await job("a").record == before)
@@ -93,8 +93,8 @@ import Vocabulary
         let before = try await shop.make("a", ["shell": "true", "timers": [:]])
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a*"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
-        _ = try await operations.apply([ManifestKind.channel.sample("ops"), policy], as: .editor)
-        let trial = try await operations.renameJob("a", to: "b", as: .editor, .dryRun)
+        _ = try await operations.manifests.apply([ManifestKind.channel.sample("ops"), policy], as: .editor)
+        let trial = try await operations.renames.renameJob("a", to: "b", as: .editor, .dryRun)
         let codes = ["rename-address-changes", "rename-leaves-policy", "rename-leaves-records"]
         #expect(trial.warnings.map(\.code) == codes)
         #expect(try await job("a").record == before)
@@ -106,7 +106,7 @@ import Vocabulary
         _ = try await shop.store.trigger(job.key, id: .random, author: "li")
         let run = try await shop.pass(.failed)
         _ = try await shop.store.trigger(job.key, id: .random, author: "li")
-        _ = try await operations.renameJob("a", to: "b", as: .editor)
+        _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
         try await shop.make("a")
         let store = shop.store.namingJobs(by: shop.replica.jobNames)
         let table: [String: [ObjectKey]?] = try await [
@@ -120,7 +120,7 @@ import Vocabulary
             "due starts": store.dueTriggers(perJob: 1).map(\.name),
         ]
         for (read, keys) in table { #expect(Set((keys ?? []).map(\.name)) == ["b"], "\(read)") }
-        _ = try await operations.remove("b", expecting: .anything, as: .editor)
+        _ = try await operations.jobs.remove("b", expecting: .anything, as: .editor)
         #expect(try await store.run(run)?.name.name == "b")
     }
 
@@ -134,11 +134,11 @@ import Vocabulary
     }
 
     @Test func `keeps its former name and the fields that its client sent in vain`() async throws {
-        let old = try await operations.putForeignJob("a", Self.spec, leftOut: ["glue"], as: .editor).record
-        let new = try await operations.renameJob("a", to: "b", as: .editor).record
-        #expect(try await operations.clientWarnings(of: old.key).isEmpty)
-        #expect(try await operations.clientWarnings(of: new.key).count == 1)
-        let history = try await operations.nameHistory(of: new)
+        let old = try await operations.foreignJobs.putForeignJob("a", Self.spec, leftOut: ["glue"], as: .editor).record
+        let new = try await operations.renames.renameJob("a", to: "b", as: .editor).record
+        #expect(try await operations.foreignJobs.clientWarnings(of: old.key).isEmpty)
+        #expect(try await operations.foreignJobs.clientWarnings(of: new.key).count == 1)
+        let history = try await operations.jobs.nameHistory(of: new)
         #expect(history.names(on: RunTotals.day(of: Workshop.start)) == ["a", "b"])
     }
 
@@ -147,17 +147,17 @@ import Vocabulary
         let uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
         let task: Value = hasUUID ? ["uuid": .string(uuid)] : ["period": "1d"]
         let uid = try await shop.make("a", ["ping": task]).uid
-        _ = try await operations.renameJob("a", to: "b", as: .editor)
-        let found = try await operations.pingedJob(hasUUID ? uuid.filter(\.isHexDigit) : uid.text)
+        _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
+        let found = try await operations.pings.pingedJob(hasUUID ? uuid.filter(\.isHexDigit) : uid.text)
         #expect(found?.uid == uid && found?.key.name == "b")
     }
 
     @Test(arguments: [true, false])
     func `keeps it in its set`(prunes: Bool) async throws {
         let set = SetAssignment("shop")
-        _ = try await operations.apply([manifest("a"), manifest("c")], marking: set, as: .editor)
+        _ = try await operations.manifests.apply([manifest("a"), manifest("c")], marking: set, as: .editor)
         let uid = try await job("a").record.uid
-        let applied = try await operations.apply(
+        let applied = try await operations.manifests.apply(
             [manifest("b", from: "a")],
             pruning: prunes ? [.job] : [],
             marking: set,
@@ -173,33 +173,33 @@ import Vocabulary
         let renaming = manifest("b", from: "a")
         for rival in [manifest("a"), manifest("c", from: "a")] {
             await #expect(throws: Problem.self) {
-                try await operations.apply([renaming, rival], as: .editor)
+                try await operations.manifests.apply([renaming, rival], as: .editor)
             }
         }
         for diff in [["name: a → b"], []] {
-            let applied = try await operations.apply([renaming], pruning: [.job], as: .editor)
+            let applied = try await operations.manifests.apply([renaming], pruning: [.job], as: .editor)
             #expect(applied.steps.map(\.diff) == [diff])
             #expect(try await job("b").record.uid == uid)
         }
         try await shop.make("a")
-        let steps = try await operations.apply([renaming], as: .editor).steps
+        let steps = try await operations.manifests.apply([renaming], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code).contains("rename-both-exist"))
     }
 
     @Test func `can be repeated, but not with another job's name`() async throws {
         try await shop.make("a")
         try await shop.make("c")
-        let first = try await operations.renameJob("a", to: "b", as: .editor).record
-        #expect(try await operations.renameJob("a", to: "b", as: .editor).record == first)
+        let first = try await operations.renames.renameJob("a", to: "b", as: .editor).record
+        #expect(try await operations.renames.renameJob("a", to: "b", as: .editor).record == first)
         await #expect(throws: Problem.self) {
-            try await operations.renameJob("a", to: "c", as: .editor)
+            try await operations.renames.renameJob("a", to: "c", as: .editor)
         }
     }
 
     @Test func `warns when a manifest brings the old name back`() async throws {
         try await shop.make("a")
-        _ = try await operations.renameJob("a", to: "b", as: .editor)
-        let steps = try await operations.apply([manifest("a")], as: .editor).steps
+        _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
+        let steps = try await operations.manifests.apply([manifest("a")], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code) == ["rename-old-name-reused"])
     }
 }

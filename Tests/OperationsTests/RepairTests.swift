@@ -16,12 +16,12 @@ import Vocabulary
 
     @Test func `that is asked for again after a lost answer starts nothing more`() async throws {
         try await shop.make("close", ["shell": "true"])
-        _ = try await operations.start("close", as: ada)
+        _ = try await operations.runs.start("close", as: ada)
         let failed = try await shop.pass(.failed)
         let id = RequestID("once")
-        let first = try await operations.retry(failed, as: ada, id)
+        let first = try await operations.repairs.retry(failed, as: ada, id)
         try await shop.pass(.failed)
-        #expect(try await operations.retry(failed, as: ada, id).key == first.key)
+        #expect(try await operations.repairs.retry(failed, as: ada, id).key == first.key)
         #expect(await shop.waiting().isEmpty)
     }
 
@@ -29,15 +29,15 @@ import Vocabulary
         try await shop.make("sign-off", ["approval": ["by": ["ada"]]])
         try await shop.make("release", ["after": "sign-off", "shell": "true"])
         try await shop.make("announce", ["after": "release", "shell": "true"])
-        _ = try await operations.start("sign-off", as: bo)
+        _ = try await operations.runs.start("sign-off", as: bo)
         let refused = try await shop.pass(.failed)
         var options = MarkOptions(.succeeded)
         options.job = "release"
         #expect(
-            await refusal { try await operations.mark(refused, options, as: bo) }.contains("ada")
+            await refusal { try await operations.repairs.mark(refused, options, as: bo) }.contains("ada")
         )
         #expect(await shop.waiting().isEmpty)
-        _ = try await operations.mark(refused, options, as: ada)
+        _ = try await operations.repairs.mark(refused, options, as: ada)
         #expect(await shop.waiting().map(\.name.name) == ["announce"])
     }
 
@@ -49,15 +49,15 @@ import Vocabulary
             "release",
             ["after": ["ok": "succeeded", "tests": "ended"], "shell": "true"]
         )
-        _ = try await operations.start("build", as: bo)
+        _ = try await operations.runs.start("build", as: bo)
         let first = try await shop.pass(.succeeded)
         while let name = await shop.waiting().first?.name.name {
             try await shop.pass(name == "tests" ? .failed : .succeeded)
         }
         #expect(
-            await refusal { try await operations.retryChain(of: first, as: bo) }.contains("ada")
+            await refusal { try await operations.runs.retryChain(of: first, as: bo) }.contains("ada")
         )
-        #expect(try await operations.retryChain(of: first, as: ada) == ["tests"])
+        #expect(try await operations.runs.retryChain(of: first, as: ada) == ["tests"])
     }
 
     @Test func `starts with no values that are too much for all its jobs`() async throws {
@@ -68,7 +68,7 @@ import Vocabulary
         let long = Value.string(String(repeating: "x", count: 1_000))
         let values = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, long) }))
         let problem = await #expect(throws: Problem.self) {
-            try await operations.start("a", parameters: values, as: ada)
+            try await operations.runs.start("a", parameters: values, as: ada)
         }
         #expect("\(problem as Any)".contains("for all jobs of the chain"))
     }
@@ -77,13 +77,13 @@ import Vocabulary
         async throws
     {
         try await shop.make("sign-off", ["approval": [:]])
-        let asked = try await shop.claim(operations.start("sign-off", as: ada)).grant
+        let asked = try await shop.claim(operations.runs.start("sign-off", as: ada)).grant
         let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
-        _ = try await operations.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
-        try await operations.enforceDrainDeadlines()
+        _ = try await operations.drains.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
+        try await operations.drains.enforceDrainDeadlines()
         let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
         #expect(again.key.scheduledTime == asked.key.scheduledTime)
-        let answered = try await operations.decideApproval(asked.run, approving: true, reason: "", as: ada)
+        let answered = try await operations.runs.decideApproval(asked.run, approving: true, reason: "", as: ada)
         #expect(answered.id == again.run && answered.state == .succeeded)
     }
 
@@ -92,7 +92,7 @@ import Vocabulary
         let narrow: Value = ["shop": ["default": "all", "choices": ["all", "kyoto"]]]
         try await shop.make("b", ["shell": "true", "after": "a", "parameters": narrow])
         let problem = await #expect(throws: Problem.self) {
-            try await operations.start("a", parameters: ["shop": "osaka"], as: ada)
+            try await operations.runs.start("a", parameters: ["shop": "osaka"], as: ada)
         }
         #expect("\(problem as Any)".contains("also goes to b"))
         #expect(await shop.waiting().isEmpty)
@@ -138,10 +138,10 @@ import Vocabulary
                 try await shop.make("b", ["shell": "true", "serial": true])
             },
             await #expect(throws: Problem.self) {
-                try await operations.pause("a", from: start, until: end, as: ada)
+                try await operations.pauses.pause("a", from: start, until: end, as: ada)
             },
             await #expect(throws: Problem.self) {
-                try await operations.silence(
+                try await operations.messages.silence(
                     "a",
                     from: start,
                     for: .seconds(9),

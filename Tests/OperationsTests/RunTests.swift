@@ -9,12 +9,12 @@ import Vocabulary
         let operations = workshop.operations
         try await workshop.make("a")
         let id = RequestID("r1")
-        let trigger = try await operations.start("a", as: .editor, id)
-        #expect(try await operations.start("a", as: .editor, id) == trigger)
+        let trigger = try await operations.runs.start("a", as: .editor, id)
+        #expect(try await operations.runs.start("a", as: .editor, id) == trigger)
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10) == [trigger])
         _ = try await workshop.claim(trigger)
         let busy = await #expect(throws: Problem.self) {
-            try await operations.start("a", as: .editor)
+            try await operations.runs.start("a", as: .editor)
         }
         #expect(busy?.kind == .conflict)
     }
@@ -22,13 +22,13 @@ import Vocabulary
     @Test func `are killed by an order that the store keeps and the node hears`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        let run = try await workshop.claim(workshop.operations.start("a", as: .editor)).grant.run
-        let killed = try await workshop.operations.kill(run, grace: .seconds(3), as: .editor)
+        let run = try await workshop.claim(workshop.operations.runs.start("a", as: .editor)).grant.run
+        let killed = try await workshop.operations.runs.kill(run, grace: .seconds(3), as: .editor)
         #expect(killed.kill?.author == "li" && killed.kill?.grace == .seconds(3))
         #expect(await workshop.store.run(run)?.kill == killed.kill)
         #expect(workshop.fleet.words.last == "kill on n1")
         // The first order counts.
-        let again = try await workshop.operations.kill(run, grace: .seconds(9), as: .editor)
+        let again = try await workshop.operations.runs.kill(run, grace: .seconds(9), as: .editor)
         #expect(again.kill == killed.kill)
     }
 
@@ -36,15 +36,15 @@ import Vocabulary
         let workshop = try Workshop()
         let operations = workshop.operations
         try await workshop.make("a")
-        let claimed = try await workshop.claim(operations.start("a", as: .editor))
+        let claimed = try await workshop.claim(operations.runs.start("a", as: .editor))
         func retry() async throws(Problem) -> Trigger {
-            try await operations.retry(claimed.grant.run, as: .editor)
+            try await operations.repairs.retry(claimed.grant.run, as: .editor)
         }
         let open = await #expect(throws: Problem.self) { try await retry() }
         #expect(open?.kind == .conflict)
         try await workshop.finish(claimed, as: .succeeded)
         #expect(try await retry().key.job == claimed.grant.key.job)
-        _ = try await operations.remove("a", expecting: .present, as: .editor)
+        _ = try await operations.jobs.remove("a", expecting: .present, as: .editor)
         try await workshop.make("a")
         let gone = await #expect(throws: Problem.self) { try await retry() }
         #expect(gone?.kind == .conflict)
@@ -56,26 +56,26 @@ import Vocabulary
         let operations = workshop.operations
         try await workshop.make("a", ["shell": "true", "overlap": "allow"])
         let triggers = [
-            try await operations.start("a", as: .editor),
-            try await operations.start("a", as: .editor),
+            try await operations.runs.start("a", as: .editor),
+            try await operations.runs.start("a", as: .editor),
         ]
         let first = "\(triggers[0].id.rawValue)"
-        #expect(try await operations.cancelStart(first, as: .editor) == [triggers[0]])
+        #expect(try await operations.runs.cancelStart(first, as: .editor) == [triggers[0]])
         let late = await #expect(throws: Problem.self) {
-            try await operations.cancelStart(first, as: .editor)
+            try await operations.runs.cancelStart(first, as: .editor)
         }
         #expect(late?.kind == .notFound)
-        #expect(try await operations.cancelStarts(of: "a", as: .editor) == [triggers[1]])
+        #expect(try await operations.runs.cancelStarts(of: "a", as: .editor) == [triggers[1]])
     }
 
     @Test func `are taken back in batches, by number and by time`() async throws {
         let workshop = try Workshop()
         let operations = workshop.operations
         try await workshop.make("a", ["shell": "true", "overlap": "allow"])
-        for _ in 0..<5 { _ = try await operations.start("a", as: .editor) }
+        for _ in 0..<5 { _ = try await operations.runs.start("a", as: .editor) }
         var batches: [[Int]] = []
         for time in [Duration.zero, .seconds(3_600), .seconds(3_600)] {
-            let batch = try await operations.cancelStarts(
+            let batch = try await operations.runs.cancelStarts(
                 of: "a",
                 limit: 3,
                 within: time,
@@ -95,15 +95,15 @@ import Vocabulary
             from: Workshop.start.advanced(by: .zero - hours),
             to: Workshop.start
         )
-        let tried = try await operations.backfill("a", options, as: .editor, .dryRun)
+        let tried = try await operations.backfills.backfill("a", options, as: .editor, .dryRun)
         #expect(tried.items.map(\.verdict) == Array(repeating: .starts, count: 5))
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).isEmpty)
         let once = Intent.change(RequestID("r1"))
-        let done = try await operations.backfill("a", options, as: .editor, once)
+        let done = try await operations.backfills.backfill("a", options, as: .editor, once)
         #expect(done.items == tried.items && done.id != nil && tried.id == nil)
-        #expect(try await operations.backfill("a", options, as: .editor, once) == done)
+        #expect(try await operations.backfills.backfill("a", options, as: .editor, once) == done)
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).count == 5)
-        let again = try await operations.backfill("a", options, as: .editor)
+        let again = try await operations.backfills.backfill("a", options, as: .editor)
         #expect(again.items.map(\.verdict) == Array(repeating: .isInProgress, count: 5))
     }
 
@@ -127,7 +127,7 @@ import Vocabulary
             limit: limit
         )
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.backfill("a", options, as: .editor)
+            try await workshop.operations.backfills.backfill("a", options, as: .editor)
         }
         #expect(problem?.errors.first?.pointer == pointer)
     }

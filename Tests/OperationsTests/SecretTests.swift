@@ -17,7 +17,7 @@ extension Workshop {
         as caller: Caller = .editor
     ) async throws -> ManifestStep {
         let manifest: Value = ["kind": "secret", "name": .string(name), "spec": spec]
-        return try await operations.apply([manifest], as: caller).steps[0]
+        return try await operations.manifests.apply([manifest], as: caller).steps[0]
     }
 }
 
@@ -121,9 +121,9 @@ extension Workshop {
 
     @Test func `of a set takes a value by hand without a warning, and keeps it`() async throws {
         let declared: Value = ["kind": "secret", "name": "db", "set": "shop", "spec": [:]]
-        _ = try await workshop.operations.apply([declared], as: .editor)
+        _ = try await workshop.operations.manifests.apply([declared], as: .editor)
         #expect(try await workshop.secret("db", ["value": "hunter2"]).warnings == [])
-        let again = try await workshop.operations.apply([declared], as: .editor)
+        let again = try await workshop.operations.manifests.apply([declared], as: .editor)
         #expect(again.steps.map(\.action) == [.unchanged])
     }
 }
@@ -141,7 +141,7 @@ extension Workshop {
 
     private func problem(of manifests: Value...) async -> Problem? {
         await #expect(throws: Problem.self) {
-            try await workshop.operations.apply(manifests, as: .editor)
+            try await workshop.operations.manifests.apply(manifests, as: .editor)
         }
     }
 
@@ -151,7 +151,7 @@ extension Workshop {
         spec.secrets = ["DB": .stored("db")]
         let name = ObjectKey(tenant: tenant, kind: .job, name: "a")
         let jobs = [UID("a"): JobDefinition(name: name, digest: .zero, spec: spec)]
-        return try? await workshop.operations.withSecrets(jobs, renewKeys: renewKeys)[UID("a")]?
+        return try? await workshop.operations.secrets.withSecrets(jobs, renewKeys: renewKeys)[UID("a")]?
             .secrets.values
     }
 
@@ -166,9 +166,9 @@ extension Workshop {
         try await workshop.secret("db", ["value": "theirs"], as: .stranger)
         #expect(await problem(of: user)?.hint == "rota secret set db")
         try await workshop.secret("db", ["value": "ours"])
-        _ = try await workshop.operations.apply([user], as: .editor)
+        _ = try await workshop.operations.manifests.apply([user], as: .editor)
         let refusal = await #expect(throws: Problem.self) {
-            try await workshop.operations.remove(
+            try await workshop.operations.manifests.remove(
                 .secret,
                 "db",
                 expecting: .anything,
@@ -216,7 +216,7 @@ extension Workshop {
 
     @Test func `waits for a restore that may still bring it`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
-        let restore = try workshop.operations.restore(as: root)
+        let restore = try workshop.operations.backups.restore(as: root)
         try await restore.begin(BackupIdentity(id: "b1", createdAt: Workshop.start, revision: .zero))
         #expect(await given(in: "acme") == nil)
         _ = try await restore.finish("b1")
@@ -225,9 +225,9 @@ extension Workshop {
 
     @Test func `can be paused when a race has taken the secret away`() async throws {
         try await workshop.secret("db", ["value": "x"])
-        _ = try await workshop.operations.apply([Self.users[0]], as: .editor)
+        _ = try await workshop.operations.manifests.apply([Self.users[0]], as: .editor)
         try await commit(.delete)
-        _ = try await workshop.operations.pause("a", as: .editor)
+        _ = try await workshop.operations.pauses.pause("a", as: .editor)
         #expect(try await workshop.pause(of: "a") != nil)
     }
 

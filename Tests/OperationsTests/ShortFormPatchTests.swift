@@ -33,7 +33,7 @@ import Vocabulary
         try await workshop.make("b", ["shell": "date", "after": "a"])
         let spec: Value = ["shell": "date", "retries": 3, "after": ["a", "b"]]
         try await workshop.make("c", spec)
-        let record = try await workshop.operations.patchJob(
+        let record = try await workshop.operations.jobs.patchJob(
             "c",
             with: .object([field: change]),
             expecting: .anything,
@@ -47,7 +47,7 @@ import Vocabulary
         let operations = try Workshop().operations
         let admin = Caller(name: "li", tenant: "acme", role: .admin)
         for retries in [3, ["backoff": "5s"]] as [Value] {
-            try await operations.update(["defaults": ["retries": retries]], as: admin)
+            try await operations.tenants.update(["defaults": ["retries": retries]], as: admin)
         }
         let defaults = try await operations.editor.tenant("acme").value["defaults"]
         #expect(defaults == ["retries": ["limit": 3, "backoff": "5s"]])

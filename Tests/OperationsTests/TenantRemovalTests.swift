@@ -22,7 +22,7 @@ private struct Furnisher {
         switch kind {
         case .job: try await apply(kind, "plain", ["shell": "true"])
         case .calendar:
-            _ = try await operations.put("days", [:], expecting: .absent, as: admin)
+            _ = try await operations.calendars.put("days", [:], expecting: .absent, as: admin)
         case .channel: try await apply(kind, "ops", ["type": "sendmail", "to": "ada"])
         case .template: try await apply(kind, "short", ["text": "x"])
         case .pool: try await apply(kind, "db", ["limit": 2, "rate": "100/s"])
@@ -32,7 +32,7 @@ private struct Furnisher {
             try await apply(kind, "all", ["when": "lost", "channel": "ops"])
         case .token:
             let scope = TokenScope(name: "ci", tenant: tenant, role: .reader)
-            _ = try await operations.create(scope, as: admin)
+            _ = try await operations.tokens.create(scope, as: admin)
         case .node, .member, .keyring: #expect(kind.owner == .cluster)
         }
     }
@@ -40,24 +40,24 @@ private struct Furnisher {
     func add(entry kind: LedgerKind) async throws {
         switch kind {
         case .silence:
-            _ = try await operations.silence("*", for: .seconds(60), reason: "", as: admin)
+            _ = try await operations.messages.silence("*", for: .seconds(60), reason: "", as: admin)
         case .inbox, .postedMessages:
-            _ = try await operations.send(Self.message, key: nil, as: admin)
+            _ = try await operations.messages.send(Self.message, key: nil, as: admin)
         case .quotaReceipt: try await post(kind.key("\(tenant) 0123"), #"{"count":1}"#)
         case .incident: try await post(kind.key("of-\(tenant)"), #"{"tenant":"\#(tenant)"}"#)
         case .outbox:
-            for id in try await operations.send(Self.message, key: nil, as: admin) {
+            for id in try await operations.messages.send(Self.message, key: nil, as: admin) {
                 try await post(kind.key(id), "1")
-                try await operations.messages.withdraw([id], of: tenant)
+                try await operations.messageLog.withdraw([id], of: tenant)
             }
         case .ping:
             try await apply(.job, "beat", ["ping": ["period": "1d", "uuid": .string(uuid)]])
             let job = try await operations.editor.job("beat", tenant: tenant).record
-            try await operations.ping(job, .start, id: "", body: "", as: admin)
+            try await operations.pings.ping(job, .start, id: "", body: "", as: admin)
         case .origin:
-            _ = try await operations.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
+            _ = try await operations.foreignJobs.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
         case .totals:
-            try await operations.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
+            try await operations.tenants.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
             try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
             try await apply(.job, "next", ["shell": "true", "after": "pooled"])
             _ = try await run("pooled")
@@ -73,18 +73,18 @@ private struct Furnisher {
         case .backfill:
             try await apply(.job, "daily", ["shell": "true", "schedule": "@daily"])
             let options = BackfillOptions(from: .epoch, to: .epoch, isAgain: true)
-            _ = try await operations.backfill("daily", options, as: admin)
+            _ = try await operations.backfills.backfill("daily", options, as: admin)
         case .poolTimers, .poolEdit: try await post(kind.key("\(tenant):db"), "1")
         case .runningTimers: try await post(kind.key(tenant), "1")
-        case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)
+        case .workerDrain: try await operations.apps.setDrained(true, host: "web1", as: admin)
         case .executor:
-            try await operations.apps.register("http://a", token: "t", of: "x", as: admin)
+            try await operations.apps.registry.register("http://a", token: "t", of: "x", as: admin)
         case .savedGroup:
             let editor = Caller(name: "li", tenant: tenant, role: .editor)
-            try await operations.apps.save(ExecutorGroup(), of: "x", as: editor)
-        case .executorGroups: _ = try await operations.apps.numbers(of: ["x": 1], in: tenant)
+            try await operations.apps.registry.save(ExecutorGroup(), of: "x", as: editor)
+        case .executorGroups: _ = try await operations.apps.registry.numbers(of: ["x": 1], in: tenant)
         case .version: try await apply(.job, "plain", ["shell": "false"])
-        case .laterQuotas: try await operations.update(["quotas": ["messages": 99]], as: admin)
+        case .laterQuotas: try await operations.tenants.update(["quotas": ["messages": 99]], as: admin)
         // These come with the others.
         case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolRate, .poolPace,
             .poolUse, .workerSets,
@@ -100,7 +100,7 @@ private struct Furnisher {
 
     private func declareJob() async throws {
         let jobs: [Value] = [["name": "close", "spec": ["schedule": "@daily"]]]
-        _ = try await operations.declare(
+        _ = try await operations.apps.declare(
             jobs,
             of: "billing",
             build: 1,
@@ -116,24 +116,24 @@ private struct Furnisher {
 
     /// Deletes what keeps a tenant from being removed.
     func deleteWork() async throws {
-        for (job, _) in try await operations.jobs(in: tenant, where: { _ in true }) {
-            _ = try await operations.remove(job.key.name, expecting: .anything, as: admin)
+        for (job, _) in try await operations.apps.jobs(in: tenant, where: { _ in true }) {
+            _ = try await operations.jobs.remove(job.key.name, expecting: .anything, as: admin)
         }
-        for calendar in try await operations.tenancy.objects(of: .calendar, ownedBy: tenant) {
+        for calendar in try await operations.editor.tenancy.objects(of: .calendar, ownedBy: tenant) {
             _ = try await operations.editor.change(
                 Editor.delete(calendar, expecting: .any),
                 as: admin,
                 .once
             )
         }
-        for token in try await operations.tenancy.objects(of: .token, ownedBy: tenant) {
-            _ = try await operations.remove(TokenScope.id(of: token.key.name), as: admin)
+        for token in try await operations.editor.tenancy.objects(of: .token, ownedBy: tenant) {
+            _ = try await operations.tokens.remove(TokenScope.id(of: token.key.name), as: admin)
         }
     }
 
     /// Has `job` run once.
     func run(_ job: String) async throws -> RunID {
-        let run = try await shop.claim(try await operations.start(job, as: admin))
+        let run = try await shop.claim(try await operations.runs.start(job, as: admin))
         try await shop.finish(run, as: .succeeded)
         try await shop.store.closeSession(run.session)
         return run.grant.run
@@ -143,7 +143,7 @@ private struct Furnisher {
 
     private func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]
-        _ = try await operations.apply([manifest], as: admin)
+        _ = try await operations.manifests.apply([manifest], as: admin)
     }
 
     private func post(_ key: String, _ text: String) async throws {
@@ -198,12 +198,12 @@ extension Workshop {
         #expect(Set(ownKinds) == Set(ObjectKind.allCases.filter { $0.owner != .cluster }))
 
         try await acme.deleteWork()
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         let left = try await shop.entries()
         #expect(Set(left.keys).symmetricDifference(entries.keys) == [])
         #expect(left == entries)
         #expect(try await shop.objects() == objects)
-        #expect(try await operations.list() == ["acm", "acme/eu", "acme2", "default"])
+        #expect(try await operations.tenants.list() == ["acm", "acme/eu", "acme2", "default"])
     }
 
     @Test(
@@ -221,8 +221,8 @@ extension Workshop {
 
     @Test func `names all that is in its way at once`() async throws {
         for kind in [ObjectKind.job, .calendar, .token] { try await acme.add(kind) }
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: acme.admin)
-        _ = try await shop.claim(try await operations.start("plain", as: acme.admin))
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: acme.admin)
+        _ = try await shop.claim(try await operations.runs.start("plain", as: acme.admin))
         let problem = try #require(await refusal())
         #expect(
             problem.detail
@@ -234,57 +234,57 @@ extension Workshop {
     @Test func `leaves the standard tenant its channels, since that one stays`() async throws {
         let standard = Furnisher(shop: shop, tenant: "default")
         try await standard.add(ObjectKind.policy)
-        try await operations.update(["quotas": ["jobs": 9]], as: standard.admin)
+        try await operations.tenants.update(["quotas": ["jobs": 9]], as: standard.admin)
         let objects = try await shop.objects()
-        try await operations.removeTenant(as: standard.admin)
+        try await operations.tenants.removeTenant(as: standard.admin)
         #expect(try await shop.objects() == objects && objects.count == 2)
         #expect(try await operations.editor.tenant("default").quotas[.jobs] == nil)
     }
 
     @Test func `takes what the notifier has noted of it, and of no other`() async throws {
-        try await operations.update([:], as: acme.admin)
+        try await operations.tenants.update([:], as: acme.admin)
         var record = NotifierRecord(nil)
         for tenant in ["acme", "bank"] {
             record.record(failure: .relaying("a job"), in: tenant, at: .epoch)
         }
         try await shop.store.post([.put(MessageKeys.notifier, record.bytes(nonce: "1"))])
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         let left = NotifierRecord(try await shop.store.ledger(MessageKeys.notifier))
         #expect(left.incidents(since: .epoch, at: .epoch).map(\.tenant) == ["bank"])
     }
 
     @Test func `waits for the last run of a deleted job`() async throws {
         try await shop.make("a")
-        let run = try await shop.claim(try await operations.start("a", as: .editor))
+        let run = try await shop.claim(try await operations.runs.start("a", as: .editor))
         try await acme.deleteWork()
         #expect(await refusal()?.detail == "Tenant acme still has runs under way.")
         try await shop.finish(run, as: .succeeded)
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         #expect(await refusal()?.kind == .notFound)
     }
 
     @Test(arguments: ObjectKind.allCases.filter { $0.owner != .cluster })
     func `notices what somebody adds meanwhile`(kind: ObjectKind) async throws {
-        try await operations.update([:], as: acme.admin)
+        try await operations.tenants.update([:], as: acme.admin)
         shop.clock.interrupt { [acme] in try? await acme.add(kind) }
-        let isRemoved = (try? await operations.removeTenant(as: acme.admin)) != nil
+        let isRemoved = (try? await operations.tenants.removeTenant(as: acme.admin)) != nil
         #expect(isRemoved == (kind.owner == .tenantSupporting))
         #expect(try await shop.objects().map(\.key.kind) == (isRemoved ? [] : [kind]))
-        #expect(try await operations.list().contains("acme") == !isRemoved)
+        #expect(try await operations.tenants.list().contains("acme") == !isRemoved)
     }
 
     @Test func `notices a user who is added meanwhile`() async throws {
-        try await operations.update([:], as: acme.admin)
+        try await operations.tenants.update([:], as: acme.admin)
         shop.clock.interrupt { [operations, acme] in
-            _ = try? await operations.add(.init(checking: ["name": "ada"]), as: acme.admin)
+            _ = try? await operations.users.add(.init(checking: ["name": "ada"]), as: acme.admin)
         }
         #expect(await refusal()?.detail == "Tenant acme still has users.")
     }
 
     @Test func `overtakes an addition that was decided before it`() async throws {
         try await acme.add(ObjectKind.channel)
-        let writes = try await operations.tenancy.admit(to: ["acme"])
-        try await operations.removeTenant(as: acme.admin)
+        let writes = try await operations.editor.tenancy.admit(to: ["acme"])
+        try await operations.tenants.removeTenant(as: acme.admin)
         await #expect(throws: Problem.concurrentChange) { try await Ledger(shop.store).post(writes) }
     }
 
@@ -292,14 +292,14 @@ extension Workshop {
     func `that a master has left half done is finished by`(finisher: String) async throws {
         try await acme.addEverything()
         try await acme.deleteWork()
-        try await operations.beginRemovingTenant(as: acme.admin)
+        try await operations.tenants.beginRemovingTenant(as: acme.admin)
         #expect(try await shop.objects() == [])
-        #expect(try await operations.list() == ["default"])
+        #expect(try await operations.tenants.list() == ["default"])
         #expect(try await !shop.entries().isEmpty)
         var expected: [String] = []
         switch finisher {
-        case "upkeep": try await operations.tenancy.finishRemovals()
-        case "the same request": try await operations.removeTenant(as: acme.admin)
+        case "upkeep": try await operations.editor.tenancy.finishRemovals()
+        case "the same request": try await operations.tenants.removeTenant(as: acme.admin)
         default:
             try await acme.add(ObjectKind.template)
             expected = [LedgerKind.addition.key("acme")]
@@ -309,11 +309,11 @@ extension Workshop {
 
     @Test func `by a master that is slow takes nothing from the next tenant`() async throws {
         try await acme.add(ObjectKind.pool)
-        try await operations.beginRemovingTenant(as: acme.admin)
+        try await operations.tenants.beginRemovingTenant(as: acme.admin)
         let begun = try #require(await Ledger(shop.store).value(LedgerKind.removal.key("acme")))
         try await acme.addEverything()
         let entries = try await shop.entries()
-        try await TenantSweep(tenancy: operations.tenancy, tenant: "acme", begun: begun).run()
+        try await TenantSweep(tenancy: operations.editor.tenancy, tenant: "acme", begun: begun).run()
         #expect(try await shop.entries() == entries)
     }
 
@@ -328,7 +328,7 @@ extension Workshop {
         )
         try await acme.add(ObjectKind.channel)
         if hasIncident { try await acme.add(entry: .incident) }
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         let present = try #require(await Ledger(shop.store).value(MessageKeys.notifier))
         #expect((present["turn"] != "a") == hasIncident)
         #expect(present["commit"] == 7 && present["node"] == "n1")
@@ -342,20 +342,20 @@ extension Workshop {
         try await shop.make("old")
         let old = try await acme.run("old")
         try await acme.deleteWork()
-        #expect(try await operations.tenancy.runs(filter).map(\.id) == [old])
-        try await operations.removeTenant(as: acme.admin)
+        #expect(try await operations.editor.tenancy.runs(filter).map(\.id) == [old])
+        try await operations.tenants.removeTenant(as: acme.admin)
 
         try await shop.make("new")
         let new = try await acme.run("new")
         try await acme.deleteWork()
-        #expect(try await operations.tenancy.runs(filter).map(\.id) == [new])
-        await #expect(throws: Problem.noSuchRun(old)) { try await operations.run(old, of: newcomer) }
+        #expect(try await operations.editor.tenancy.runs(filter).map(\.id) == [new])
+        await #expect(throws: Problem.noSuchRun(old)) { try await operations.runs.run(old, of: newcomer) }
         await #expect(throws: Problem.self) {
-            try await operations.versions(of: "old", as: newcomer)
+            try await operations.jobs.versions(of: "old", as: newcomer)
         }
-        #expect(try await operations.versions(of: "new", as: newcomer).items.count == 2)
+        #expect(try await operations.jobs.versions(of: "new", as: newcomer).items.count == 2)
         for (caller, subjects) in [(newcomer, ["new"]), (acme.admin, ["acme", "new", "old"])] {
-            let page = try await operations.list(AuditFilter(), as: caller)
+            let page = try await operations.auditLog.list(AuditFilter(), as: caller)
             #expect(Set(page.items.map(\.entry.subject)).sorted() == subjects)
         }
     }
@@ -363,8 +363,8 @@ extension Workshop {
     @Test func `reaches what an older release has left of it`() async throws {
         try await acme.add(ObjectKind.channel)
         try await shop.store.post([.remove(LedgerKind.addition.key("acme"))])
-        #expect(try await operations.list() == ["acme", "default"])
-        _ = try await operations.remove(
+        #expect(try await operations.tenants.list() == ["acme", "default"])
+        _ = try await operations.manifests.remove(
             .channel,
             "ops",
             expecting: .anything,
@@ -372,7 +372,7 @@ extension Workshop {
             .once
         )
         try await acme.add(entry: .workerDrain)
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         #expect(try await shop.entries() == [:])
     }
 
@@ -380,11 +380,11 @@ extension Workshop {
         let job = try await shop.make("beat", ["ping": [:]])
         try await acme.deleteWork()
         try await shop.store.post([.put(LedgerKind.ping.key(job.uid.text), Array("{}".utf8))])
-        try await operations.removeTenant(as: acme.admin)
+        try await operations.tenants.removeTenant(as: acme.admin)
         #expect(try await shop.entries() == [:])
     }
 
     private func refusal() async -> Problem? {
-        await #expect(throws: Problem.self) { try await operations.removeTenant(as: acme.admin) }
+        await #expect(throws: Problem.self) { try await operations.tenants.removeTenant(as: acme.admin) }
     }
 }

@@ -10,14 +10,14 @@ import Vocabulary
 
     @Test func `gets no more jobs than its quota, however many ask at once`() async throws {
         let workshop = try Workshop()
-        try await workshop.operations.update(["quotas": ["jobs": 3]], as: admin)
+        try await workshop.operations.tenants.update(["quotas": ["jobs": 3]], as: admin)
         await withDiscardingTaskGroup { group in
             for number in 1...12 { group.addTask { _ = try? await workshop.make("j\(number)") } }
         }
         let problem = await #expect(throws: Problem.self) { try await workshop.make("more") }
         #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
-        try await workshop.operations.update(["quotas": ["jobs": 0]], as: admin)
-        _ = try await workshop.operations.apply(
+        try await workshop.operations.tenants.update(["quotas": ["jobs": 0]], as: admin)
+        _ = try await workshop.operations.manifests.apply(
             [["name": "only", "spec": ["shell": "true"]]],
             pruning: [.job],
             as: admin
@@ -29,10 +29,10 @@ import Vocabulary
         let (operations, scope) = (
             workshop.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
         )
-        try await operations.update(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
-        _ = try await (workshop.make("a"), operations.create(scope, as: admin))
+        try await operations.tenants.update(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
+        _ = try await (workshop.make("a"), operations.tokens.create(scope, as: admin))
         let logs = await #expect(throws: Problem.self) {
-            try await operations.patchJob(
+            try await operations.jobs.patchJob(
                 "a",
                 with: ["keep": ["runs": 151]],
                 expecting: .anything,
@@ -40,7 +40,7 @@ import Vocabulary
             )
         }
         let tokens = await #expect(throws: Problem.self) {
-            try await operations.create(scope, as: admin)
+            try await operations.tokens.create(scope, as: admin)
         }
         #expect([logs, tokens].map { $0?.extra["quota"] } == ["log_bytes", "tokens"])
     }
@@ -49,15 +49,15 @@ import Vocabulary
         let workshop = try Workshop()
         try await workshop.make("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
-            try await workshop.operations.update(["defaults": ["time_zone": "Mars"]], as: admin)
+            try await workshop.operations.tenants.update(["defaults": ["time_zone": "Mars"]], as: admin)
         }
-        try await workshop.operations.update(
+        try await workshop.operations.tenants.update(
             ["defaults": ["time_zone": "Asia/Tokyo"]],
             as: admin
         )
         for _ in 1...2 {
             for (name, zone) in [("old", "UTC"), ("new", "Asia/Tokyo")] {
-                _ = try await workshop.operations.apply(
+                _ = try await workshop.operations.manifests.apply(
                     [["name": .string(name), "spec": ["shell": "true"]]],
                     as: admin
                 )
@@ -73,34 +73,34 @@ import Vocabulary
         let workshop = try Workshop()
         let operations = workshop.operations
         try await workshop.make("a", ["shell": "one"])
-        _ = try await operations.patchJob(
+        _ = try await operations.jobs.patchJob(
             "a",
             with: ["shell": "two"],
             expecting: .anything,
             as: admin
         )
-        _ = try await operations.pause("a", as: .editor)
-        _ = try await operations.rollBack("a", to: "1", as: .editor)
+        _ = try await operations.pauses.pause("a", as: .editor)
+        _ = try await operations.jobs.rollBack("a", to: "1", as: .editor)
         #expect(
-            try await operations.versions(of: "a", as: .editor).items.map {
+            try await operations.jobs.versions(of: "a", as: .editor).items.map {
                 $0.spec?.value["shell"]
             }
                 == [
                     "one", "two", "two", "one",
                 ]
         )
-        _ = try await operations.kill(
-            try await workshop.claim(try await operations.start("a", as: .editor)).grant.run,
+        _ = try await operations.runs.kill(
+            try await workshop.claim(try await operations.runs.start("a", as: .editor)).grant.run,
             as: .editor
         )
-        _ = try await operations.remove("a", expecting: .anything, as: .editor, .dryRun)
-        _ = try await operations.remove("a", expecting: .anything, as: .editor)
-        _ = try await operations.rollBack("a", to: "4", as: .editor)
+        _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor, .dryRun)
+        _ = try await operations.jobs.remove("a", expecting: .anything, as: .editor)
+        _ = try await operations.jobs.rollBack("a", to: "4", as: .editor)
         #expect(try await workshop.pause(of: "a") != nil)
         var (question, told) = (AuditFilter(), [AuditEntry]())
         question.limit = 3
         while question.before > 0 {
-            let page = try await operations.list(question, as: admin)
+            let page = try await operations.auditLog.list(question, as: admin)
             (told, question.before) = (page.items.reversed().map(\.entry) + told, page.next ?? 0)
         }
         #expect(
@@ -110,6 +110,6 @@ import Vocabulary
             ]
         )
         #expect(told[1].source.name == "root" && told[1].diff == [#"shell: "one" → "two""#])
-        #expect(try await operations.list(AuditFilter(), as: .stranger).items.isEmpty)
+        #expect(try await operations.auditLog.list(AuditFilter(), as: .stranger).items.isEmpty)
     }
 }

@@ -27,7 +27,7 @@ import Vocabulary
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let items = [TimerItem(.set, "a", request(text))]
         let problem = await #expect(throws: Problem.self) {
-            try await shop.operations.changeTimers(of: "remind", items, as: .editor)
+            try await shop.operations.timers.changeTimers(of: "remind", items, as: .editor)
         }
         #expect(problem?.hint == "Update n2 first")
     }

@@ -17,7 +17,7 @@ private func admin(of tenant: String) -> Caller {
 
     init() async throws {
         workshop = try Workshop()
-        try await operations.update(["quotas": ["users": 1]], as: admin(of: "shop"))
+        try await operations.tenants.update(["quotas": ["users": 1]], as: admin(of: "shop"))
     }
 
     private func signIn(_ name: String, to tenants: String...) async throws -> LoginSecret? {
@@ -31,21 +31,21 @@ private func admin(of tenant: String) -> Caller {
     }
 
     private func users(of tenant: String) async throws -> [String] {
-        try await operations.users(of: tenant, as: admin(of: tenant)).map(\.name)
+        try await operations.users.users(of: tenant, as: admin(of: tenant)).map(\.name)
     }
 
     @Test func `holds for a new role, and lets a role change`() async throws {
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
-        _ = try await operations.add(.init(checking: ["name": "bob"]), as: admin(of: "bank"))
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
+        _ = try await operations.users.add(.init(checking: ["name": "bob"]), as: admin(of: "bank"))
         let problem = await #expect(throws: Problem.self) {
-            try await operations.update(
+            try await operations.users.update(
                 "bob",
                 .init(checking: ["role": "reader"]),
                 as: admin(of: "shop")
             )
         }
         #expect(problem?.extra["quota"] == "users")
-        _ = try await operations.update(
+        _ = try await operations.users.update(
             "ada",
             .init(checking: ["role": "editor"]),
             as: admin(of: "shop")
@@ -68,7 +68,7 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `is not used up by an account that somebody no longer signs in with`() async throws {
         for name in ["ada", "lovelace"] {
-            _ = try await operations.add(
+            _ = try await operations.users.add(
                 .init(checking: ["name": .string(name)]),
                 as: admin(of: "bank")
             )
@@ -83,7 +83,7 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `fails the commit of a user whom another has overtaken`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
-        _ = try await operations.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
+        _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.concurrentChange) { try await Ledger(workshop.store).post(late) }
     }
 
@@ -91,7 +91,7 @@ private func admin(of tenant: String) -> Caller {
         await withTaskGroup { group in
             for number in 0..<8 {
                 group.addTask { [operations] in
-                    _ = try? await operations.add(
+                    _ = try? await operations.users.add(
                         .init(checking: ["name": .string("u\(number)")]),
                         as: admin(of: "shop")
                     )

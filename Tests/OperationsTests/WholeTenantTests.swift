@@ -22,7 +22,7 @@ extension Workshop {
         as caller: Caller = .editor
     ) async -> Problem? {
         await #expect(throws: Problem.self) {
-            try await operations.apply(manifests, pruning: pruning, as: caller)
+            try await operations.manifests.apply(manifests, pruning: pruning, as: caller)
         }
     }
 }
@@ -42,23 +42,23 @@ extension Workshop {
 
     @Test func `gives its defaults to the jobs beside it, unless they decline`() async throws {
         let exact = job.with(["name": "b", "tenant_defaults": false])
-        let tried = try await workshop.operations.apply([job, settings], as: admin, .dryRun)
+        let tried = try await workshop.operations.manifests.apply([job, settings], as: admin, .dryRun)
         #expect(tried.steps.map(\.action) == [.create, .create])
         #expect(try await stored().value["defaults"] == [:])
-        _ = try await workshop.operations.apply([job, exact, settings], as: admin)
+        _ = try await workshop.operations.manifests.apply([job, exact, settings], as: admin)
         #expect(try await stored().value["defaults"] == ["owner": "ops"])
         #expect(await workshop.shown(.job, "a")?["spec"]?["owner"] == "ops")
         #expect(await workshop.shown(.job, "b")?["spec"] == ["shell": "true"])
-        let again = try await workshop.operations.apply([job, exact, settings], as: admin)
+        let again = try await workshop.operations.manifests.apply([job, exact, settings], as: admin)
         #expect(again.steps.allSatisfy { $0.action == .unchanged })
     }
 
     @Test func `means the same with an empty name as without one`() async throws {
         let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).encoded
         #expect(exported == settings.with(["name": ""]))
-        let ofEditor = try await workshop.operations.apply([exported], as: .editor)
+        let ofEditor = try await workshop.operations.manifests.apply([exported], as: .editor)
         #expect(ofEditor.steps.map(\.action) == [.unchanged])
-        _ = try await workshop.operations.apply([exported], as: admin)
+        _ = try await workshop.operations.manifests.apply([exported], as: admin)
         #expect(try await stored().value["defaults"] == ["owner": "ops"])
     }
 
@@ -70,7 +70,7 @@ extension Workshop {
 
     @Test func `changes nothing for an editor, who is refused if it names the tenant`() async throws
     {
-        let applied = try await workshop.operations.apply([settings, job], as: .editor)
+        let applied = try await workshop.operations.manifests.apply([settings, job], as: .editor)
         #expect(applied.steps.map(\.action) == [.unchanged, .create])
         #expect(applied.steps[0].warnings.first?.text.contains("only its admins") == true)
         let named = settings.with(["name": "acme"])
@@ -85,12 +85,12 @@ extension Workshop {
     {
         let limited: Value = ["kind": "tenant", "spec": ["quotas": ["jobs": 5]]]
         #expect(await workshop.problem(of: [limited], as: admin)?.kind == .notAllowed)
-        _ = try await workshop.operations.apply([limited], as: root)
-        let applied = try await workshop.operations.apply([settings], as: admin)
+        _ = try await workshop.operations.manifests.apply([limited], as: root)
+        let applied = try await workshop.operations.manifests.apply([settings], as: admin)
         #expect(applied.steps.map(\.diff) == [[#"defaults.owner: (default) → "ops""#]])
         #expect(try await stored().quotas == [.jobs: 5])
         let bare: Value = ["kind": "tenant", "spec": ["quotas": .null]]
-        _ = try await workshop.operations.apply([bare], as: root)
+        _ = try await workshop.operations.manifests.apply([bare], as: root)
         #expect(try await stored().quotas == [.jobs: 5])
     }
 }
@@ -116,7 +116,7 @@ extension Workshop {
             manifest("policy", "p", ["when": "failed", "channel": "ops"]),
         ]
         for action in [Manifest.Action.create, .unchanged] {
-            let steps = try await workshop.operations.apply(manifests, as: .editor).steps
+            let steps = try await workshop.operations.manifests.apply(manifests, as: .editor).steps
             #expect(steps.map(\.action) == [action, action])
             #expect(steps[0].warnings.first?.text.contains("write url and secret") == true)
         }
@@ -124,7 +124,7 @@ extension Workshop {
         let status = await workshop.shown(.channel, "ops")?["status"]
         #expect(status == ["missing_secrets": ["url", "secret"]])
         let whole = manifest("channel", "ops", sealed.with(plain))
-        #expect(try await workshop.operations.apply([whole], as: .editor).steps[0].warnings == [])
+        #expect(try await workshop.operations.manifests.apply([whole], as: .editor).steps[0].warnings == [])
         #expect(try await opened()?.secret == "s3")
         #expect(await workshop.shown(.channel, "ops")?["status"] == nil)
     }
@@ -138,7 +138,7 @@ extension Workshop {
 
     @Test func `tells a token of an app nothing by being unchanged`() async throws {
         let whole = manifest("channel", "ops", sealed.with(plain))
-        _ = try await workshop.operations.apply([whole], as: .editor)
+        _ = try await workshop.operations.manifests.apply([whole], as: .editor)
         var ofApp = Caller.editor
         ofApp.app = "billing"
         #expect(await workshop.problem(of: [whole], as: ofApp)?.kind == .notAllowed)
@@ -151,7 +151,7 @@ extension Workshop {
 
     @Test func `does not replace one that works`() async throws {
         let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
-        _ = try await workshop.operations.apply([manifest("channel", "ops", files)], as: .editor)
+        _ = try await workshop.operations.manifests.apply([manifest("channel", "ops", files)], as: .editor)
         let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
         #expect(problem?.errors.first?.detail.contains("stays only in its own cluster") == true)
         #expect(try await opened() != nil)
@@ -180,12 +180,12 @@ extension Workshop {
     init() async throws {
         workshop = try Workshop()
         let old = kept.dropLast().map { $0.with(["name": "old"]) } + [user]
-        _ = try await workshop.operations.apply(kept + old, as: .editor)
+        _ = try await workshop.operations.manifests.apply(kept + old, as: .editor)
     }
 
     @Test func `deletes users and what they use together, users first`() async throws {
         let all = ManifestKind.allCases
-        let applied = try await workshop.operations.apply(kept, pruning: Set(all), as: .editor)
+        let applied = try await workshop.operations.manifests.apply(kept, pruning: Set(all), as: .editor)
         let deleted = applied.steps.filter { $0.action == .delete }
         #expect(deleted.map(\.subject) == all.reversed().map(Manifest.Subject.object))
         for kind in all {

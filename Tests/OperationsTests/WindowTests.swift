@@ -26,15 +26,15 @@ extension Workshop {
         request.catchesUp = true
         request.silencesAlerts = true
         change(&request)
-        return try await operations.add(request, as: .editor, intent)
+        return try await operations.windows.add(request, as: .editor, intent)
     }
 
     fileprivate func windows() async throws -> [WindowView] {
-        try await operations.list(in: "acme").map { $0.view(at: clock.now) }
+        try await operations.windows.list(in: "acme").map { $0.view(at: clock.now) }
     }
 
     fileprivate func silences() async throws -> [String?] {
-        try await operations.messages.silences(at: clock.now).map(\.subject)
+        try await operations.messageLog.silences(at: clock.now).map(\.subject)
     }
 
     /// The hours up to 4:00 at which the job is paused.
@@ -50,7 +50,7 @@ extension Workshop {
 
     /// What waits after one more look, each as job and hour.
     fileprivate func catchUp() async throws -> [String] {
-        try await operations.catchUpWindows()
+        try await operations.windows.catchUpWindows()
         return await waiting().map {
             "\($0.name.name) \(Self.start.duration(to: $0.key.scheduledTime).milliseconds / 3_600_000)"
         }
@@ -120,7 +120,7 @@ extension Workshop {
 
     @Test func `keeps an edit that comes in between`() async throws {
         shop.clock.interrupt { [shop] in
-            _ = try? await shop.operations.pause("web", reason: "hold", as: .editor)
+            _ = try? await shop.operations.pauses.pause("web", reason: "hold", as: .editor)
         }
         try await shop.addWindow()
         #expect(try await shop.pause(of: "web")?.reason == "hold")
@@ -131,11 +131,11 @@ extension Workshop {
     func `is taken back without another pause of the same reason`(at hour: Int) async throws {
         let window = try await shop.addWindow { $0.catchesUp = hour == 0 }
         try await shop.move(to: hour)
-        _ = try await shop.operations.pause("web", reason: "disk", as: .editor)
+        _ = try await shop.operations.pauses.pause("web", reason: "disk", as: .editor)
         await #expect(throws: Problem.self) {
-            try await shop.operations.endWindow(window.id, as: .stranger)
+            try await shop.operations.windows.endWindow(window.id, as: .stranger)
         }
-        _ = try await shop.operations.endWindow(window.id, as: .editor)
+        _ = try await shop.operations.windows.endWindow(window.id, as: .editor)
         #expect(try await shop.pausedHours(of: "db/a") == [])
         #expect(try await shop.pause(of: "web")?.reason == "disk")
         #expect(try await shop.silences() == [])
@@ -182,9 +182,9 @@ extension Workshop {
     @Test func `begins when the window is ended early`() async throws {
         let window = try await shop.addWindow()
         try await shop.move(to: 1)
-        #expect(try await shop.operations.endWindow(window.id, as: .editor).state == .catchingUp)
+        #expect(try await shop.operations.windows.endWindow(window.id, as: .editor).state == .catchingUp)
         // As after a lost answer.
-        _ = try await shop.operations.endWindow(window.id, as: .editor)
+        _ = try await shop.operations.windows.endWindow(window.id, as: .editor)
         try await shop.skipUntilNow("sync")
         #expect(try await shop.catchUp() == ["sync 1"])
     }
@@ -192,7 +192,7 @@ extension Workshop {
     @Test func `can be given up`() async throws {
         let window = try await shop.addWindow()
         try await shop.move(to: 3, skipping: ["sync"])
-        _ = try await shop.operations.endWindow(window.id, givingUp: true, as: .editor)
+        _ = try await shop.operations.windows.endWindow(window.id, givingUp: true, as: .editor)
         #expect(try await shop.catchUp() == [])
     }
 
@@ -202,7 +202,7 @@ extension Workshop {
         try await shop.move(to: 3, skipping: ["sync", "tidy"])
         shop.fleet.afterNextStarts.withLock { [shop] in
             $0 = {
-                _ = try? await shop.operations.endWindow(window.id, givingUp: true, as: .editor)
+                _ = try? await shop.operations.windows.endWindow(window.id, givingUp: true, as: .editor)
             }
         }
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -219,7 +219,7 @@ extension Workshop {
         #expect(try await shop.catchUp() == ["sync 2"])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"])
         let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2))
-        _ = try await shop.operations.backfill("sync", options, as: .editor)
+        _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
     }
@@ -233,7 +233,7 @@ extension Workshop {
     }
 
     private func edit(_ patch: Value, of job: String = "sync") async throws {
-        _ = try await shop.operations.patchJob(
+        _ = try await shop.operations.jobs.patchJob(
             job,
             with: patch,
             expecting: .anything,
@@ -246,9 +246,9 @@ extension Workshop {
         try await shop.addWindow()
         try await shop.move(to: 0)
         try await shop.make("later")
-        _ = try await shop.operations.pause("later", until: Workshop.hour(3), as: .editor)
-        _ = try await shop.operations.cancelPlannedPauses(of: "sync", as: .editor)
-        _ = try await shop.operations.pause("held", as: .editor)
+        _ = try await shop.operations.pauses.pause("later", until: Workshop.hour(3), as: .editor)
+        _ = try await shop.operations.pauses.cancelPlannedPauses(of: "sync", as: .editor)
+        _ = try await shop.operations.pauses.pause("held", as: .editor)
         try await shop.move(to: 3, skipping: ["sync", "later", "held"])
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows() == [])
@@ -258,7 +258,7 @@ extension Workshop {
         try await shop.make("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.move(to: 2)
-        _ = try await shop.operations.start("sync", as: .editor)
+        _ = try await shop.operations.runs.start("sync", as: .editor)
         try await shop.pass(.succeeded)
         try await shop.move(to: 3)
         try await edit(["timeout": "1m"], of: "load")
@@ -272,10 +272,10 @@ extension Workshop {
         try await shop.make("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["load"])
         try await shop.move(to: 2)
-        _ = try await shop.operations.start("sync", as: .editor)
+        _ = try await shop.operations.runs.start("sync", as: .editor)
         try await shop.pass(.succeeded)
         try await shop.move(to: 3)
-        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
+        _ = try await shop.operations.pauses.pause("load", until: Workshop.hour(4), as: .editor)
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-awaits-pause"])
         try await shop.move(to: 4)
@@ -292,7 +292,7 @@ extension Workshop {
             request.catchesUp = false
         }
         try await shop.move(to: 2)
-        _ = try await shop.operations.start("sync", as: .editor)
+        _ = try await shop.operations.runs.start("sync", as: .editor)
         try await shop.pass(.succeeded)
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
@@ -309,7 +309,7 @@ extension Workshop {
         }
         if other == .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
         try await shop.move(to: 1)
-        if other == .takenBack { _ = try await shop.operations.endWindow(inner.id, as: .editor) }
+        if other == .takenBack { _ = try await shop.operations.windows.endWindow(inner.id, as: .editor) }
         try await shop.move(to: 4, skipping: ["sync"])
         // After an edit, only former versions know the pauses.
         try await edit(["timeout": "1m"])
@@ -318,10 +318,10 @@ extension Workshop {
     }
 
     @Test func `leaves out what a person's pause has held until it was ended`() async throws {
-        _ = try await shop.operations.pause("sync", reason: "wrong sums", as: .editor)
+        _ = try await shop.operations.pauses.pause("sync", reason: "wrong sums", as: .editor)
         try await shop.addWindow()
         try await shop.move(to: 1)
-        _ = try await shop.operations.resume("sync", from: "wrong sums", as: .editor)
+        _ = try await shop.operations.pauses.resume("sync", from: "wrong sums", as: .editor)
         try await shop.move(to: 3, skipping: ["sync"])
         #expect(try await shop.catchUp() == ["sync 2"])
     }
@@ -331,18 +331,18 @@ extension Workshop {
         let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
         let new = try Workshop(storeFollowsClock: true)
         try await new.move(to: 3)
-        let backup = try shop.operations.backup(as: admin)
-        let restore = try new.operations.restore(as: admin)
+        let backup = try shop.operations.backups.backup(as: admin)
+        let restore = try new.operations.backups.restore(as: admin)
         try await restore.begin(backup.begin())
         try await restore.add(backup.ledger(after: ""))
-        try await new.operations.catchUpWindows()
+        try await new.operations.windows.catchUpWindows()
         #expect(try await new.windows().count == 1)
     }
 
     @Test func `sends nothing into a chain of which a later job is still paused`() async throws {
         try await shop.make("load", ["shell": "true", "after": "sync"])
         try await shop.addWindow(["sync"])
-        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
+        _ = try await shop.operations.pauses.pause("load", until: Workshop.hour(4), as: .editor)
         try await shop.move(to: 3, skipping: ["sync"])
         #expect(try await shop.catchUp() == [])
         try await shop.move(to: 4)
@@ -357,7 +357,7 @@ extension Workshop {
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-in-doubt"])
         let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
-        _ = try await shop.operations.backfill("sync", options, as: .editor)
+        _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
     }
@@ -368,7 +368,7 @@ extension Workshop {
         try await shop.addWindow(["load"])
         for hour in 1...2 {
             try await shop.move(to: hour)
-            _ = try await shop.operations.start("fetch", as: .editor)
+            _ = try await shop.operations.runs.start("fetch", as: .editor)
             try await shop.pass(.succeeded)
         }
         try await shop.move(to: 3)

@@ -47,7 +47,7 @@ final class Workshop: Sendable {
         _ name: String,
         _ spec: Value = ["shell": "true", "schedule": "0 * * * *"]
     ) async throws -> ObjectRecord {
-        try await operations.add(name, spec, as: .editor).record
+        try await operations.jobs.add(name, spec, as: .editor).record
     }
 
     func pause(of name: String) async throws -> Pause? {

@@ -155,6 +155,6 @@ package struct PublishedLimit: Equatable, Sendable {
         Self("tenant_workers", WorkerTableUsage.tenantLimit),
         Self("drains", TenantLimit.drains.count),
         Self("executors", TenantLimit.executors.count),
-        Self("unread_bytes", Operations.ignoredBytesLimit),
+        Self("unread_bytes", ForeignJobService.ignoredBytesLimit),
     ]
 }

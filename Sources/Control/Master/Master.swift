@@ -150,7 +150,7 @@ package struct Master: Sendable {
                     await DoctorRoutes(master: context).checkOtherMembers()
                 }
             }
-            group.addTask { await context.operations.saveRefusals(under: context.monitor) }
+            group.addTask { await context.operations.rejections.saveRefusals(under: context.monitor) }
             group.addTask { await pruneLedger() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
             group.addTask { await enforceDrainDeadlines() }
@@ -181,7 +181,7 @@ package struct Master: Sendable {
 
     private func enforceDrainDeadlines() async {
         await context.monitor.loop("drains", every: Self.pollTimeout) {
-            try await context.operations.enforceDrainDeadlines()
+            try await context.operations.drains.enforceDrainDeadlines()
         }
     }
 
@@ -196,8 +196,8 @@ package struct Master: Sendable {
                         before: now.advanced(by: .zero - context.api.auditAge)
                     )
                 },
-                { try await context.operations.tenancy.finishRemovals() },
-                { try await context.operations.pruneRefusals() },
+                { try await context.operations.editor.tenancy.finishRemovals() },
+                { try await context.operations.rejections.pruneRefusals() },
             ]
             try await steps.attemptEach { try await $0() }
         }

@@ -80,7 +80,7 @@ struct MasterContext: Sendable {
 
     /// The one tenant that is named, or else all of them.
     func tenants(_ named: String?) async throws(Problem) -> [String] {
-        if let named { [named] } else { try await operations.list() }
+        if let named { [named] } else { try await operations.tenants.list() }
     }
 
     /// Calls the store, converting its errors to `Problem`.

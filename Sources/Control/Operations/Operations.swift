@@ -8,20 +8,18 @@ internal import Manifests
 package import Sealing
 package import Vocabulary
 
-/// Performs operations for callers, each in the caller's tenant.
+/// Provides the services that perform operations for callers, each in the caller's tenant.
 ///
 /// Every operation checks the caller's role against ``Permission`` before it reads anything. Errors
 /// say what is wrong and what to do instead, and validation errors point into the input document.
 /// When an operation returns, its change is committed to the store.
-package struct Operations: Sendable {
+package struct Operations: OperationService {
     /// Reads the job list as it currently is in the store.
     package let editor: Editor
     /// The calendars in this member's replica.
     package let calendarCache: CalendarCache
-    let tailer: StoreTailer
-    let fleet: any Fleet
     let timerBatcher: TimerBatcher
-    let rejectionTally = RefusalTally()
+    let rejectionTally = RejectionTally()
 
     /// - Parameters:
     ///   - store: The store that changes are committed to.
@@ -48,12 +46,43 @@ package struct Operations: Sendable {
         )
         calendarCache = CalendarCache(replica: replica)
         timerBatcher = TimerBatcher(editor)
-        self.tailer = tailer
-        self.fleet = fleet
     }
 
+    package var apps: AppService { AppService(editor: editor, rejectionTally: rejectionTally) }
+    package var auditLog: AuditService { AuditService(editor: editor) }
+    package var backfills: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
+    package var backups: BackupService { BackupService(editor: editor, calendarCache: calendarCache) }
+    package var calendars: CalendarService { CalendarService(editor: editor, calendarCache: calendarCache) }
+    package var drains: DrainService { DrainService(editor: editor, calendarCache: calendarCache) }
+    package var foreignJobs: ForeignJobService { ForeignJobService(editor: editor, calendarCache: calendarCache) }
+    package var jobs: JobService { JobService(editor: editor) }
+    package var manifests: ManifestService { ManifestService(editor: editor, calendarCache: calendarCache) }
+    package var messages: MessageService { MessageService(editor: editor, calendarCache: calendarCache) }
+    package var pauses: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
+    package var pings: PingService { PingService(editor: editor) }
+    package var rejections: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
+    package var renames: RenameService { RenameService(editor: editor, calendarCache: calendarCache) }
+    package var repairs: RepairService { RepairService(editor: editor, calendarCache: calendarCache) }
+    package var runs: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    package var secrets: SecretService { SecretService(editor: editor) }
+    package var tenants: TenantService { TenantService(editor: editor) }
+    package var timers: TimerService { TimerService(editor: editor, rejectionTally: rejectionTally, timerBatcher: timerBatcher) }
+    package var tokens: TokenService { TokenService(editor: editor) }
+    package var users: UserService { UserService(editor: editor) }
+    package var windows: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
+}
+
+/// The operations on one subject, which reach the store and the fleet through an ``Editor``.
+package protocol OperationService: Sendable {
+    var editor: Editor { get }
+}
+
+extension OperationService {
+    var fleet: any Fleet { editor.fleet }
     var store: any LeaseStore { editor.store }
     var clock: any EditTime { editor.clock }
+
+    package var messageLog: MessageLog { MessageLog(store) }
 
     /// The users and their credentials.
     package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }

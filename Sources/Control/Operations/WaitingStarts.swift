@@ -11,7 +11,7 @@ package enum WaitingStarts {
     package static let cancelTimeLimit = Duration.seconds(2)
 }
 
-extension Operations {
+extension RunService {
     /// Rejects manual or backfill starts that would take `job` over ``WaitingStarts/limit``.
     ///
     /// Concurrent requests are not counted against each other.

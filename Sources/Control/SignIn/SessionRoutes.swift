@@ -103,7 +103,7 @@ struct SessionRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, ProfileRequest>
     ) async throws(Problem) -> CallerView {
         let call = request.call
-        try await sessions.operations.setProfile(request.body, as: try user(call))
+        try await sessions.operations.users.setProfile(request.body, as: try user(call))
         return try await view(call.principal, in: call.tenant)
     }
 

@@ -77,7 +77,7 @@ package struct CompatAPI: Sendable {
     package func watchPings(under monitor: ActivityMonitor) async {
         guard endpoints[.ping] != nil else { return }
         await monitor.loop("pings", every: .seconds(1)) {
-            try await member.operations.recordMissedPings()
+            try await member.operations.pings.recordMissedPings()
         }
     }
 }

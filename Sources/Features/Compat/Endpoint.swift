@@ -118,7 +118,7 @@ struct CompatMember: Sendable {
 
     /// The newest runs that fit `filter`.
     func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        try await operations.tenancy.runs(filter)
+        try await operations.editor.tenancy.runs(filter)
     }
 
     func runs(of job: UID, limit: Int) async throws(Problem) -> [RunRecord] {

@@ -33,9 +33,9 @@ struct PingEndpoint: Endpoint {
             try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call))
         let body = String(decoding: call.request.body.prefix(PingState.textBytes), as: UTF8.self)
         do {
-            try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
+            try await member.operations.pings.ping(job, signal, id: digits, body: body, as: caller)
         } catch {
-            member.operations.recordRefusal(error, from: .ping, for: job.key.name, in: job.key.tenant)
+            member.operations.rejections.recordRefusal(error, from: .ping, for: job.key.name, in: job.key.tenant)
             throw error
         }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
@@ -62,7 +62,7 @@ struct PingEndpoint: Endpoint {
             let key = await ifAvailable {
                 try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call)).0.key
             }
-            if let key { member.operations.recordRefusal(error, from: .ping, for: key.name, in: key.tenant) }
+            if let key { member.operations.rejections.recordRefusal(error, from: .ping, for: key.name, in: key.tenant) }
             throw error
         }
     }
@@ -93,7 +93,7 @@ struct PingEndpoint: Endpoint {
         // The job's owner is unknown until the store is read, so the call counts as anonymous.
         try call.open.slot.acquire(for: .anonymous(address: call.request.peer))
         guard let digits = PingTask.digits(of: uuid),
-            let job = try await member.operations.pingedJob(digits)
+            let job = try await member.operations.pings.pingedJob(digits)
         else { throw Self.notFound }
         try call.open.slot.acquire(for: .pings(job: job.key))
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
@@ -124,7 +124,7 @@ struct PingEndpoint: Endpoint {
             let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
                 return (
-                    try await member.operations.add(slug, spec, as: caller).record,
+                    try await member.operations.jobs.add(slug, spec, as: caller).record,
                     caller, true
                 )
             } catch { if error.kind != .nameTaken { throw error } }

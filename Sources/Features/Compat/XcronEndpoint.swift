@@ -31,7 +31,7 @@ final class XcronEndpoint: Endpoint {
         case ("POST", "xcron/deleteTask"):
             let id = try Self.id(in: call)
             if let record = try await job(id, caller) {
-                try await member.operations.removeForeignJob(record, as: caller)
+                try await member.operations.foreignJobs.removeForeignJob(record, as: caller)
             } else {
                 try await timers(caller).delete(id)
             }
@@ -118,7 +118,7 @@ final class XcronEndpoint: Endpoint {
         ])
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
         do {
-            _ = try await member.operations.putForeignJob(
+            _ = try await member.operations.foreignJobs.putForeignJob(
                 "xcron/" + id,
                 password?.completing(spec) ?? spec,
                 original: body.setting(["callback", "url"], to: .string(password?.masked ?? url)),
@@ -154,7 +154,7 @@ final class XcronEndpoint: Endpoint {
     }
 
     private func query(_ record: ObjectRecord) async throws(Problem) -> Value {
-        let original = try await member.operations.originals(of: [record.key])[0]?.document ?? [:]
+        let original = try await member.operations.foreignJobs.originals(of: [record.key])[0]?.document ?? [:]
         return [
             "task_id": .string(String(record.key.name.trimmingPrefix("xcron/"))),
             "create_time": .string("\(record.createdAt.unixMilliseconds / 1_000)"),
@@ -181,13 +181,13 @@ final class XcronEndpoint: Endpoint {
             SystemClock.wall.advanced(by: .zero - XcronTimers.retention).unixMilliseconds / 1_000
         Task { [operations = member.operations] in
             // Jobs beyond the limit are left for the next sweep.
-            let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
+            let over = try await operations.editor.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
                 let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }
                 return time ?? XcronID.end(ofJob: name) ?? .max < bound
             }
             for (record, _) in over.jobs {
-                try await operations.removeForeignJob(record, as: caller)
+                try await operations.foreignJobs.removeForeignJob(record, as: caller)
             }
         }
     }

@@ -68,7 +68,7 @@ struct XcronTimers {
             let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
             guard try await ensureCreated(ofJob: id.job, for: task) else { continue }
             let item = TimerItem(.set, id.text, request)
-            switch try await operations.changeTimers(of: id.job, [item], as: caller)[0].result {
+            switch try await operations.timers.changeTimers(of: id.job, [item], as: caller)[0].result {
             case .created: return id.text
             case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
             case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
@@ -99,12 +99,12 @@ struct XcronTimers {
         again.delay = Self.retention
         again.existing = OpenEnum(.replace)
         let items = [TimerItem(.set, id.text, again), TimerItem(.cancel, id.text)]
-        _ = try await operations.changeTimers(of: id.job, items, as: caller)
+        _ = try await operations.timers.changeTimers(of: id.job, items, as: caller)
     }
 
     private func timer(_ id: XcronID) async throws(Problem) -> TimerRecord {
         do throws(Problem) {
-            let timer = try await operations.timer(id.text, of: id.job, as: caller)
+            let timer = try await operations.timers.timer(id.text, of: id.job, as: caller)
             if timer.state != .cancelled, !timer.isStopped { return timer }
         } catch  where error.kind == .notFound {}
         throw Problems.compat.noSuchTaskID()
@@ -120,7 +120,7 @@ struct XcronTimers {
     private func ensureCreated(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do throws(Problem) {
-            _ = try await operations.putForeignJob(
+            _ = try await operations.foreignJobs.putForeignJob(
                 name,
                 Self.spec(for: task),
                 original: ["url": .string(task.url)],
@@ -136,7 +136,7 @@ struct XcronTimers {
 
     private func url(ofJob name: String) async throws(Problem) -> String? {
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: name)
-        return try await operations.originals(of: [key])[0]?.document.text(at: "url")
+        return try await operations.foreignJobs.originals(of: [key])[0]?.document.text(at: "url")
     }
 }
 

@@ -68,7 +68,7 @@ struct ScanReader: Sendable {
             snapshot.subjects[incident.id] = try await subject(of: incident)
         }
         snapshot.refusals = try await refusals()
-        snapshot.dropped = try await host.operations.droppedWork()
+        snapshot.dropped = try await host.operations.backups.droppedWork()
         let summary = try await host.store.timerSummary()
         let timers = try await TimerIncident.all(
             in: summary,
@@ -194,7 +194,7 @@ struct ScanReader: Sendable {
     /// Returns the listed refusals, except those of jobs that have since been deleted.
     private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
         var found: [(requests: RefusedRequests, job: JobSpec?)] = []
-        for refused in try await host.operations.listedRefusals() {
+        for refused in try await host.operations.rejections.listedRefusals() {
             guard let key = refused.job else {
                 found.append((refused, nil))
                 continue

@@ -140,7 +140,7 @@ final class WorkRoutes: Sendable {
         let workersHere = await node.broker.view(of: call.tenant).count {
             $0.text("app") == app && $0["state"] != "leaving"
         }
-        return try await node.operations.declare(
+        return try await node.operations.apps.declare(
             items,
             of: app,
             build: request.query.build,

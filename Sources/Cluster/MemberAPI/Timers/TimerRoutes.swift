@@ -62,7 +62,7 @@ package struct TimerRoutes: Sendable {
         let idempotencyHash = call.request.header("idempotency-key").map { key in
             Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
         }
-        let outcomes = try await operations.changeTimers(
+        let outcomes = try await operations.timers.changeTimers(
             of: job,
             items,
             as: caller(call),
@@ -147,7 +147,7 @@ package struct TimerRoutes: Sendable {
     ) async throws(Problem) -> TimerView {
         let caller = caller(request.call)
         let path = request.path
-        let timer = try await operations.timer(path.key, of: path.job, as: caller)
+        let timer = try await operations.timers.timer(path.key, of: path.job, as: caller)
         let now = SystemClock.wall
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: path.job)
         let wait = timer.state == .waiting ? await wait(key, timer.at > now ? timer.at : nil) : nil
@@ -160,7 +160,7 @@ package struct TimerRoutes: Sendable {
         _ request: APIRequest<String, TimersQuery, Nothing>
     ) async throws(Problem) -> TimerListing {
         let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: request.path)
-        let job = try await operations.jobOfTimers(key.name, as: caller(request.call))
+        let job = try await operations.timers.jobOfTimers(key.name, as: caller(request.call))
         let counts = try await operations.editor.timerSummary().jobs[job]?.counts ?? [:]
         let start = try request.query.page.cursor.map(TimerCursor.init)
         let wanted = request.query.state?.known
@@ -169,7 +169,7 @@ package struct TimerRoutes: Sendable {
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
         where state == wanted ?? state {
             let after = start?.state == state ? start?.position : nil
-            let hasAll = try await operations.readTimers(of: job, state, after: after) { timer in
+            let hasAll = try await operations.timers.readTimers(of: job, state, after: after) { timer in
                 page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
             }
             guard hasAll else { break }
@@ -184,7 +184,7 @@ package struct TimerRoutes: Sendable {
     ) async throws(Problem) -> Reply<HookView> {
         let sent = request.call.request
         let delivery = HookDelivery(headers: sent.headers, body: sent.body)
-        guard let outcome = try await operations.deliver(delivery, to: request.path.job) else {
+        guard let outcome = try await operations.timers.deliver(delivery, to: request.path.job) else {
             return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
         }
         guard let timer = outcome.timer else {

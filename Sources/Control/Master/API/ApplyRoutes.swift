@@ -21,7 +21,7 @@ struct ApplyRoutes: Sendable {
         guard let manifests = request.body.manifests else { throw .noManifests }
         let applied: AppliedManifests
         do throws(Problem) {
-            applied = try await master.operations.apply(
+            applied = try await master.operations.manifests.apply(
                 manifests,
                 pruning: query.pruned,
                 marking: query.marking,

@@ -80,7 +80,7 @@ struct CalendarRoutes: Sendable {
         try call.checkTenant(request.body.tenant)
         let calendar: WrittenObject
         do throws(Problem) {
-            calendar = try await master.operations.put(
+            calendar = try await master.operations.calendars.put(
                 request.path,
                 request.body.spec.value,
                 expecting: expectation,
@@ -97,7 +97,7 @@ struct CalendarRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, SpecRequest<CalendarSpec>>
     ) async throws(Problem) -> Reply<CalendarView> {
         let call = request.call
-        let calendar = try await master.operations.patchCalendar(
+        let calendar = try await master.operations.calendars.patchCalendar(
             request.path,
             with: request.body.spec.value,
             expecting: try Conditions(call.request).required().expectation,
@@ -120,7 +120,7 @@ struct CalendarRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
         let call = request.call
-        let record = try await master.operations.remove(
+        let record = try await master.operations.calendars.remove(
             request.path,
             expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),

@@ -9,7 +9,7 @@ internal import Vocabulary
 
 extension MasterContext {
     func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        try await operations.tenancy.runs(filter)
+        try await operations.editor.tenancy.runs(filter)
     }
 
     /// All open runs that match `filter`, newest first and without a limit.

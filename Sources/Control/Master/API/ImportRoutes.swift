@@ -30,7 +30,7 @@ struct ImportRoutes: Sendable {
         plan.rename(
             EarlierImport(try await jobs(like: plan, call), plan.options).match(plan.jobs).names
         )
-        let applied = try await master.operations.apply(
+        let applied = try await master.operations.manifests.apply(
             plan.manifests,
             as: master.caller(call),
             try call.intent(request.query)

@@ -92,8 +92,8 @@ enum MasterAPI {
         }
         router.trustedProxies = master.api.trustedProxies
         router.compatHandler = master.compat.respond
-        router.tenancy = master.operations.tenancy
-        router.missingTenant = { await master.operations.missingTenant($0) }
+        router.tenancy = master.operations.editor.tenancy
+        router.missingTenant = { await master.operations.tenants.missingTenant($0) }
         return router
     }
 }

@@ -51,7 +51,7 @@ struct NodeRoutes: Sendable {
         view.name = request.path
         view.isDraining = drain != nil
         view.isDryRun = request.query.isDryRun
-        view.revision = try await master.operations.drain(
+        view.revision = try await master.operations.drains.drain(
             view.name,
             view.isDraining,
             deadline: drain?.deadline.map(master.clock.now.advanced),

@@ -51,7 +51,7 @@ struct ObjectRoutes<View: Payload>: Sendable {
         _ request: APIRequest<String, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
         let call = request.call
-        let record = try await master.operations.remove(
+        let record = try await master.operations.manifests.remove(
             kind,
             request.path,
             expecting: try Conditions(call.request).expectation,

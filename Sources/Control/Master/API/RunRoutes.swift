@@ -112,7 +112,7 @@ struct RunRoutes: Sendable {
         _ request: APIRequest<RunID, Nothing, KillRequest>
     ) async throws(Problem) -> RunView {
         let caller = master.caller(request.call)
-        let run = try await master.operations.kill(
+        let run = try await master.operations.runs.kill(
             request.path,
             grace: request.body.grace,
             as: caller
@@ -124,7 +124,7 @@ struct RunRoutes: Sendable {
         _ request: APIRequest<RunID, RetryQuery, Nothing>
     ) async throws(Problem) -> StartView {
         let call = request.call
-        let trigger = try await master.operations.retry(
+        let trigger = try await master.operations.repairs.retry(
             request.path,
             isAgain: request.query.isRerun,
             as: master.caller(call),
@@ -140,7 +140,7 @@ struct RunRoutes: Sendable {
     ) async throws(Problem) -> RetryPlanView {
         let query = request.query
         guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
-        let plan = try await master.operations.planRetry(
+        let plan = try await master.operations.repairs.planRetry(
             of: request.path,
             isAgain: query.isRerun,
             isWholeChain: query.includesChain,
@@ -168,7 +168,7 @@ struct RunRoutes: Sendable {
         options.why = body.reason ?? ""
         options.results = body.results
         options.isForced = body.isForced
-        let run = try await master.operations.mark(
+        let run = try await master.operations.repairs.mark(
             request.path,
             options,
             as: master.caller(request.call)

@@ -36,7 +36,7 @@ struct StatsRoutes: Sendable {
                 ObjectKey(tenant: tenant, kind: .job, name: job)
             )
         {
-            names = try await master.operations.nameHistory(of: record)
+            names = try await master.operations.jobs.nameHistory(of: record)
         }
         let days = try await totals(ofLast: query.days ?? 7, of: names, in: tenant)
         return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
@@ -49,12 +49,12 @@ struct StatsRoutes: Sendable {
         let record = try await master.jobOrTombstone(request.path, in: tenant)
         try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
         var view = JobStatsView()
-        let names = try await master.operations.nameHistory(of: record)
+        let names = try await master.operations.jobs.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
         view.days = days.reversed().map { TotalsView($0.totals, on: $0.day, of: request.path) }
         view.omitsTimers = ifValid { try Editor.decode(record) }?.spec.timers != nil
         let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
-        view.edits = try await master.operations.specEdits(of: record).filter {
+        view.edits = try await master.operations.jobs.specEdits(of: record).filter {
             $0.updated >= start
         }.map { head in
             JobStatsView.Edit { edit in

@@ -18,7 +18,7 @@ struct TriggerRoutes: Sendable {
             Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelAllForJob),
             Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
-                return view(of: try await master.operations.cancelStart(request.path, as: caller))
+                return view(of: try await master.operations.runs.cancelStart(request.path, as: caller))
             },
         ]
     }
@@ -63,14 +63,14 @@ struct TriggerRoutes: Sendable {
         let caller = master.caller(request.call)
         let expectation = try Conditions(request.call.request).expectation
         guard let limit = request.query.limit else {
-            let all = try await master.operations.cancelStarts(
+            let all = try await master.operations.runs.cancelStarts(
                 of: request.path,
                 expecting: expectation,
                 as: caller
             )
             return view(of: all, left: 0)
         }
-        let batch = try await master.operations.cancelStarts(
+        let batch = try await master.operations.runs.cancelStarts(
             of: request.path,
             limit: limit,
             expecting: expectation,

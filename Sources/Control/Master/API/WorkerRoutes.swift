@@ -37,7 +37,7 @@ struct WorkerRoutes: Sendable {
         _ request: APIRequest<Nothing, WorkersQuery, Nothing>
     ) async throws(Problem) -> WorkerListing {
         let tenant = request.call.tenant
-        let drains = try await master.operations.apps.drained(in: tenant).map { host in
+        let drains = try await master.operations.apps.registry.drained(in: tenant).map { host in
             WorkerView { drain in
                 drain.kind = OpenEnum(.drain)
                 drain.name = host
@@ -63,7 +63,7 @@ struct WorkerRoutes: Sendable {
         let caller = master.caller(request.call)
         var app = AppView()
         app.name = request.path
-        app.jobs = try await master.operations.setPaused(isPaused, app: app.name, as: caller)
+        app.jobs = try await master.operations.apps.setPaused(isPaused, app: app.name, as: caller)
         return app
     }
 
@@ -82,7 +82,7 @@ struct WorkerRoutes: Sendable {
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> WorkerHostView {
         let caller = master.caller(request.call)
-        try await master.operations.setDrained(isDrained, host: request.path, as: caller)
+        try await master.operations.apps.setDrained(isDrained, host: request.path, as: caller)
         var host = WorkerHostView()
         host.name = request.path
         // Querying the nodes also makes them read the drains.
@@ -112,7 +112,7 @@ struct WorkerRoutes: Sendable {
             newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
             return newest
         }
-        return try await workers + master.operations.apps.executors(in: tenant).map(WorkerView.init)
+        return try await workers + master.operations.apps.registry.executors(in: tenant).map(WorkerView.init)
     }
 }
 

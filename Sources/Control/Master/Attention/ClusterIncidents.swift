@@ -30,11 +30,11 @@ struct ClusterIncidents {
             )
             entries.append(.init(topic, view, since: master.nodeWatch.outageStart))
         }
-        if let restore = try await master.operations.restoreProblem() {
+        if let restore = try await master.operations.editor.restoreProblem() {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
             entries.append(entry(.restore, "restore", view))
         }
-        for (owner, reason) in try await master.operations.droppedWork()
+        for (owner, reason) in try await master.operations.backups.droppedWork()
         where tenant ?? owner == owner {
             let subject = DroppedWork.topic(in: owner).subject
             let view = AttentionView(.restore, reason, hint: "rota incident ack \(subject)")
@@ -92,6 +92,6 @@ extension AttentionView {
 extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
     func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierIncident] {
-        try await operations.notifierIncidents(of: tenant, nodesSince: nodeWatch.aliveSince)
+        try await operations.messages.notifierIncidents(of: tenant, nodesSince: nodeWatch.aliveSince)
     }
 }

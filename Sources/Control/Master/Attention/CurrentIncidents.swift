@@ -41,7 +41,7 @@ struct CurrentIncidents {
         of tenant: String?,
         using source: LastFailures = .memory
     ) async throws(Problem) {
-        let log = master.operations.messages
+        let log = master.operations.messageLog
         let now = master.clock.now
         let stored = try await log.incidents(in: nil)
         var alerts = AlertMachine(stored.filter { tenant ?? $0.topic.tenant == $0.topic.tenant })

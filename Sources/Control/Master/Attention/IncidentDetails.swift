@@ -81,7 +81,7 @@ struct IncidentDetails {
             }
         rules[tenant] = known
         let addresses = known.addressees(of: incident).prefix(Self.noticeLimit)
-        let alerts = try await master.operations.messages.messages(
+        let alerts = try await master.operations.messageLog.messages(
             addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }
         )
         let notified = addresses.compactMap {

@@ -34,7 +34,7 @@ struct BackupRoutes: Sendable {
         at cursor: String,
         for call: Call
     ) async throws(Problem) -> (BackupPage, BackupCursor?) {
-        let backup = try master.operations.backup(as: master.caller(call))
+        let backup = try master.operations.backups.backup(as: master.caller(call))
         var page = BackupPage()
         guard cursor.isEmpty else {
             let (contents, next) = try await contents(at: BackupCursor(cursor), of: backup)

@@ -29,7 +29,7 @@ struct RestoreRoutes: Sendable {
     private func check(
         _ request: APIRequest<Nothing, Nothing, BackupContents>
     ) async throws(Problem) -> OversizeView {
-        let restore = try master.operations.restore(as: master.caller(request.call))
+        let restore = try master.operations.backups.restore(as: master.caller(request.call))
         let pieces = try await restore.oversized(
             Self.read(request.body.objects, by: BackupCodec.objects),
             Self.read(request.body.ledger, by: BackupCodec.ledger)
@@ -44,7 +44,7 @@ struct RestoreRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, BackupHead>
     ) async throws(Problem) -> BackupMarkView {
         let call = request.call
-        let restore = try master.operations.restore(as: master.caller(call))
+        let restore = try master.operations.backups.restore(as: master.caller(call))
         guard request.body.pageFormat == BackupRoutes.format,
             let marker = request.body.identity.flatMap(BackupIdentity.init)
         else { throw Self.unreadable }
@@ -58,7 +58,7 @@ struct RestoreRoutes: Sendable {
     private func add(
         _ request: APIRequest<String, Nothing, BackupContents>
     ) async throws(Problem) -> RestoredPageView {
-        let restore = try master.operations.restore(as: master.caller(request.call))
+        let restore = try master.operations.backups.restore(as: master.caller(request.call))
         let marker = try await restore.backup(request.path)
         let page = request.body
         let past = try Self.read(page.history, by: BackupCodec.history)
@@ -87,7 +87,7 @@ struct RestoreRoutes: Sendable {
         _ request: APIRequest<String, Nothing, EmptyRequest>
     ) async throws(Problem) -> Reply<RestoredView> {
         let call = request.call
-        let restore = try master.operations.restore(as: master.caller(call))
+        let restore = try master.operations.backups.restore(as: master.caller(call))
         var view = RestoredView()
         view.revision = try await restore.finish(request.path)
         let revision = view.revision.description

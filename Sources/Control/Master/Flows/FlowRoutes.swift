@@ -29,7 +29,7 @@ struct FlowRoutes: Sendable {
                 guard let scheduledTime = request.query.at else { throw Problems.starts.timeRequired() }
                 let caller = master.caller(request.call)
                 return SteeredView(
-                    jobs: try await master.operations.retryChain(
+                    jobs: try await master.operations.runs.retryChain(
                         from: request.path,
                         at: scheduledTime,
                         as: caller
@@ -47,7 +47,7 @@ struct FlowRoutes: Sendable {
         at scheduledTime: Instant?,
         _ call: Call
     ) async throws(Problem) -> GraphView {
-        let graph = try await master.operations.graph(around: name, as: master.caller(call))
+        let graph = try await master.operations.runs.graph(around: name, as: master.caller(call))
         return try await GraphViewer(master: master, graph: graph).view(around: name, at: scheduledTime)
     }
 
@@ -55,7 +55,7 @@ struct FlowRoutes: Sendable {
         _ request: APIRequest<String, GridQuery, Nothing>
     ) async throws(Problem) -> GridView {
         let name = request.path
-        let graph = try await master.operations.graph(around: name, as: master.caller(request.call))
+        let graph = try await master.operations.runs.graph(around: name, as: master.caller(request.call))
         return try await GraphViewer(master: master, graph: graph).grid(
             around: name,
             count: request.query.count
@@ -67,7 +67,7 @@ struct FlowRoutes: Sendable {
     ) async throws(Problem) -> SteeredView {
         let caller = master.caller(request.call)
         return SteeredView(
-            jobs: try await master.operations.retryChain(of: request.path, as: caller)
+            jobs: try await master.operations.runs.retryChain(of: request.path, as: caller)
         )
     }
 
@@ -76,7 +76,7 @@ struct FlowRoutes: Sendable {
     ) async throws(Problem) -> SteeredView {
         let caller = master.caller(request.call)
         return SteeredView(
-            jobs: try await master.operations.killChain(of: request.path, as: caller)
+            jobs: try await master.operations.runs.killChain(of: request.path, as: caller)
         )
     }
 
@@ -86,7 +86,7 @@ struct FlowRoutes: Sendable {
     ) -> Route {
         Route(endpoint, .to(.approveRun)) { request async throws(Problem) in
             RunView(
-                try await master.operations.decideApproval(
+                try await master.operations.runs.decideApproval(
                     request.path,
                     approving: approving,
                     reason: request.body.reason ?? "",

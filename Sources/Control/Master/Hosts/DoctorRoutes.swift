@@ -74,7 +74,7 @@ struct DoctorRoutes: Sendable {
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {
-            try await master.operations.restoreProblem().map {
+            try await master.operations.editor.restoreProblem().map {
                 [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
         }.views(of: "")
@@ -108,7 +108,7 @@ struct DoctorRoutes: Sendable {
 
     /// The findings about problems that keep alerts from being delivered.
     private func checkAlerting() async throws -> [CheckResult] {
-        let incidents = try await master.operations.messages.incidents(in: nil)
+        let incidents = try await master.operations.messageLog.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             CheckResult.of(
                 NotifierIncident(

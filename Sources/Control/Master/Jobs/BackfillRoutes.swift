@@ -19,13 +19,13 @@ struct BackfillRoutes: Sendable {
             Route(Endpoints.backfill, .role(.reader)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
                 return BackfillStatusView(
-                    try await master.operations.backfill(request.path, as: caller)
+                    try await master.operations.backfills.backfill(request.path, as: caller)
                 )
             },
             Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
                 return BackfillStatusView(
-                    try await master.operations.cancelBackfill(request.path, as: caller)
+                    try await master.operations.backfills.cancelBackfill(request.path, as: caller)
                 )
             },
         ]
@@ -35,7 +35,7 @@ struct BackfillRoutes: Sendable {
         _ request: APIRequest<Nothing, TriggersQuery, Nothing>
     ) async throws(Problem) -> BackfillListing {
         let limit = request.query.limit ?? 20
-        let (found, hasMore) = try await master.operations.list(
+        let (found, hasMore) = try await master.operations.backfills.list(
             of: request.query.job,
             limit: limit,
             as: master.caller(request.call)
@@ -60,7 +60,7 @@ struct BackfillRoutes: Sendable {
         let options = try BackfillOptions(request.body)
         let isPlan = request.body.isDryRun || request.query.isDryRun
         let id = try call.requestID()
-        let backfill = try await master.operations.backfill(
+        let backfill = try await master.operations.backfills.backfill(
             request.path,
             options,
             expecting: try Conditions(call.request).expectation,

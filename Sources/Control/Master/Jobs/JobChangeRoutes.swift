@@ -29,7 +29,7 @@ struct JobChangeRoutes: Sendable {
             throw Problems.routes.nameMissing().at("#/name", Problems.routes.writeNameAndSpec())
         }
         try call.checkTenant(request.body.tenant)
-        let job = try await master.operations.add(
+        let job = try await master.operations.jobs.add(
             name,
             request.body.spec.value,
             as: master.caller(call),
@@ -46,7 +46,7 @@ struct JobChangeRoutes: Sendable {
         try call.checkTenant(request.body.tenant)
         let job: WrittenObject
         do throws(Problem) {
-            job = try await master.operations.replace(
+            job = try await master.operations.jobs.replace(
                 request.path,
                 with: request.body.spec.value,
                 expecting: expectation,
@@ -64,7 +64,7 @@ struct JobChangeRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, SpecRequest<JobSpec>>
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
-        let record = try await master.operations.patchJob(
+        let record = try await master.operations.jobs.patchJob(
             request.path,
             with: request.body.spec.value,
             expecting: try Conditions(call.request).required().expectation,
@@ -78,7 +78,7 @@ struct JobChangeRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
         let call = request.call
-        let record = try await master.operations.remove(
+        let record = try await master.operations.jobs.remove(
             request.path,
             expecting: try Conditions(call.request).required().expectation,
             as: master.caller(call),

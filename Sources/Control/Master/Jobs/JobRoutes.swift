@@ -43,7 +43,7 @@ struct JobRoutes: Sendable {
         guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
         let viewer = JobViewer(master: master, viewer: call.principal, detail: request.query)
         var view = try await viewer.view(record)
-        view.status.codedWarnings += try await master.operations.clientWarnings(of: key)
+        view.status.codedWarnings += try await master.operations.foreignJobs.clientWarnings(of: key)
         view.status.warnings = view.status.codedWarnings.map(\.text)
         return .json(view, headers: record.versionHeaders)
     }

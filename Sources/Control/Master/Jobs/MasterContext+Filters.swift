@@ -56,7 +56,7 @@ extension MasterContext {
     /// The job called `name`, or its tombstone, since a deleted job's runs are kept for longer.
     func jobOrTombstone(_ name: String, in tenant: String) async throws(Problem) -> ObjectRecord {
         let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-        if let record = try await operations.tenancy.objectOrTombstone(key) { return record }
+        if let record = try await operations.editor.tenancy.objectOrTombstone(key) { return record }
         return try await editor.record(key)
     }
 }

@@ -23,7 +23,7 @@ struct PauseRoutes: Sendable {
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
         let name = request.path
-        let record = try await master.operations.pause(
+        let record = try await master.operations.pauses.pause(
             name,
             reason: request.body.reason ?? "",
             from: request.body.start,
@@ -35,7 +35,7 @@ struct PauseRoutes: Sendable {
         return try await master.reply(withJob: record, to: request) { job in
             guard !job.status.followers.isEmpty else { return }
             let graph = await ifAvailable {
-                try await master.operations.graph(around: name, as: master.caller(call))
+                try await master.operations.runs.graph(around: name, as: master.caller(call))
             }
             job.status.blockedJobs = graph?.followers(of: name)
         }
@@ -54,7 +54,7 @@ struct PauseRoutes: Sendable {
         let intent = try call.intent(request.query)
         let record =
             if body.cancelsPlanned {
-                try await operations.cancelPlannedPauses(
+                try await operations.pauses.cancelPlannedPauses(
                     of: request.path,
                     for: body.reason,
                     from: body.start,
@@ -63,7 +63,7 @@ struct PauseRoutes: Sendable {
                     intent
                 )
             } else {
-                try await operations.resume(
+                try await operations.pauses.resume(
                     request.path,
                     from: body.reason,
                     expecting: expectation,
@@ -73,7 +73,7 @@ struct PauseRoutes: Sendable {
             }
         return try await master.reply(withJob: record, to: request) { job async throws(Problem) in
             guard job.status.pause == nil, !request.body.cancelsPlanned else { return }
-            job.status.skippedByPause = try await operations.interruptedTimes(of: record)
+            job.status.skippedByPause = try await operations.pauses.interruptedTimes(of: record)
         }
     }
 }

@@ -16,7 +16,7 @@ struct RenameRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, RenameRequest>
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
-        let (record, warnings) = try await master.operations.renameJob(
+        let (record, warnings) = try await master.operations.renames.renameJob(
             request.path,
             to: request.body.name,
             expecting: try Conditions(call.request).expectation,

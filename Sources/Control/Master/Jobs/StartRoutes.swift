@@ -25,7 +25,7 @@ struct StartRoutes: Sendable {
         _ request: APIRequest<String, WaitQuery, StartRequest>
     ) async throws(Problem) -> StartView {
         let call = request.call
-        let trigger = try await master.operations.start(
+        let trigger = try await master.operations.runs.start(
             request.path,
             parameters: request.body.parameters,
             expecting: try Conditions(call.request).expectation,
@@ -50,13 +50,13 @@ struct StartRoutes: Sendable {
             spec[field] = nil
         }
         spec["retries"] = 0
-        _ = try await operations.add(name, .object(spec), as: caller)
+        _ = try await operations.jobs.add(name, .object(spec), as: caller)
         let result: Result<StartView, Problem>
         do throws(Problem) {
-            let trigger = try await operations.start(name, expecting: .anything, as: caller, id)
+            let trigger = try await operations.runs.start(name, expecting: .anything, as: caller, id)
             result = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
         } catch { result = .failure(error) }
-        _ = try await operations.remove(name, expecting: .anything, as: caller)
+        _ = try await operations.jobs.remove(name, expecting: .anything, as: caller)
         return try result.get()
     }
 }

@@ -70,7 +70,7 @@ extension MasterContext {
         await warnings {
             let (job, now) = (try JobDocument.decodeBody(record.body), clock.now)
             guard job.eras.contains(where: { $0.rules.jitter > .zero }),
-                let withdrawn = try await operations.timeline(of: record, job).withdrawnStart(
+                let withdrawn = try await operations.backfills.timeline(of: record, job).withdrawnStart(
                     scheduledBy: now
                 ),
                 // Warn only in response to the edit that removed the run.

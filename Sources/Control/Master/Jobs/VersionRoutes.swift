@@ -16,7 +16,7 @@ struct VersionRoutes: Sendable {
         [
             Route(Endpoints.jobVersions, .role(.reader), list),
             Route(Endpoints.jobVersion, .role(.reader)) { request async throws(Problem) in
-                try await master.operations.version(
+                try await master.operations.jobs.version(
                     request.path.version,
                     of: request.path.job,
                     as: master.caller(request.call)
@@ -35,7 +35,7 @@ struct VersionRoutes: Sendable {
             before = version
         }
         return Listing(
-            try await master.operations.versions(
+            try await master.operations.jobs.versions(
                 of: request.path,
                 before: before,
                 limit: request.query.limit ?? PageLimits.items,
@@ -48,7 +48,7 @@ struct VersionRoutes: Sendable {
         _ request: APIRequest<VersionPath, TrialQuery, Nothing>
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
-        let job = try await master.operations.rollBack(
+        let job = try await master.operations.jobs.rollBack(
             request.path.job,
             to: request.path.version,
             expecting: try Conditions(call.request).expectation,

@@ -27,7 +27,7 @@ struct AudienceRoutes: Sendable {
         // An app's token may read its jobs, but not policies or the addresses in them.
         if let app = caller.app { throw Problems.callers.tokenForApp(app) }
         let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
-        let rules = try await master.operations.messageRules(caller)
+        let rules = try await master.operations.messages.messageRules(caller)
         var view = AudienceView()
         view.items = rules.audience(of: record.key, owner: job.spec.owner, labels: job.spec.labels)
             .map { level in
@@ -47,12 +47,12 @@ struct AudienceRoutes: Sendable {
     ) async throws(Problem) -> ChannelUseView {
         let key = ObjectKey(tenant: request.call.tenant, kind: .channel, name: request.path)
         let record = try await master.editor.record(key)
-        let rules = try await master.operations.messageRules(master.caller(request.call))
+        let rules = try await master.operations.messages.messageRules(master.caller(request.call))
         var view = ChannelUseView()
         view.policies = rules.policies(naming: key)
         view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
             .firstNames
-        view.last = try await master.operations.messages.page(
+        view.last = try await master.operations.messageLog.page(
             of: key.tenant,
             after: nil,
             limit: 1,

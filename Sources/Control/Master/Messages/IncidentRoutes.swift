@@ -18,7 +18,7 @@ struct IncidentRoutes: Sendable {
             Route(Endpoints.addSilence, .to(.silenceIncidents), silence),
             Route(Endpoints.endSilence, .to(.silenceIncidents)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
-                return SilenceView(try await master.operations.endSilence(request.path, as: caller))
+                return SilenceView(try await master.operations.messages.endSilence(request.path, as: caller))
             },
         ]
     }
@@ -34,7 +34,7 @@ struct IncidentRoutes: Sendable {
     private func silences(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> SilenceListing {
-        let all = try await master.operations.messages.silences(at: master.clock.now)
+        let all = try await master.operations.messageLog.silences(at: master.clock.now)
         let own = request.query.slice(of: all.filter { $0.tenant == request.call.tenant }, by: \.id)
         return own.listing(of: own.items.map(SilenceView.init))
     }
@@ -44,7 +44,7 @@ struct IncidentRoutes: Sendable {
     ) async throws(Problem) -> SilenceView {
         let open = try await CurrentIncidents(master, of: request.call.tenant).entries
         return SilenceView(
-            try await master.operations.acknowledge(
+            try await master.operations.messages.acknowledge(
                 request.path,
                 among: open.map(\.incident),
                 for: request.body.length ?? .seconds(86_400),
@@ -58,7 +58,7 @@ struct IncidentRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, SilenceRequest>
     ) async throws(Problem) -> SilenceView {
         SilenceView(
-            try await master.operations.silence(
+            try await master.operations.messages.silence(
                 request.body.subject,
                 from: request.body.start,
                 for: request.body.quiet.length ?? .seconds(3_600),

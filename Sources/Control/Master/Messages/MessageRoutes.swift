@@ -15,7 +15,7 @@ internal import Vocabulary
 /// The routes under `/v1/messages`, and the test of a channel.
 struct MessageRoutes: Sendable {
     let master: MasterContext
-    private var log: MessageLog { master.operations.messages }
+    private var log: MessageLog { master.operations.messageLog }
 
     var routes: [Route] {
         [
@@ -34,7 +34,7 @@ struct MessageRoutes: Sendable {
         let query = request.query
         let id = query.run.map { RunID($0.text.uppercased()) }
         var start: Instant?
-        if let id, let run = try await master.operations.tenancy.run(id, of: request.call.tenant) {
+        if let id, let run = try await master.operations.editor.tenancy.run(id, of: request.call.tenant) {
             // An earlier attempt may have written its message, and clocks differ.
             start = min(run.key.scheduledTime, run.claimedAt).advanced(by: .seconds(-3_600))
         }
@@ -63,7 +63,7 @@ struct MessageRoutes: Sendable {
         _ request: APIRequest<Nothing, SendingQuery, MessageRequest>
     ) async throws(Problem) -> Reply<SendingView> {
         let call = request.call
-        let ids = try await master.operations.send(
+        let ids = try await master.operations.messages.send(
             request.body,
             key: call.request.header("idempotency-key"),
             as: master.caller(call)
@@ -75,7 +75,7 @@ struct MessageRoutes: Sendable {
         _ request: APIRequest<String, SendingQuery, Nothing>
     ) async throws(Problem) -> Reply<SendingView> {
         let call = request.call
-        let id = try await master.operations.resend(
+        let id = try await master.operations.messages.resend(
             request.path,
             key: call.request.header("idempotency-key"),
             as: master.caller(call)
@@ -89,7 +89,7 @@ struct MessageRoutes: Sendable {
         let call = request.call
         let key = ObjectKey(tenant: call.tenant, kind: .channel, name: request.path)
         let name = try await master.editor.record(key).key.name
-        let ids = try await master.operations.send(
+        let ids = try await master.operations.messages.send(
             MessageRequest(
                 channel: name,
                 to: request.body.recipients,

@@ -31,7 +31,7 @@ struct MessageRuleRoutes: Sendable {
         _ request: APIRequest<String, FillingQuery, Nothing>
     ) async throws(Problem) -> FilledView {
         FilledView(
-            try await master.operations.preview(
+            try await master.operations.messages.preview(
                 request.path,
                 of: RunID(request.query.run.text.uppercased()),
                 language: request.query.language.map(MessageLanguage.init) ?? .english,
@@ -44,7 +44,7 @@ struct MessageRuleRoutes: Sendable {
         _ request: APIRequest<Nothing, SimulationQuery, Nothing>
     ) async throws(Problem) -> SimulationView {
         let caller = master.caller(request.call)
-        let rules = try await master.operations.messageRules(caller)
+        let rules = try await master.operations.messages.messageRules(caller)
         return try await simulation(
             of: rules,
             within: rules,
@@ -61,7 +61,7 @@ struct MessageRuleRoutes: Sendable {
         let spec = try TemplateSpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
         var incident = Incident.example(in: caller.tenant, at: master.clock.now)
         if let run = body.run {
-            incident = try await master.operations.incident(
+            incident = try await master.operations.messages.incident(
                 about: RunID(run.text.uppercased()),
                 caller
             )
@@ -82,7 +82,7 @@ struct MessageRuleRoutes: Sendable {
         let body = request.body
         let caller = master.caller(request.call)
         let draft = try PolicySpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
-        let rules = try await master.operations.messageRules(caller)
+        let rules = try await master.operations.messages.messageRules(caller)
         for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
             guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
             let pointer = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
@@ -105,7 +105,7 @@ struct MessageRuleRoutes: Sendable {
     ) async throws(Problem) -> SimulationView {
         let start = master.clock.now.advanced(by: .zero - age)
         var view = SimulationView(
-            try await master.operations.simulatePolicies(of: simulated, since: start, as: caller)
+            try await master.operations.messages.simulatePolicies(of: simulated, since: start, as: caller)
         )
         var coverage = AlertCoverage(all)
         let uncovered = try await master.jobs(in: caller.tenant).filter {

@@ -49,7 +49,7 @@ struct AgendaRoutes: Sendable {
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)
         }
-        let windows = try await master.operations.list(in: tenant)
+        let windows = try await master.operations.windows.list(in: tenant)
         let pauses = SharedPauses(of: jobs, besides: Set(windows.map(\.pause.reason)), at: now)
         view.items = table.items
         view.pauses = pauses.items

@@ -13,14 +13,14 @@ struct WindowRoutes: Sendable {
         [
             Route(Endpoints.windows, .role(.reader), list),
             Route(Endpoints.addWindow, .to(.pauseJob)) { request async throws(Problem) in
-                try await master.operations.add(
+                try await master.operations.windows.add(
                     request.body,
                     as: master.caller(request.call),
                     try request.call.intent(request.query)
                 )
             },
             Route(Endpoints.endWindow, .to(.resumeJob)) { request async throws(Problem) in
-                try await master.operations.endWindow(
+                try await master.operations.windows.endWindow(
                     request.path,
                     givingUp: request.query.abandonsCatchUp,
                     as: master.caller(request.call)
@@ -32,7 +32,7 @@ struct WindowRoutes: Sendable {
     private func list(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> WindowListing {
-        let all = try await master.operations.list(in: request.call.tenant)
+        let all = try await master.operations.windows.list(in: request.call.tenant)
         let page = request.query.slice(of: all) {
             "\($0.span.lowerBound.unixMilliseconds) \($0.id)"
         }

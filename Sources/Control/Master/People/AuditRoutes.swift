@@ -23,7 +23,7 @@ struct AuditRoutes: Sendable {
         // An admin of the cluster sees everything, unless they name a tenant.
         search.isForAllTenants =
             call.principal.clusterRole == .admin && call.request.parameter("tenant") ?? "*" == "*"
-        let found = try await master.operations.list(search, as: master.caller(call))
+        let found = try await master.operations.auditLog.list(search, as: master.caller(call))
         let entries = ListSlice(found.items, next: found.next.map { "\($0)" }) { "\($0.number)" }
         let page = entries.listing(
             of: found.items.map(AuditEntryView.init),

@@ -27,7 +27,7 @@ struct TenantRoutes: Sendable {
     }
 
     private func names(for principal: Principal) async throws(Problem) -> [String] {
-        let all = principal.clusterRole == nil ? [] : try await master.operations.list()
+        let all = principal.clusterRole == nil ? [] : try await master.operations.tenants.list()
         return Set(all).union(principal.roles.keys).sorted()
     }
 
@@ -56,14 +56,14 @@ struct TenantRoutes: Sendable {
         _ call: Call
     ) async throws(Problem) -> TenantView {
         let caller = master.caller(call)
-        try await master.operations.update(settings.spec.value, replacing: replacing, as: caller)
+        try await master.operations.tenants.update(settings.spec.value, replacing: replacing, as: caller)
         return try await view(call.tenant)
     }
 
     private func remove(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> DeletedView {
-        try await master.operations.removeTenant(as: master.caller(request.call))
+        try await master.operations.tenants.removeTenant(as: master.caller(request.call))
         return DeletedView(name: request.call.tenant)
     }
 

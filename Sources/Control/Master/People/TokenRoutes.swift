@@ -26,7 +26,7 @@ struct TokenRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> TokenListing {
         let call = request.call
-        let all = try await master.operations.list(of: call.namedTenant, as: master.caller(call))
+        let all = try await master.operations.tokens.list(of: call.namedTenant, as: master.caller(call))
         let tokens = request.query.slice(of: all) {
             $0.createdAt.unixMilliseconds.ledgerKey + TokenScope.id(of: $0.key.name)
         }
@@ -44,7 +44,7 @@ struct TokenRoutes: Sendable {
     private func create(
         _ request: APIRequest<Nothing, Nothing, TokenRequest>
     ) async throws(Problem) -> Reply<TokenView> {
-        let (token, record) = try await master.operations.create(
+        let (token, record) = try await master.operations.tokens.create(
             request.body.scope(in: request.call.tenant, at: master.clock.now),
             as: master.caller(request.call)
         )
@@ -56,7 +56,7 @@ struct TokenRoutes: Sendable {
     private func remove(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> Reply<DeletedView> {
-        let record = try await master.operations.remove(
+        let record = try await master.operations.tokens.remove(
             request.path,
             of: request.call.namedTenant,
             as: master.caller(request.call)

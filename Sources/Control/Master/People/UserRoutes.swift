@@ -30,7 +30,7 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> UserListing {
         let call = request.call
-        let all = try await master.operations.users(of: call.namedTenant, as: master.caller(call))
+        let all = try await master.operations.users.users(of: call.namedTenant, as: master.caller(call))
         let users = request.query.slice(of: all, by: \.name)
         return users.listing(of: users.items.map(UserView.init))
     }
@@ -39,7 +39,7 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, NewUserRequest>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let (user, code) = try await master.operations.add(request.body, as: caller)
+        let (user, code) = try await master.operations.users.add(request.body, as: caller)
         var view = UserView(user)
         view.link = link(code, request.call)
         return view
@@ -49,7 +49,7 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let (user, sessions) = try await master.operations.user(request.path, as: caller)
+        let (user, sessions) = try await master.operations.users.user(request.path, as: caller)
         var view = UserView(user)
         view.sessions = sessions.map { Encoded($0.view) }
         return view
@@ -59,7 +59,7 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<String, Nothing, UserChangeRequest>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let changed = try await master.operations.update(request.path, request.body, as: caller)
+        let changed = try await master.operations.users.update(request.path, request.body, as: caller)
         var view = UserView(changed.user)
         view.isUnchanged = changed.isUnchanged
         guard !changed.isUnchanged else { return view }
@@ -71,7 +71,7 @@ struct UserRoutes: Sendable {
     private func remove(
         _ request: APIRequest<String, UserRemovalQuery, Nothing>
     ) async throws(Problem) -> RemovedUserView {
-        let tokens = try await master.operations.remove(
+        let tokens = try await master.operations.users.remove(
             request.path,
             tokens: request.query.revokesTokens ? .revoked : .kept,
             as: master.caller(request.call)
@@ -86,14 +86,14 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> LinkView {
         let caller = master.caller(request.call)
-        let code = try await master.operations.link(forUser: request.path, as: caller)
+        let code = try await master.operations.users.link(forUser: request.path, as: caller)
         return LinkView { $0.link = link(code, request.call) }
     }
 
     private func signOut(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> Nothing {
-        try await master.operations.signOut(user: request.path, as: master.caller(request.call))
+        try await master.operations.users.signOut(user: request.path, as: master.caller(request.call))
         return Nothing()
     }
 

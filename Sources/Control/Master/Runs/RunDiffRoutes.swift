@@ -26,7 +26,7 @@ struct RunDiffRoutes: Sendable {
         guard !run.values.isMarkedOutcome else { throw Problems.routes.diffOfMark(run.id, run.name.name) }
         let other: RunRecord? =
             if let id = request.query.other {
-                try await master.operations.run(
+                try await master.operations.runs.run(
                     RunID(id.text.uppercased()),
                     of: master.caller(request.call)
                 )
@@ -38,7 +38,7 @@ struct RunDiffRoutes: Sendable {
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
         async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
-        if let edits = try await master.operations.edits(from: other, to: run) {
+        if let edits = try await master.operations.jobs.edits(from: other, to: run) {
             view.changes = [
                 .init(.version, from: edits.before?.description, to: edits.after?.description)
             ]

@@ -64,7 +64,7 @@ struct WhyRoutes: Sendable {
         }
         try await addRecords(of: record, to: &facts)
         if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
-            let forgotten = try await master.operations.prunedBackfillRanges(
+            let forgotten = try await master.operations.backfills.prunedBackfillRanges(
                 of: record,
                 in: facts.at...facts.at,
                 keeping: job.spec.keep,
@@ -74,14 +74,14 @@ struct WhyRoutes: Sendable {
         }
         if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
             let held = clock.isPaused ? first.record : record
-            facts.window = try await master.operations.window(catchingUp: facts.at, of: held)
+            facts.window = try await master.operations.windows.window(catchingUp: facts.at, of: held)
         }
         if job.spec.isFollower {
             facts.chainRoot = (first.record.key.name, steps.contains(question.at))
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
-        facts.refusals = try await master.operations.refusals(of: record, app: job.spec.task.app)
+        facts.refusals = try await master.operations.rejections.refusals(of: record, app: job.spec.task.app)
             .map(\.summary)
         if job.spec.timers != nil, request.query.at == nil {
             try await addTimers(of: record, to: &facts)
@@ -208,7 +208,7 @@ struct WhyRoutes: Sendable {
         } catch {
             guard error.kind == .notFound else { throw error }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            let record = try await master.operations.tenancy.objectOrTombstone(key)
+            let record = try await master.operations.editor.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }

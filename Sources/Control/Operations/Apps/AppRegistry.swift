@@ -20,9 +20,9 @@ package struct AppRegistry: Sendable {
 
     private static let registrationLifetime = Duration.seconds(90)
 
-    let operations: Operations
+    let service: AppService
 
-    var ledger: Ledger { Ledger(operations.store) }
+    var ledger: Ledger { Ledger(service.store) }
 
     static func drainKey(_ tenant: String, _ host: String = "") -> String {
         LedgerKind.workerDrain.key("\(tenant) \(host)")
@@ -42,7 +42,7 @@ package struct AppRegistry: Sendable {
     ) async throws(Problem) {
         try caller.requireWorkerAccess(of: app)
         let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
-        let now = operations.clock.now
+        let now = service.clock.now
         let present = try await ledger.values(under: prefix)
         let others = present.filter { $0.name != address }
         let stale = others.filter { Self.isStale($1, at: now) }
@@ -55,7 +55,7 @@ package struct AppRegistry: Sendable {
         let entry = token.map {
             JSON.bytes([
                 "app": .string(app), "address": .string(address), "seen": .of(now),
-                "token": .string(operations.fleet.vault.seal(Array($0.utf8), for: address)),
+                "token": .string(service.fleet.vault.seal(Array($0.utf8), for: address)),
             ])
         }
         try await ledger.post(
@@ -101,10 +101,10 @@ package struct AppRegistry: Sendable {
             under: LedgerKind.executor.key("\(tenant) ") + (app.map { $0 + " " } ?? "")
         ).compactMap { _, entry -> Executor? in
             guard let seen = entry["seen"]?.instant,
-                seen.duration(to: operations.clock.now) < Self.registrationLifetime
+                seen.duration(to: service.clock.now) < Self.registrationLifetime
             else { return nil }
             let address = entry.text("address")
-            let token = operations.fleet.vault.open(entry.text("token"), for: address) ?? []
+            let token = service.fleet.vault.open(entry.text("token"), for: address) ?? []
             return executor(
                 address,
                 of: entry.text("app"),
@@ -114,8 +114,8 @@ package struct AppRegistry: Sendable {
         }
         let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
         guard !manualGroups.isEmpty else { return registered }
-        try await operations.editor.catchUp()
-        var decryptor = SecretDecryptor(operations.editor.replica, vault: operations.fleet.vault)
+        try await service.editor.catchUp()
+        var decryptor = SecretDecryptor(service.editor.replica, vault: service.fleet.vault)
         let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values.first?
             .value
         let entered = manualGroups.flatMap { app, group in

@@ -83,13 +83,13 @@ package struct DroppedWork: Document {
     }
 }
 
-extension Operations {
+extension BackupService {
     /// Each tenant's unacknowledged losses from restores; empty while a restore is under way.
     package func droppedWork() async throws(Problem) -> [String: Reason] {
         let all = try await Ledger(store).values(under: LedgerKind.droppedWork.prefix).compactMap {
             DroppedWork(complete: $0.value)
         }
-        guard !all.isEmpty, try await unfinishedRestore() == nil else { return [:] }
+        guard !all.isEmpty, try await editor.unfinishedRestore() == nil else { return [:] }
         return Dictionary(grouping: all, by: \.tenant).mapValues {
             Reasons.overdue.droppedByRestore($0.map(\.reason))
         }

@@ -125,7 +125,7 @@ extension Editor {
             (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
         }
         // The rest of the commit needs room too.
-        let reserve = Operations.chainParameterBytes
+        let reserve = RunService.chainParameterBytes
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
             try await !Ledger(store).acceptsRequest(ofBytes: largest.bytes + reserve)
         else { return }

@@ -16,7 +16,8 @@ package struct Editor: Sendable {
     package let clock: any EditTime
     let fleet: any Fleet
 
-    var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
+    /// Looks up tenants and the objects they own.
+    package var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
 
     /// Commits `edits` for `caller`, or computes their result in a dry run.
     ///

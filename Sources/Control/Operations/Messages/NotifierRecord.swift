@@ -222,7 +222,7 @@ package struct NotifierIncident: Equatable, Sendable {
     }
 }
 
-extension Operations {
+extension MessageService {
     /// The notifier's problems that affect `tenant`, or any tenant if it is `nil`.
     ///
     /// They are inferred from the age of its record, since a notifier that cannot commit cannot

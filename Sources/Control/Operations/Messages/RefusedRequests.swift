@@ -83,7 +83,7 @@ extension RefusedRequests.Source {
 }
 
 /// Adds up refusals in memory, so that a flood of them costs the store no more than a few do.
-final class RefusalTally: Sendable {
+final class RejectionTally: Sendable {
     /// A count of refusals that is resent unchanged until the store confirms it.
     struct Batch: Sendable {
         /// The number of recent batch ids that a stored count keeps, across all members.

@@ -32,7 +32,7 @@ package struct NameHistory: Sendable {
     }
 }
 
-extension Operations {
+extension JobService {
     /// Builds the name history of `job` by reading all its retained versions.
     package func nameHistory(of job: ObjectRecord) async throws(Problem) -> NameHistory {
         var heads: [ObjectHead] = []

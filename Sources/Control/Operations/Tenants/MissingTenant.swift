@@ -10,7 +10,7 @@ package struct MissingTenant: Equatable, Sendable {
     package let nearest: String?
 }
 
-extension Operations {
+extension TenantService {
     /// Describes a nonexistent tenant, or returns `nil` if `name` exists or the lookup fails.
     ///
     /// - Complexity: No read of the store for a tenant that has a job.
@@ -19,7 +19,7 @@ extension Operations {
         let jobs = await ifSuccessful {
             try await editor.replica.page(of: .job, in: name, after: nil, limit: 1)
         }
-        guard jobs?.isEmpty == true, await ifSuccessful({ try await tenancy.exists(name) }) == false
+        guard jobs?.isEmpty == true, await ifSuccessful({ try await editor.tenancy.exists(name) }) == false
         else { return nil }
         let known = (await ifAvailable { try await list() } ?? []).filter {
             ObjectKey.isValid(name: $0)

@@ -33,7 +33,7 @@ extension DkronEndpoint {
         _ entries: [Entry],
         where isWanted: (Value) -> Bool = { _ in true }
     ) async throws(Problem) -> [Value] {
-        let originals = try await member.operations.originals(of: entries.map(\.record.key))
+        let originals = try await member.operations.foreignJobs.originals(of: entries.map(\.record.key))
         let schedules = JobSchedules(
             calendars: member.operations.calendarCache,
             zones: member.operations.editor.zones
@@ -80,7 +80,7 @@ extension DkronEndpoint {
             ObjectKey(tenant: tenant, kind: .job, name: $0)
         }
         guard !keys.isEmpty else { return .null }
-        let originals = try await member.operations.originals(of: keys)
+        let originals = try await member.operations.foreignJobs.originals(of: keys)
         return .array(zip(keys, originals).map { $1?.document["name"] ?? .string($0.name) })
     }
 

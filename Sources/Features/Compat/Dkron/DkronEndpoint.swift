@@ -82,12 +82,12 @@ struct DkronEndpoint: Endpoint {
         case ("GET", []): break
         case ("DELETE", []):
             let last = try await views([entry])[0]
-            try await operations.removeForeignJob(entry.record, as: caller)
+            try await operations.foreignJobs.removeForeignJob(entry.record, as: caller)
             return .json(last)
-        case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
+        case ("POST", []), ("POST", ["run"]): _ = try await operations.runs.start(name, as: caller)
         case ("POST", ["toggle"]):
             let isPaused = entry.job.isDisabledForDkron
-            try await operations.setDisabled(!isPaused, job: name, as: caller)
+            try await operations.pauses.setDisabled(!isPaused, job: name, as: caller)
             entry = try await operations.editor.job(name, tenant: caller.tenant)
         case ("GET", _) where path.first == "executions" && path.count <= 2:
             let all = try await member.runs(of: entry.record.uid, limit: Self.keptRuns).reversed()
@@ -115,7 +115,7 @@ struct DkronEndpoint: Endpoint {
         let (entry, leftOut) = try await adopt(document, caller)
         call.tracker.markIgnored(leftOut)
         if call.parameter("runoncreate") != nil {
-            _ = try await member.operations.start(entry.record.key.name, as: caller)
+            _ = try await member.operations.runs.start(entry.record.key.name, as: caller)
         }
         let location = "/v1/jobs/" + PercentCoding.encode(document.text("name"))
         return .json(try await views([entry])[0], status: 201, headers: [("Location", location)])
@@ -150,7 +150,7 @@ struct DkronEndpoint: Endpoint {
         {
             job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.spec))
         }
-        let entry = try await member.operations.putForeignJob(
+        let entry = try await member.operations.foreignJobs.putForeignJob(
             job.name,
             password?.completing(job.spec) ?? job.spec,
             replacing: DkronJob.specFields,
@@ -205,7 +205,7 @@ struct DkronEndpoint: Endpoint {
         let labels = wanted.map { "\($0)=\($1)" }.filter { $0.utf8.count <= Limits.labelBytes }
         let text = call.parameter("q") ?? ""
         let (wantedStatus, disabled) = (call.parameter("status"), call.parameter("disabled"))
-        let entries = try await member.operations.jobs(in: caller.tenant) { spec in
+        let entries = try await member.operations.apps.jobs(in: caller.tenant) { spec in
             Self.isShown(spec) && labels.allSatisfy(spec.labels.contains)
         }.filter { record, _ in !record.key.name.contains("/") }
         let named = try await views(entries) { view in

@@ -85,7 +85,7 @@ struct XXLJobEndpoint: Endpoint {
         guard token?.utf8.count ?? 0 <= 255 else {
             throw .field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
-        try await member.operations.apps.register(address, token: token, of: app, as: caller)
+        try await member.operations.apps.registry.register(address, token: token, of: app, as: caller)
     }
 
     /// Forwards each result to its run's node; duplicate or late callbacks are accepted and
@@ -100,7 +100,7 @@ struct XXLJobEndpoint: Endpoint {
         var unreached: NodeName?
         for item in items {
             guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
-            try await member.operations.requireExecutor(of: run, caller)
+            try await member.operations.jobs.requireExecutor(of: run, caller)
             let outcome: Value = [
                 "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
                 "message": .string(

@@ -18,9 +18,9 @@ extension XXLJobForms {
                     .first
             )
         }
-        let registered = try await member.operations.apps.executors(in: caller.tenant).map(\.app)
-        let saved = try await member.operations.apps.groups(in: caller.tenant).map(\.key)
-        return try await member.operations.apps.numbers(
+        let registered = try await member.operations.apps.registry.executors(in: caller.tenant).map(\.app)
+        let saved = try await member.operations.apps.registry.groups(in: caller.tenant).map(\.key)
+        return try await member.operations.apps.registry.numbers(
             of: Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 },
             in: caller.tenant
         )
@@ -65,7 +65,7 @@ extension XXLJobForms {
             if let used = jobs.map(\.task.app).first(where: apps.contains) {
                 throw Problems.compat.groupHasJobs(used)
             }
-            for app in apps { try await member.operations.apps.save(nil, of: app, as: caller) }
+            for app in apps { try await member.operations.apps.registry.save(nil, of: app, as: caller) }
         case _: throw call.unknownCall
         }
         let known =
@@ -101,15 +101,15 @@ extension XXLJobForms {
                 }
             }
         }
-        try await member.operations.apps.save(group, of: app, as: caller)
+        try await member.operations.apps.registry.save(group, of: app, as: caller)
     }
 
     private func rows(
         _ jobs: [Entry],
         _ caller: Caller
     ) async throws(Problem) -> [(app: String, view: Value)] {
-        let executors = try await member.operations.apps.executors(in: caller.tenant)
-        let saved = try await member.operations.apps.groups(in: caller.tenant)
+        let executors = try await member.operations.apps.registry.executors(in: caller.tenant)
+        let saved = try await member.operations.apps.registry.groups(in: caller.tenant)
         return try await groups(jobs, caller).sorted { $0.value < $1.value }.map { app, number in
             let addresses = executors.filter { $0.app == app }.map(\.address)
             let group = saved[app] ?? ExecutorGroup()

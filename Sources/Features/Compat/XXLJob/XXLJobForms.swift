@@ -67,13 +67,13 @@ struct XXLJobForms: Sendable {
         let operations = member.operations
         let name = entry.record.key.name
         switch call.path[1] {
-        case "remove", "delete": try await operations.removeForeignJob(entry.record, as: caller)
+        case "remove", "delete": try await operations.foreignJobs.removeForeignJob(entry.record, as: caller)
         case "start":
             // An error is the only way for the response to say that the job is still paused.
-            if let other = try await operations.setDisabled(false, job: name, as: caller) {
+            if let other = try await operations.pauses.setDisabled(false, job: name, as: caller) {
                 throw Problems.compat.pausedByOthers(name, other.summary)
             }
-        case "stop": try await operations.setDisabled(true, job: name, as: caller)
+        case "stop": try await operations.pauses.setDisabled(true, job: name, as: caller)
         case "trigger":
             var inputs: [String: String] = [:]
             inputs[ExecutorTask.paramInput] = form.text("executorParam")
@@ -83,7 +83,7 @@ struct XXLJobForms: Sendable {
             guard inputs.values.allSatisfy({ $0.utf8.count <= WorkerTask.payloadBytes }) else {
                 throw Problems.compat.executorFieldsTooLarge()
             }
-            _ = try await operations.start(name, inputs: inputs, as: caller)
+            _ = try await operations.runs.start(name, inputs: inputs, as: caller)
         case _: throw call.unknownCall
         }
     }
@@ -143,7 +143,7 @@ struct XXLJobForms: Sendable {
     // MARK: Jobs
 
     private func jobs(in tenant: String) async throws(Problem) -> [Entry] {
-        let found = try await member.operations.jobs(in: tenant) { spec in
+        let found = try await member.operations.apps.jobs(in: tenant) { spec in
             guard case .executor = spec.task else { return false }
             return true
         }
@@ -176,7 +176,7 @@ struct XXLJobForms: Sendable {
         if let refusal = job.apiRefusal { throw Problem(.badRequest, .relaying(refusal)) }
         let leftOut = job.ignoredFields + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
         // A new job is stopped until it is started.
-        _ = try await member.operations.putForeignJob(
+        _ = try await member.operations.foreignJobs.putForeignJob(
             entry?.record.key.name ?? job.name,
             job.spec,
             replacing: entry == nil ? nil : XXLJob.specFields,

@@ -185,7 +185,7 @@ struct ObligationFinder {
 
     private mutating func stuckCatchUps() async throws -> [Obligation] {
         var found: [Obligation] = []
-        for (window, name, cause) in try await host.operations.stuckCatchUps() {
+        for (window, name, cause) in try await host.operations.windows.stuckCatchUps() {
             guard let (uid, job) = try await blockers.job(name) else { continue }
             // Without an obstacle, the job may just be waiting for its upstream jobs.
             guard cause != nil || job.spec.flow.after.isEmpty else { continue }

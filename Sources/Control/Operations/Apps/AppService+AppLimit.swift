@@ -1,0 +1,57 @@
+// The limit on the number of apps that the ledger keeps for a tenant.
+
+internal import Documents
+internal import LockLease
+internal import Vocabulary
+
+extension AppService {
+    /// The time without a declaration after which an app that has no jobs may be evicted.
+    private static let appIdleTimeout = Duration.seconds(86_400)
+    /// The number of apps read at once, each of which holds the names of all its jobs.
+    private static let appsAtOnce = 100
+
+    /// Refuses a new app beyond its tenant's limit, unless an abandoned one can be evicted.
+    ///
+    /// - Complexity: O(apps of the tenant), and at the limit O(jobs of the silent apps).
+    func ensureAppCapacity(in tenant: String) async throws(Problem) {
+        let prefix = LedgerKind.workerSets.key("\(tenant) ")
+        var range = LedgerRange(under: prefix)
+        var count = 0
+        var silent: [String] = []
+        while true {
+            let entries = try await withStore { [range] store async throws(StoreError) in
+                try await store.ledger(in: range, limit: Self.appsAtOnce)
+            }
+            count += entries.count
+            for entry in entries where isSilent(ifValid({ try JSON.parse(entry.value) })) {
+                silent.append(String(entry.key.dropFirst(prefix.count)))
+            }
+            guard entries.count == Self.appsAtOnce, let last = entries.last else { break }
+            range.after = last.key
+        }
+        for app in silent where count >= TenantLimit.apps.count {
+            if try await evictIfAbandoned(app, in: tenant) { count -= 1 }
+        }
+        try TenantLimit.apps.requireCapacity(beside: count, in: tenant)
+    }
+
+    private func isSilent(_ sets: Value?) -> Bool {
+        DeclaredSets(sets).lastDeclared.duration(to: clock.now) >= Self.appIdleTimeout
+    }
+
+    /// Removes what `app` has declared if it is silent and none of its jobs is left.
+    private func evictIfAbandoned(_ app: String, in tenant: String) async throws(Problem) -> Bool {
+        let codeKey = Self.codeKey(of: app, in: tenant)
+        let setsKey = LedgerKind.workerSets.key("\(tenant) \(app)")
+        let found = try await Ledger(store).values([codeKey, setsKey])
+        guard isSilent(found[setsKey]) else { return false }
+        for name in (found[codeKey]?["jobs"]?.object ?? [:]).keys {
+            let job = ObjectKey(tenant: tenant, kind: .job, name: name)
+            if try await editor.current(job) != nil { return false }
+        }
+        try await Ledger(store).post(
+            [codeKey, setsKey].flatMap { LedgerWrite.replace($0, found[$0], by: nil) }
+        )
+        return true
+    }
+}

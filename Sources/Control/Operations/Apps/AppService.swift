@@ -1,0 +1,324 @@
+// Jobs that an application's code declares.
+
+package import API
+internal import CronEval
+internal import Documents
+internal import Fields
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Manages the jobs that applications declare in their code.
+package struct AppService: OperationService {
+    package let editor: Editor
+    let rejectionTally: RejectionTally
+
+    var rejectionService: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
+
+    /// Updates the jobs of `app` to match its code in one commit, keeping changes made by users.
+    ///
+    /// Only the highest build counts, among those that are alive or have declared in the last 15 s.
+    /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
+    /// `isOnlyWorker` means that the app has one live worker, so its specs cannot conflict.
+    ///
+    /// - Throws: If a manifest is invalid or exceeds `AppScope`, or a name is not the app's.
+    /// - Complexity: One read of the store for each job and each `after`, and at most one commit.
+    package func declare(
+        _ items: [Value],
+        of app: String,
+        build: Int,
+        newestLiveBuild: Int,
+        isOnlyWorker: Bool = false,
+        timings: Timings = Timings(),
+        as caller: Caller
+    ) async throws(Problem) -> DeclarationView {
+        try caller.requireWorkerAccess(of: app)
+        if caller.role != .worker { try caller.require(.editJob) }
+        // Code has a worker's rights, whatever token it has been given.
+        let worker = caller.asWorker(of: app)
+        do throws(Problem) {
+            let (specs, warnings) = try await specs(of: items, app, as: worker)
+            let code = CodeDeclaration(
+                app: app,
+                build: build,
+                specs: specs,
+                isOnlyWorker: isOnlyWorker
+            )
+            var view = try await Ledger.retrying { () async throws(Problem) in
+                try await commit(code, beside: newestLiveBuild, timings, as: worker)
+            }
+            for (index, result) in view.results.enumerated() {
+                let found = warnings[result.name] ?? []
+                view.results[index].codedWarnings = found
+                view.results[index].warnings = found.map(\.text)
+            }
+            return view
+        } catch {
+            rejectionService.recordRefusal(error, from: .declaration, for: app, in: caller.tenant)
+            throw error
+        }
+    }
+
+    /// What one process has declared.
+    private struct CodeDeclaration {
+        let app: String
+        let build: Int
+        let specs: [String: Value]
+        let isOnlyWorker: Bool
+    }
+
+    private func commit(
+        _ code: CodeDeclaration,
+        beside newestLiveBuild: Int,
+        _ timings: Timings,
+        as caller: Caller
+    ) async throws(Problem) -> DeclarationView {
+        let (app, build, specs) = (code.app, code.build, code.specs)
+        let key = Self.codeKey(of: app, in: caller.tenant)
+        // A separate key, since the sets change every minute and 0.2.0 nodes would drop them.
+        let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
+        let found = try await Ledger(store).values([key, setsKey])
+        if found.isEmpty { try await ensureAppCapacity(in: caller.tenant) }
+        let former = found[key]
+        let formerBuild = former?.count("build") ?? 0
+        let lastDeclared = former?["jobs"]?.object ?? [:]
+        let now = clock.now
+        var sets = DeclaredSets(found[setsKey])
+        let undropped = lastDeclared.filter { $0.value["dropped"] == nil }
+        sets.adopt(Set(undropped.keys), of: formerBuild, at: now)
+        let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
+        let greatest = max(newestLiveBuild, isRecent ? formerBuild : 0)
+        guard build >= greatest else {
+            sets.recordSuperseded(Set(specs.keys), at: now)
+            try await post(sets, over: found[setsKey], at: setsKey)
+            let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
+            return DeclarationView(results, supersededBy: greatest)
+        }
+        let cutoff = now.advanced(by: .zero - timings.contestedJob)
+        let wasContested = !sets.contested(since: cutoff).isEmpty
+        sets.declare(Set(specs.keys), of: build, at: now)
+        let present = build == formerBuild ? undropped.compactMapValues { $0["spec"] } : [:]
+        let defended = sets.specsToKeep(present, against: specs, at: now)
+        let kept = code.isOnlyWorker ? [:] : defended
+        let contested = sets.contested(since: cutoff)
+        var plan = CodePlan(app: app, lastDeclared: lastDeclared, moment: await clock.timestamp())
+        try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
+        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared)]
+        let isChanged = former?["jobs"] != next["jobs"] || former?["build"] != next["build"]
+        let writes =
+            LedgerWrite.replace(key, former, by: next)
+            + LedgerWrite.replace(setsKey, found[setsKey], by: sets.value)
+            + [.remove(RefusedRequests.Source.declaration.key(of: app, in: caller.tenant))]
+        if !plan.edits.isEmpty {
+            do throws(Problem) {
+                _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
+            } catch { throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error }
+        } else if isChanged || wasContested && contested.isEmpty {
+            try await Ledger(store).post(writes)
+        } else {
+            try await post(sets, over: found[setsKey], at: setsKey)
+        }
+        // Report the conflict only to users, since a worker stops if its declaration is refused.
+        if let job = contested.intersection(kept.keys).min() {
+            rejectionService.recordRefusal(Problems.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
+        }
+        return DeclarationView(plan.results(keeping: kept, against: specs))
+    }
+
+    /// The ledger key of the last declaration of `app`, which has the jobs by name under `jobs`.
+    static func codeKey(of app: String, in tenant: String) -> String {
+        LedgerKind.workerCode.key("\(tenant) \(app)")
+    }
+
+    private func post(
+        _ sets: DeclaredSets,
+        over former: Value?,
+        at key: String
+    ) async throws(Problem) {
+        guard sets != DeclaredSets(former) else { return }
+        try await Ledger(store).post(LedgerWrite.replace(key, former, by: sets.value))
+    }
+
+    private func notesOnSchedule(of declared: JobSpec) -> [Reason] {
+        var spec = declared
+        spec.chooseAnchor(replacing: nil)
+        guard let text = spec.schedule else { return [] }
+        // The notes are the same for every seed.
+        let schedule = ifValid {
+            try Schedule(parsing: text, zone: spec.timeZone, in: editor.zones, seed: "0")
+        }
+        return schedule?.within(spec.rules.bounds).notes ?? []
+    }
+
+    /// The validated specs by name, in their stored form, and their warnings.
+    private func specs(
+        of items: [Value],
+        _ app: String,
+        as caller: Caller
+    ) async throws(Problem) -> (specs: [String: Value], warnings: [String: [Reason]]) {
+        let tenant = caller.tenant
+        guard items.count <= Limits.declaredJobs,
+            JSON.bytes(.array(items)).count <= Limits.declaredBytes
+        else {
+            throw Problems.apps.tooMuchDeclared(Limits.declaredJobs, Limits.declaredBytes >> 10)
+        }
+        let defaults = try await editor.tenant(tenant)
+        var specs: [String: Value] = [:]
+        var warnings: [String: [Reason]] = [:]
+        for (index, item) in items.enumerated() {
+            let (name, pointer, written) = (
+                item.text("name"), "#/items/\(index)", item["spec"] ?? [:]
+            )
+            try item.rejectUnknownMembers(["kind", "name", "spec"], at: pointer)
+            try ObjectName.check(name, at: pointer + "/name")
+            let implied: Value = ["worker": ["app": .string(app), "handler": .string(name)]]
+            let value = implied.patched(by: written)
+            guard item["kind"] ?? "job" == "job" else {
+                throw Problems.apps.codeDeclaresOnlyJobs(name)
+            }
+            // The commit is checked anyway; this avoids "shell and worker: write one of the two".
+            let fields = JobSpec.table.names.filter { value[$0] != nil }
+            try AppScope(caller)?.requireListed(fields, of: name)
+            var spec = try await editor.spec(
+                defaults.completing(value, replacing: nil),
+                tenant: tenant,
+                at: pointer + "/spec"
+            )
+            // An anchor that the code does not name is chosen later, when the job is known.
+            if written[CodePlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
+            if case .worker(var task) = spec.task {
+                // Restore the payload, whose nulls the merge has dropped.
+                task.payload = written["worker"]?["payload"] ?? .null
+                spec.task = .worker(task)
+            }
+            warnings[name] =
+                spec.warnings + spec.ignoredFields(besides: defaults.defaults)
+                + notesOnSchedule(of: spec)
+            guard specs.updateValue(JobDocument.encodeSpec(spec), forKey: name) == nil else {
+                throw Problems.apps.declaredTwice(name)
+            }
+        }
+        return (specs, warnings)
+    }
+}
+
+/// The edits that result from one declaration.
+private struct CodePlan {
+    typealias Outcome = DeclarationView.Outcome
+
+    static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
+
+    let app: String
+    /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
+    var lastDeclared: [String: Value]
+    let moment: Instant
+    var edits: [ObjectEdit] = []
+    var results: [Outcome] = []
+
+    /// The results, which also name the fields in which a `kept` spec is not the `declared` one.
+    func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
+        results.map { result in
+            guard let old = kept[result.name], let new = declared[result.name] else {
+                return result
+            }
+            var result = result
+            let fields = JobSpec.table.names.filter { old[$0] != new[$0] }
+            result.kept = Set(result.kept + fields).sorted()
+            return result
+        }
+    }
+
+    /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
+    mutating func planEdits(
+        _ specs: [String: Value],
+        sparing named: Set<String>,
+        _ editor: Editor,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let names = Set(specs.keys).union(lastDeclared.keys).sorted()
+        var present: [String: (record: ObjectRecord, job: Job)] = [:]
+        for name in names {
+            if let record = try await editor.current(caller.job(name)) {
+                present[name] = (record, try Editor.decode(record))
+            }
+        }
+        let appPause = Pause.Part.ofApp(app)
+        for name in names where specs[name] != nil || !named.contains(name) {
+            if let (record, job) = present[name] {
+                try await planChange(job, record, to: specs[name], editor, caller)
+            } else if let spec = specs[name] {
+                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
+                    results.append(Outcome(name, .unchanged, kept: ["deleted"]))
+                    continue
+                }
+                var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
+                if present.values.contains(where: { $0.job.isHeld(by: appPause.owner) }) {
+                    job.pause = Pause([appPause], since: moment)
+                }
+                edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
+                results.append(Outcome(name, .create))
+            } else {
+                lastDeclared[name] = nil
+            }
+        }
+    }
+
+    private mutating func planChange(
+        _ job: Job,
+        _ record: ObjectRecord,
+        to spec: Value?,
+        _ editor: Editor,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let name = record.key.name
+        guard case .worker(let task) = job.spec.task, task.app == app else {
+            if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
+            guard lastDeclared[name] != nil else {
+                throw Problems.apps.jobNotOwnedByApp(name, app)
+            }
+            return results.append(Outcome(name, .unchanged, kept: ["worker"]))
+        }
+        var changed = job
+        if let spec {
+            let flow = job.spec.flow
+            var others: [String: JobSpec] = [:]
+            for other in flow.after.keys {
+                others[other] = try await editor.current(caller.job(other))?.jobSpec
+            }
+            let scope = AppScope(caller)
+            let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
+            var present = job.spec
+            // Rota chose the anchor, so do not report it as a user's change.
+            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil { present.rules.bounds.anchor = nil }
+            var merge = SpecMerge(
+                former: lastDeclared[name]?["spec"] ?? [:],
+                next: spec,
+                present: JobDocument.encodeSpec(present),
+                granted: foreign
+            )
+            merge.keepGranted(
+                after: flow.after.filter { foreign.contains($0.key) },
+                pool: scope?.foreignPool(of: job.spec),
+                priority: flow.priority
+            )
+            let merged = try await editor.spec(
+                merge.spec,
+                replacing: record,
+                tenant: record.key.tenant
+            )
+            if merged != job.spec { changed = job.edited(with: merged, at: moment) }
+            changed = changed.setting(.undeclared(by: app), to: false, at: moment)
+            lastDeclared[name] = ["spec": spec]
+            results.append(
+                Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
+            )
+        } else if lastDeclared[name]?["dropped"] == nil {
+            changed = job.setting(.undeclared(by: app), to: true, at: moment)
+            lastDeclared[name] = lastDeclared[name]?.with(["dropped": true])
+            results.append(Outcome(name, .pause))
+        }
+        if changed != job {
+            edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))
+        }
+    }
+}

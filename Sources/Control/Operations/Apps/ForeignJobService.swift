@@ -1,0 +1,167 @@
+// Jobs that come through another scheduler's API.
+
+internal import Documents
+internal import Fields
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Manages the jobs that come from other schedulers.
+package struct ForeignJobService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var manifestService: ManifestService { ManifestService(editor: editor, calendarCache: calendarCache) }
+
+    /// The most bytes by which a job's original document may exceed the spec converted from it.
+    package static let ignoredBytesLimit = 64 << 10
+    private static let leftOutKey = "left_out"
+
+    /// Creates or replaces a job together with its pause, in one commit.
+    ///
+    /// - Parameters:
+    ///   - name: The job's name.
+    ///   - value: The job's spec.
+    ///   - fields: The fields of an existing spec that `value` replaces; the others stay. If `nil`,
+    ///     the job must not exist.
+    ///   - isPaused: Whether the client's own pause applies; `nil` leaves it unchanged.
+    ///   - original: The document that the client sent, for ``originals(of:)``.
+    ///   - leftOut: The fields that were sent and are ignored, for ``clientWarnings(of:)``.
+    ///   - password: A new value for the job's ``URLSecret``, written in the same commit.
+    ///   - caller: The author of the edit.
+    /// - Returns: The job after the commit.
+    /// - Throws: As ``addJob(_:_:as:_:)``.
+    package func putForeignJob(
+        _ name: String,
+        _ value: Value,
+        replacing fields: Set<String>? = nil,
+        isPaused: Bool? = nil,
+        original: Value? = nil,
+        leftOut: [String] = [],
+        password: String? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+        try caller.require(.editJob)
+        try ObjectName.check(name)
+        if let original { try Self.checkSize(of: original, beside: value) }
+        let key = caller.job(name)
+        return try await Ledger.retrying { () async throws(Problem) in
+            try await editor.retryingConflicts(fields == nil ? .absent : .anything) { () async throws(Problem) in
+                let present = fields == nil ? nil : try await editor.current(key)
+                let former = try present.map(Editor.decode).flatMap {
+                    JobDocument.encodeSpec($0.spec).object
+                }
+                // The editor keeps an anchor for as long as there is an interval for it.
+                let anchor = ScheduleRules.name(of: \.bounds.anchor)
+                var merged = Value.object(
+                    (former ?? [:]).filter { fields?.contains($0.key) == false && $0.key != anchor }
+                ).with(value.object ?? [:])
+                let secret = try await applyPassword(password, of: name, in: &merged, as: caller)
+                let spec = try await editor.spec(
+                    try await editor.tenant(key.tenant).completing(merged, replacing: present),
+                    replacing: present,
+                    tenant: key.tenant
+                )
+                let moment = await clock.timestamp()
+                var job =
+                    present.map { Editor.job($0, replacedBy: spec, at: moment) } ?? Job(spec: spec)
+                if let isPaused { job = job.setting(.disabledByClient, to: isPaused, at: moment) }
+                var origin: [String: Value] =
+                    original.map { ["document": $0, "spec": JobDocument.encodeSpec(spec)] } ?? [:]
+                if !leftOut.isEmpty {
+                    origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.forDisplay))
+                }
+                let originKey = Editor.originKey(key)
+                _ = try await editor.change(
+                    secret + [
+                        Editor.put(
+                            job,
+                            as: key,
+                            expecting: present.map { .version($0.version) } ?? .absent
+                        )
+                    ],
+                    as: caller,
+                    .once,
+                    posting: [
+                        origin.isEmpty ? .remove(originKey) : .put(originKey, JSON.bytes(.object(origin)))
+                    ]
+                )
+                return (try await editor.record(key), job)
+            }
+        }
+    }
+
+    /// The original document of each job, with the spec that was converted from it.
+    package func originals(
+        of jobs: [ObjectKey]
+    ) async throws(Problem) -> [(document: Value, spec: Value)?] {
+        let found = try await editor.originals(of: jobs)
+        return jobs.map {
+            found[Editor.originKey($0)].map { ($0["document"] ?? [:], $0["spec"] ?? [:]) }
+        }
+    }
+
+    /// Warns of the ignored fields that another scheduler's client last sent for `job`.
+    package func clientWarnings(of job: ObjectKey) async throws(Problem) -> [Reason] {
+        let fields = try await editor.originals(of: [job]).values.flatMap {
+            $0.texts(Self.leftOutKey)
+        }
+        return fields.isEmpty ? [] : [Reasons.warnings.clientFieldsLeftOut(fields)]
+    }
+
+    /// Deletes a job, with its original document and its ``URLSecret``.
+    package func removeForeignJob(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
+        try caller.require(.editJob)
+        _ = try await Ledger.retrying { () async throws(Problem) in
+            let secret = try await removalOfPassword(of: job.key.name, as: caller)
+            return try await editor.change(
+                [Editor.delete(job, expecting: .any)] + secret,
+                as: caller,
+                .once
+            )
+        }
+    }
+
+    /// Makes `spec` refer to the job's ``URLSecret`` only if it uses it; returns the secret's
+    /// edits.
+    private func applyPassword(
+        _ password: String?,
+        of job: String,
+        in spec: inout Value,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectEdit] {
+        let name = URLSecret.name(of: job)
+        let reference = Value.string("secret:" + name)
+        var secrets = spec["secrets"]?.object ?? [:]
+        guard spec.text(at: "http.credentials.password") == URLSecret.template else {
+            guard secrets.removeValue(forKey: URLSecret.variable) == reference else { return [] }
+            spec = spec.with(["secrets": .object(secrets)])
+            return try await removalOfPassword(of: job, as: caller)
+        }
+        secrets[URLSecret.variable] = reference
+        spec = spec.with(["secrets": .object(secrets)])
+        guard let password else { return [] }
+        let manifest: Value = [
+            "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
+        ]
+        return try await manifestService.apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
+    }
+
+    private func removalOfPassword(
+        of job: String,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectEdit] {
+        let key = ObjectKey(tenant: caller.tenant, kind: .secret, name: URLSecret.name(of: job))
+        return try await editor.current(key).map { [Editor.delete($0, expecting: .any)] } ?? []
+    }
+
+    private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
+        guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else { return }
+        let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
+        let largest = sizes.max { $0.value < $1.value }?.key ?? ""
+        throw Problems.apps.unreadFieldsTooLarge(
+            SizeText.format(ignoredBytesLimit),
+            String(largest.prefix(60)).escapingInvisibles
+        )
+    }
+}

@@ -1,0 +1,201 @@
+// Records pings and missing pings as runs.
+
+package import CronEval
+internal import API
+internal import Documents
+internal import JobList
+package import LockLease
+internal import Manifests
+internal import Platform
+package import Vocabulary
+
+/// Records pings, and finds the jobs whose ping is overdue.
+package struct PingService: OperationService {
+    package let editor: Editor
+
+    /// The job whose address ends in these 32 digits: its `uuid`, or its uid if it has none.
+    package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
+        if let record = try await editor.job(withUUID: digits) { return record }
+        if try await editor.replica.object(uid: UID(digits)) == nil {
+            try await editor.catchUp()
+        }
+        // Check with the store, since this member's replica may not have a new `uuid` yet.
+        guard let copy = try await editor.replica.object(uid: UID(digits)),
+            let record = try await editor.current(copy.key), record.uid == copy.uid,
+            let task = PingTask(record.body), task.uuid == nil
+        else { return nil }
+        return record
+    }
+
+    /// Records a ping of `job`; an end starts a run in the same commit.
+    ///
+    /// `id` pairs a start with its end, and makes a repeated end count once; it may be empty.
+    package func ping(
+        _ job: ObjectRecord,
+        _ signal: PingState.Signal,
+        id: String,
+        body: String,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.require(.startJob)
+        try await Ledger.retrying { () async throws(Problem) in
+            try await record(
+                signal,
+                id,
+                body,
+                of: job,
+                after: Ledger(store).value(PingState.prefix + job.uid.text)
+            )
+        }
+    }
+
+    /// Creates a failed run for each job whose pings have stopped; any member may call this.
+    package func recordMissedPings() async throws {
+        try await store.ledger(under: PingState.prefix).attemptEach { entry in
+            let state = ifValid { try JSON.parse(entry.value) }
+            guard
+                let found = try await editor.replica.record(
+                    uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
+                ), let job = ifValid({ try JobDocument.decodeBody(found.body) }),
+                case .ping(let task) = job.spec.task,
+                let why = PingState(state).downReason(
+                    task,
+                    of: job,
+                    zones: editor.zones,
+                    at: clock.now
+                )
+            else { return }
+            do throws(Problem) {
+                try await record(.silence(why), "", "", of: found, after: state)
+            } catch {
+                // A ping or another member may be faster, or the job may be busy or gone by now.
+                if error.kind.status >= 500, error != .concurrentChange { throw error }
+            }
+        }
+    }
+
+    private func record(
+        _ signal: PingState.Signal,
+        _ id: String,
+        _ body: String,
+        of job: ObjectRecord,
+        after former: Value?
+    ) async throws(Problem) {
+        var state = PingState(former)
+        let inputs = state.record(signal, id: id, body: body, at: clock.now)
+        let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
+        guard let inputs else { return try await Ledger(store).post(writes) }
+        _ = try await withStore { store async throws(StoreError) in
+            try await store.trigger(
+                job.key,
+                id: .random,
+                author: "ping",
+                inputs: inputs,
+                posting: writes
+            )
+        }
+        await fleet.announceStarts()
+    }
+}
+
+extension LeaseStore {
+    /// Reads the ping state of the job `uid`.
+    package func pingState(of uid: UID) async throws(Problem) -> PingState {
+        PingState(try await Ledger(self).value(PingState.prefix + uid.text))
+    }
+
+    /// The earliest time at which a ping of the job can be missing, whatever arrives after `now`.
+    package func pingDeadline(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog,
+        at now: Instant
+    ) async throws(Problem) -> Instant? {
+        guard case .ping(let task) = job.spec.task else { return nil }
+        let state = try await pingState(of: uid)
+        let origins = [now, state.started, state.due(task, of: job, zones: zones)]
+        return origins.compactMap { $0?.advanced(by: task.grace) }.filter { $0 >= now }.min()
+    }
+
+    /// Whether a ping of the job was missing by `time`, and no run has been started for that.
+    package func isPingMissing(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog,
+        by time: Instant
+    ) async throws(Problem) -> Bool {
+        guard case .ping(let task) = job.spec.task else { return false }
+        return try await pingState(of: uid).downReason(task, of: job, zones: zones, at: time) != nil
+    }
+
+    /// When a job expects its next ping; `nil` if it expects none, or is down already.
+    package func nextPing(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog
+    ) async throws(Problem) -> Instant? {
+        guard case .ping(let task) = job.spec.task else { return nil }
+        return try await pingState(of: uid).due(
+            task,
+            of: job,
+            zones: zones
+        )
+    }
+}
+
+extension Editor {
+    private static let uuids = LedgerKind.pingUUID.prefix
+
+    fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
+        guard let entry = try await Ledger(store).value(Self.uuids + digits),
+            let record = try await current(
+                ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
+            )
+        else { return nil }
+        return PingTask(record.body)?.digits == digits ? record : nil
+    }
+
+    /// The writes that update the UUID index, and delete the state of jobs that take no more pings.
+    func pingWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
+        var (writes, named) = ([LedgerWrite](), Set<String>())
+        for (edit, former) in steps where edit.key.kind == .job {
+            let (old, new) = (
+                former.flatMap { PingTask($0.body) }, edit.body.flatMap { PingTask($0) }
+            )
+            if let former, old != nil, new == nil {
+                writes.append(.remove(PingState.prefix + former.uid.text))
+            }
+            guard old?.digits != new?.digits || edit.formerKey != nil else { continue }
+            if let digits = old?.digits, digits != new?.digits {
+                writes.append(.remove(Self.uuids + digits))
+            }
+            guard let digits = new?.digits else { continue }
+            guard UID(digits) != former?.uid else {
+                throw Problems.apps.uuidIsUID(edit.key.name)
+            }
+            let namesake = try await replica.object(uid: UID(digits))
+            let holder = try await job(withUUID: digits)
+            guard named.insert(digits).inserted, holder == nil || holder?.key == edit.formerKey,
+                namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true
+            else {
+                throw Problems.apps.uuidTaken(edit.key.name)
+            }
+            writes.append(
+                .put(
+                    Self.uuids + digits,
+                    JSON.bytes(["tenant": .string(edit.key.tenant), "name": .string(edit.key.name)])
+                )
+            )
+        }
+        return writes
+    }
+}
+
+extension PingTask {
+    init?(_ body: [UInt8]) {
+        guard case .ping(let task)? = JobDocument.salvage(body)?.job.spec.task else { return nil }
+        self = task
+    }
+
+    fileprivate var digits: String? { uuid.flatMap(Self.digits) }
+}

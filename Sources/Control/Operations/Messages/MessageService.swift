@@ -1,0 +1,276 @@
+// Operations that send messages and silence incidents.
+
+package import API
+internal import Documents
+internal import Fields
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Messages
+package import Vocabulary
+
+/// Sends messages, and manages incidents and silences.
+package struct MessageService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var pauseService: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+
+    /// The message rules of the caller's tenant, including every committed edit.
+    package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
+        try await editor.catchUp()
+        return try await editor.replica.messageRules(of: caller.tenant)
+    }
+
+    /// Queues the messages of `request`, once per `key` while the log keeps them; returns their
+    /// ids.
+    package func send(
+        _ request: MessageRequest,
+        key: String?,
+        isTest: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) -> [String] {
+        try caller.require(.sendMessage)
+        let task = request.task
+        let values = request.values
+        let rules = try await messageRules(caller)
+        let mailing: Mailing
+        var made: [Message]
+        do throws(TaskTemplate.ValidationError) {
+            mailing = try Mailing(task, in: caller.tenant, rules: rules)
+            made = try mailing.messages(
+                from: caller.name,
+                on: key ?? RequestID.random.text,
+                values: values.merging(["tenant": caller.tenant]) { $1 },
+                table: [],
+                limit: Mailing.requestBytes,
+                at: clock.now
+            )
+        } catch { throw Problems.messages.nothingSent(error.detail) }
+        for index in made.indices {
+            if let validationError = mailing.channel.validationError(
+                ofRecipient: made[index].address.recipient
+            ) {
+                throw .field("to", .relaying(validationError))
+            }
+            made[index].isTest = isTest
+        }
+        try await messageLog.post(made, keep: mailing.channel.keep)
+        await fleet.announceMessage()
+        return made.map(\.id)
+    }
+
+    /// Queues a copy of the message `id` for its recipient, and returns the copy's id.
+    ///
+    /// - Throws: If the message is still being sent, its text or channel is gone, or it is an alert
+    ///   to a tool that tracks incidents.
+    package func resend(
+        _ id: String,
+        key: String?,
+        as caller: Caller
+    ) async throws(Problem) -> String {
+        try caller.require(.sendMessage)
+        guard id.allSatisfy(\.isHexDigit),
+            let former = try await messageLog.messages([id], withDocuments: true).first,
+            former.tenant == caller.tenant
+        else { throw .noSuch("message", id.truncated(to: 40).sanitized) }
+        guard former.state.isFinal else { throw Problems.messages.messageStillSending(id) }
+        let isAbridged = former.alert != nil && former.document == former.abridged.document
+        guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
+            throw Problems.messages.messageTextNotKept(id)
+        }
+        let name = former.address.channel
+        guard let channel = try await messageRules(caller).channel(name, in: caller.tenant) else {
+            throw .noSuch("channel", name)
+        }
+        if former.alert != nil, [.pagerduty, .alertmanager].contains(channel.type) {
+            throw Problems.messages.alertNotRepeatable(name)
+        }
+        if let validationError = channel.validationError(ofRecipient: former.address.recipient) {
+            throw Problems.messages.nothingSent(validationError)
+        }
+        let copy = former.repeated(
+            by: caller.name,
+            key: key ?? RequestID.random.text,
+            at: clock.now
+        )
+        let entry = audit("message.resend", id, by: caller, diff: ["message: \(copy.id)"])
+        try await messageLog.post([copy], keep: channel.keep, auditing: entry)
+        await fleet.announceMessage()
+        return copy.id
+    }
+
+    /// The incident that the run `id` would open if it were a failure.
+    package func incident(about id: RunID, _ caller: Caller) async throws(Problem) -> Incident {
+        let run = try await runService.run(id, of: caller)
+        return Incident(
+            run.topic(run.state == .lost ? .lost : .failed),
+            since: run.finishedAt ?? run.claimedAt,
+            reason: run.reason,
+            run: run,
+            job: try await editor.replica.jobSpec(of: run.key.job)
+        )
+    }
+
+    /// Renders the template `name` for a run.
+    package func preview(
+        _ name: String,
+        of id: RunID,
+        language: MessageLanguage?,
+        as caller: Caller
+    ) async throws(Problem) -> MessageDocument {
+        _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))
+        let incident = try await incident(about: id, caller)
+        return AlertRenderer(language: language).document(
+            of: incident,
+            by: try await messageRules(caller).template(
+                .string(name),
+                in: caller.tenant,
+                language: language
+            )
+        )
+    }
+
+    /// Stops the reminders and the escalation of one incident for `time`.
+    ///
+    /// `seen` has the open incidents of the caller's tenant, which may not be stored.
+    package func acknowledge(
+        _ id: String,
+        among seen: [Incident] = [],
+        for time: Duration,
+        reason: String,
+        as caller: Caller
+    ) async throws(Problem) -> Silence {
+        try caller.require(.silenceIncidents)
+        try await editor.tenancy.requireTenant(of: caller)
+        guard
+            let topic = try await (seen + messageLog.incidents(in: caller.tenant)).first(where: {
+                $0.id == id
+            })?.topic
+        else {
+            throw Problems.messages.noOpenIncident(id.truncated(to: 40).sanitized)
+        }
+        return try await addSilence(
+            Silence(incident: id),
+            time,
+            reason,
+            audit("incident.ack", id, by: caller) + topic.refusalRemovals
+                + DroppedWork.removals(for: topic),
+            caller
+        )
+    }
+
+    /// Suppresses new alerts about the jobs or members that match `subject` for `time`.
+    ///
+    /// The silence begins at `start`, or now if that is `nil` or in the past.
+    package func silence(
+        _ subject: String,
+        from start: Instant? = nil,
+        for time: Duration,
+        reason: String,
+        as caller: Caller
+    ) async throws(Problem) -> Silence {
+        try caller.require(.silenceIncidents)
+        try await editor.tenancy.requireTenant(of: caller)
+        guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
+            throw .field("subject", Problems.messages.silenceSubjectWrong())
+        }
+        var silence = Silence(subject: subject)
+        if let start, start > clock.now {
+            try pauseService.requirePlannable(start, for: subject)
+            silence.start = start
+        }
+        return try await addSilence(
+            silence,
+            time,
+            reason,
+            audit(
+                "silence.create",
+                subject,
+                by: caller,
+                diff: silence.start.map { ["from: \($0)"] } ?? []
+            ),
+            caller
+        )
+    }
+
+    private func addSilence(
+        _ about: Silence,
+        _ time: Duration,
+        _ reason: String,
+        _ entry: [LedgerWrite],
+        _ caller: Caller
+    ) async throws(Problem) -> Silence {
+        guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
+            throw .field("for", Problems.messages.silenceDurationInvalid())
+        }
+        try await requireCapacity(forSilences: 1, in: caller.tenant)
+        var silence = about
+        silence.id = String(RequestID.random.text.suffix(10))
+        silence.tenant = caller.tenant
+        silence.since = clock.now
+        silence.until = (silence.start ?? clock.now).advanced(by: time)
+        silence.author = caller.name
+        silence.reason = reason.truncated(to: 500)
+        try await Ledger(store).post(entry + silence.writes)
+        await fleet.announceMessage()
+        return silence
+    }
+
+    func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
+        let present = try await messageLog.silences(at: clock.now).count { $0.tenant == tenant }
+        try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
+    }
+
+    package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
+        try caller.require(.silenceIncidents)
+        guard
+            let silence = try await messageLog.silences(at: clock.now).first(where: {
+                $0.id == id && $0.tenant == caller.tenant
+            })
+        else {
+            throw .noSuch("silence", id.truncated(to: 40).sanitized)
+        }
+        try await Ledger(store).post(
+            audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))]
+        )
+        return silence
+    }
+
+    /// What the policies of `rules` would have sent about the newest 20,000 runs since `start`.
+    package func simulatePolicies(
+        of rules: MessageRules,
+        since start: Instant,
+        as caller: Caller
+    ) async throws(Problem) -> PolicySimulation {
+        var filter = RunFilter()
+        (filter.tenant, filter.from, filter.limit) = (caller.tenant, start, 1_000)
+        var (runs, jobs): ([RunRecord], [UID: JobSpec]) = ([], [:])
+        repeat {
+            let page = try await editor.tenancy.runs(filter)
+            runs += page
+            filter.before = page.last?.id
+        } while filter.before != nil && runs.count < 20_000
+        let wantsEnds = rules.wantsRunNotices(of: caller.tenant)
+        for job in Set(runs.filter { wantsEnds || !$0.state.isSuccessful }.map(\.key.job)) {
+            jobs[job] = try await editor.replica.jobSpec(of: job)
+        }
+        return PolicySimulation(
+            rules,
+            runs: runs,
+            jobs: jobs,
+            until: clock.now,
+            offset: editor.zones.offset
+        )
+    }
+}
+
+extension Silence {
+    static func key(_ id: String) -> String { MessageKeys.silences + id + "." }
+
+    /// The writes that store the silence until it ends.
+    var writes: [LedgerWrite] {
+        [.put(Self.key(id), JSON.bytes(encoded)), .expire(MessageKeys.silences + id, at: until)]
+    }
+}

@@ -1,0 +1,179 @@
+// Saves and reads the counts of refused requests from webhooks, pings and workers.
+
+package import Platform
+package import Vocabulary
+internal import API
+internal import Documents
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+
+/// Records rejected webhooks, pings and declarations, so that they can be reported.
+package struct RejectionService: OperationService {
+    package let editor: Editor
+    let rejectionTally: RejectionTally
+
+    /// Counts `problem` for a job or app, whose name the caller has checked.
+    package func recordRefusal(
+        _ problem: Problem,
+        from source: RefusedRequests.Source,
+        for subject: String,
+        in tenant: String
+    ) {
+        // A worker retries after a store failure, and a missed ping is reported by its job.
+        let isTransient = problem.kind.status >= 500 || problem == .concurrentChange
+        if isTransient, source == .ping || source == .declaration { return }
+        // A webhook's content must not be shown to every reader and channel.
+        let reason = problem.errors.first.map {
+            Reasons.overdue.valueRefused(
+                $0.pointer.truncated(to: 100),
+                source == .webhook ? nil : $0.reason
+            )
+        }
+        rejectionTally.add(
+            RefusedRequests(
+                source,
+                for: subject,
+                in: tenant,
+                (reason ?? problem.reason).truncated(to: 400),
+                at: clock.now
+            )
+        )
+    }
+
+    /// Writes the counts to the store every few seconds, and once more when it is cancelled.
+    package func saveRefusals(under monitor: ActivityMonitor) async {
+        await monitor.loop("refusals", every: .seconds(3)) { try await saveRefusals() }
+        let failure = await Self.failure(within: .seconds(2)) {
+            while !rejectionTally.pendingBatches().isEmpty, !Task.isCancelled { try await saveRefusals() }
+        }
+        if let failure { monitor.log.warning("refusals.unsaved", ["error": failure]) }
+    }
+
+    /// Runs `work` even if the caller is cancelled; returns a message if it fails or times out.
+    static func failure(
+        within limit: Duration,
+        of work: @escaping @Sendable () async throws -> Void
+    ) async -> String? {
+        // Unstructured tasks escape cancellation, and a hanging store must not block shutdown.
+        let timeout = Task { await Task.pause(for: limit) }
+        let task = Task {
+            defer { timeout.cancel() }
+            try await work()
+        }
+        defer { task.cancel() }
+        if await timeout.value { return "timed out" }
+        do { try await task.value } catch { return "\(error)" }
+        return nil
+    }
+
+    func saveRefusals() async throws(Problem) {
+        let due = rejectionTally.pendingBatches()
+        // Use batches small enough that every store accepts their conditions in one commit.
+        try await stride(from: 0, to: due.count, by: 12).attemptEach { start throws(Problem) in
+            let portion = Array(due[start...].prefix(12))
+            try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
+            rejectionTally.markSaved(portion)
+        }
+    }
+
+    /// Adds each of `portion` to the store's count, unless an earlier call has done so.
+    func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
+        let ledger = Ledger(store)
+        let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
+        // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
+        let bytes = try await withStore { store async throws(StoreError) in
+            try await store.ledger(keys: keys)
+        }
+        let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
+        var writes: [LedgerWrite] = []
+        var counts: [String: Int] = [:]
+        for batch in portion {
+            let (key, group) = (batch.requests.key, batch.requests.group)
+            if let codeKey = batch.requests.codeKey {
+                // A declaration that was accepted since then has cleared the app's refusals.
+                let code = stored[codeKey]
+                guard batch.requests.at >= code?["at"]?.instant ?? .epoch else { continue }
+                writes.append(.expect(codeKey, bytes[codeKey]))
+            }
+            if stored[key] == nil, let limit = batch.requests.source.subjectLimit {
+                if counts[group] == nil {
+                    counts[group] = try await ledger.values(under: group).count
+                }
+                counts[group, default: 0] += 1
+                guard counts[group, default: 0] <= limit else { continue }
+            }
+            guard let sum = batch.added(to: stored[key]) else { continue }
+            writes += [.expect(key, bytes[key]), .put(key, JSON.bytes(sum))]
+        }
+        if !writes.isEmpty { try await ledger.post(writes) }
+    }
+
+    /// The refused requests that belong in the list of problems.
+    package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
+        try await refusals(of: .refusedRequests)
+    }
+
+    /// The refused requests of `job` and its `app` since the job was created.
+    package func refusals(
+        of job: ObjectRecord,
+        app: String?
+    ) async throws(Problem) -> [RefusedRequests] {
+        let keys = RefusedRequests.Source.allCases.compactMap { source in
+            (source == .declaration ? app : job.key.name).map {
+                source.key(of: $0, in: job.key.tenant)
+            }
+        }
+        let stored = try await Ledger(store).values(keys)
+        return keys.compactMap { stored[$0].flatMap { RefusedRequests($0) } }.filter {
+            $0.at >= job.createdAt
+        }
+    }
+
+    /// Deletes the refusal counts of deleted jobs, and those of unverified requests after a week.
+    package func pruneRefusals() async throws {
+        for refused in try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
+        {
+            // A refused worker may have stopped, so an app's silence does not mean that it is fine.
+            guard let job = refused.job else { continue }
+            let isOld = refused.at.duration(to: clock.now) >= .seconds(7 * 86_400)
+            let created = try await editor.current(job)?.createdAt ?? .endOfTime
+            let isKept = created <= refused.at && !(isOld && refused.source == .unverifiedWebhook)
+            if !isKept { try await store.post([.remove(refused.key)]) }
+        }
+    }
+
+    private func refusals(of kind: LedgerKind) async throws(Problem) -> [RefusedRequests] {
+        try await Ledger(store).values(under: kind.prefix).compactMap { RefusedRequests($0.value) }
+    }
+}
+
+extension RefusedRequests {
+    /// For a declaration, the ledger key of the app's last accepted declaration.
+    fileprivate var codeKey: String? {
+        source == .declaration ? AppService.codeKey(of: subject, in: tenant) : nil
+    }
+
+    /// The message shown by `rota why` and in the incident.
+    package var summary: Reason {
+        switch source {
+        case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
+        case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
+        case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
+        case .declaration where reason.code == Problems.apps.jobContested.code:
+            Problems.apps.appContested(subject, at, reason)
+        case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
+        }
+    }
+}
+
+extension Incident.Topic {
+    /// The writes that clear refusal counts on acknowledgement, since they only need to be seen.
+    var refusalRemovals: [LedgerWrite] {
+        let sources: [Incident.Kind: [RefusedRequests.Source]] = [
+            .refused: [.webhook, .ping], .declarationRefused: [.declaration],
+        ]
+        return (sources[kind] ?? []).map { .remove($0.key(of: subject, in: tenant)) }
+    }
+}

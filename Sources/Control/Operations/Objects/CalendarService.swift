@@ -1,0 +1,124 @@
+// Operations that create, replace, patch and delete calendars.
+
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Creates, changes and deletes calendars.
+package struct CalendarService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    /// The most jobs named in the error for a calendar that is in use.
+    private static let listedJobLimit = 5
+
+    /// Creates or replaces the calendar `name`, with immediate effect on the jobs that use it.
+    ///
+    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    ///   error if `expectation` is not met.
+    /// - Complexity: One read of the store and one commit; O(jobs of the tenant) if it has periods.
+    package func put(
+        _ name: String,
+        _ spec: Value,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WrittenObject {
+        try caller.require(.editCalendar)
+        let key = caller.calendar(name)
+        let present = try await editor.current(key)
+        if present == nil { try ObjectName.check(name) }
+        let expecting = try expectation.edit(of: key, on: present)
+        if case .version? = expecting { _ = try await editor.record(key) }
+        return try await put(spec, over: present, key, expecting, caller, intent)
+    }
+
+    /// Applies a merge patch to a calendar, in which `null` removes a field (RFC 7396).
+    ///
+    /// - Throws: As ``put(_:_:expecting:as:_:)``, or if there is no such calendar.
+    /// - Complexity: As ``put(_:_:expecting:as:_:)``.
+    package func patchCalendar(
+        _ name: String,
+        with patch: Value,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WrittenObject {
+        try caller.require(.editCalendar)
+        let record = try await editor.record(caller.calendar(name))
+        let spec = try Editor.decodeCalendar(record).spec
+        let merged = MergePatch.apply(patch, to: spec)
+        let expecting = try expectation.edit(of: record.key, on: record)
+        return try await put(merged, over: record, record.key, expecting, caller, intent)
+    }
+
+    /// Deletes a calendar that no job uses.
+    ///
+    /// - Returns: The calendar's tombstone.
+    /// - Throws: If the calendar does not exist, does not meet `expectation`, or is in use.
+    /// - Complexity: O(jobs of the tenant), two reads of the store and one commit.
+    package func remove(
+        _ name: String,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.editCalendar)
+        let record = try await editor.record(caller.calendar(name))
+        let version = try expectation.edit(of: record.key, on: record)
+        // The check must see every edit that has been committed so far.
+        try await editor.catchUp()
+        let users = try await calendarCache.jobs(using: record.key).map(\.name)
+        guard users.isEmpty else {
+            let named = Array(users.prefix(Self.listedJobLimit))
+            let more = users.count - min(users.count, Self.listedJobLimit)
+            throw Problems.edits.calendarInUse(
+                record.key.name,
+                named,
+                more > 0 ? more : nil,
+                users[0]
+            )
+        }
+        let edit = Editor.delete(
+            record,
+            expecting: expectation.requiresExactState ? version ?? .any : .any
+        )
+        return try await editor.change(edit, as: caller, intent)
+    }
+
+    private func put(
+        _ value: Value,
+        over present: ObjectRecord?,
+        _ key: ObjectKey,
+        _ expecting: EditExpectation?,
+        _ caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> WrittenObject {
+        let spec: CalendarSpec
+        do throws(FieldErrors) {
+            spec = try CalendarDocument.decodeSpec(value)
+        } catch {
+            throw Problem(error, pointer: "#/spec")
+        }
+        try await calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
+        let old = present.flatMap { record in
+            ifValid { try CalendarDocument.decodeBody(record.body) }
+        }
+        let moment = await clock.timestamp()
+        let edit = Editor.put(
+            old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec),
+            as: key,
+            expecting: expecting ?? present.map { .version($0.version) } ?? .absent
+        )
+        let record = try await editor.change(edit, as: caller, intent)
+        return WrittenObject(record: record, isNew: present == nil)
+    }
+}
+
+extension Caller {
+    /// The key of the calendar `name` in the caller's tenant.
+    fileprivate func calendar(_ name: String) -> ObjectKey {
+        ObjectKey(tenant: tenant, kind: .calendar, name: name)
+    }
+}

@@ -1,0 +1,179 @@
+// A job's version history, and rollbacks.
+
+package import API
+internal import Fields
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension JobService {
+    /// A page of a job's retained versions before `cursor`, newest first, even if the job is
+    /// deleted.
+    package func versions(
+        of name: String,
+        before cursor: Int64 = .max,
+        limit: Int = PageLimits.items,
+        as caller: Caller
+    ) async throws(Problem) -> ListPage<Encoded<JobVersionView>> {
+        let found = try await editor.tenancy.objectOrTombstone(caller.job(name))
+        let record = if let found { found } else { try await editor.record(caller.job(name)) }
+        let present = record.version.rawValue
+        let former = try await formerVersions(of: record.uid).newest(
+            before: min(cursor, present),
+            limit: limit
+        )
+        let all = former.documents + (present < cursor ? [EditTrail.version(of: record)] : [])
+        var page = ListPage<Encoded<JobVersionView>>(limit: limit)
+        // Leave the oldest version of a partial read to the next page, which has its predecessor.
+        for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
+            // The UUID allows pinging the job, which counts as starting it.
+            let shown = caller.may(.startJob) ? all[index] : PingUUID.hidden(in: all[index])
+            var version = JobVersionView(lenient: shown)
+            if index > 0, version.spec != nil {
+                let name = ObjectHead(lenient: all[index - 1]).name
+                version.diff =
+                    SpecDiff.lines(fromName: name, to: version.head.name)
+                    + EditTrail.diff(from: all[index - 1], to: all[index])
+            }
+            guard page.add(version, cursor: "\(version.head.version)") else { return page }
+        }
+        if !former.isAll { page.next = page.cursors.last }
+        return page
+    }
+
+    /// Throws unless `caller` may act as a worker of the app whose executor received `run`.
+    ///
+    /// The job may have been edited or deleted since, and its name reused. So this checks the
+    /// version that the run was claimed under, or the newest if that one is no longer retained.
+    package func requireExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
+        var known: [Value] = []
+        if let record = try await editor.current(run.name), record.uid == run.key.job {
+            known = [ObjectDocument.value(of: record)]
+        }
+        let isClaimed = { (version: Value) in version.text("rev") == run.revision.description }
+        if !known.contains(where: isClaimed) {
+            var former: Value?
+            try await formerVersions(of: run.key.job).forEach { version in
+                if version["spec"] != nil, former.map(isClaimed) != true { former = version }
+            }
+            if let former { known.insert(former, at: 0) }
+        }
+        let version = known.first(where: isClaimed) ?? known.last { $0["spec"] != nil }
+        try caller.requireWorkerAccess(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
+    }
+
+    /// The retained versions of a job that changed its spec, oldest first.
+    package func specEdits(of record: ObjectRecord) async throws(Problem) -> [ObjectHead] {
+        var edits: [ObjectHead] = []
+        var last: Value?
+        func visit(_ version: Value) {
+            guard let spec = version["spec"] else { return }
+            if let last, last != spec { edits.append(ObjectHead(lenient: version)) }
+            last = spec
+        }
+        try await formerVersions(of: record.uid).forEach(visit)
+        visit(ObjectDocument.value(of: record))
+        return edits
+    }
+
+    /// The versions that two runs were claimed under, if kept, and how the specs differ.
+    ///
+    /// - Returns: `nil` if both are known to have run the same spec.
+    package func edits(
+        from old: RunRecord,
+        to new: RunRecord
+    ) async throws(Problem) -> (before: Int64?, after: Int64?, lines: [String])? {
+        guard old.revision != new.revision else { return nil }
+        let before = try await version(of: old)
+        let after = try await version(of: new)
+        var lines: [String] = []
+        if let former = before?.spec, let latter = after?.spec {
+            guard former != latter else { return nil }
+            lines = SpecDiff.lines(from: former.value, to: latter.value)
+        }
+        return (before?.head.version, after?.head.version, lines)
+    }
+
+    /// The job version that `run` was claimed under, without redaction.
+    private func version(of run: RunRecord) async throws(Problem) -> JobVersionView? {
+        if let record = try await editor.current(run.name), record.revision == run.revision {
+            return JobVersionView(lenient: ObjectDocument.value(of: record))
+        }
+        var found: Value?
+        try await formerVersions(of: run.key.job).forEach { version in
+            if version.text("rev") == run.revision.description { found = version }
+        }
+        return found.map(JobVersionView.init(lenient:))
+    }
+
+    /// The job's lowest retention at any time since `start`, or zero if that history is gone.
+    func leastRetention(
+        of job: ObjectRecord,
+        since start: Instant,
+        keeping present: Retention
+    ) async throws(Problem) -> Retention {
+        guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
+        var versions: [(head: ObjectHead, keep: Retention?)] = []
+        try await formerVersions(of: job.uid).forEach { version in
+            let spec = ifValid {
+                try JobDocument.decodeSpec(version["spec"] ?? .null, zones: editor.zones)
+            }
+            versions.append((ObjectHead(lenient: version), spec?.keep))
+        }
+        let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }
+        var least = present
+        for keep in first.map({ versions[$0...].map(\.keep) }) ?? [nil] {
+            least.runs = min(least.runs, keep?.runs ?? 0)
+            least.age = min(least.age, keep?.age ?? .zero)
+        }
+        return least
+    }
+
+    func formerVersions(of job: UID) -> FormerVersions {
+        FormerVersions(of: job) { range, limit async throws(Problem) in
+            try await withStore { store async throws(StoreError) in
+                try await store.ledger(in: range, limit: limit)
+            }
+        }
+    }
+
+    /// One of ``versions(of:before:limit:as:)`` that has a spec.
+    package func version(
+        _ number: String,
+        of name: String,
+        as caller: Caller
+    ) async throws(Problem) -> JobVersionView {
+        let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0
+        let found = try await versions(of: name, before: end, limit: 1, as: caller).items.first {
+            $0.head.version == Int64(number) && $0.spec != nil
+        }
+        guard let found else {
+            throw Problems.edits.versionNotKept(number.sanitized, name)
+        }
+        return found.content
+    }
+
+    /// Restores the spec of an earlier version as a new version, leaving the job's pause unchanged.
+    ///
+    /// A deleted job is recreated with the pause that it had in that version.
+    package func rollBack(
+        _ name: String,
+        to number: String,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WrittenObject {
+        try caller.require(.editJob)
+        let former = try await version(number, of: name, as: caller)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            try await putJob(
+                name,
+                former.spec?.value ?? [:],
+                restoring: former,
+                expecting: expectation,
+                as: caller,
+                intent
+            )
+        }
+    }
+}

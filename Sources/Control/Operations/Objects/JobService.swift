@@ -1,0 +1,170 @@
+// Operations that create, replace, patch and delete jobs.
+
+internal import API
+internal import Fields
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// The result of creating or replacing an object.
+package struct WrittenObject: Equatable, Sendable {
+    package let record: ObjectRecord
+    /// Whether no object with this name existed before.
+    package let isNew: Bool
+}
+
+/// Creates, changes, rolls back and deletes single jobs.
+package struct JobService: OperationService {
+    package let editor: Editor
+
+    /// Creates the job `name`, which must not exist yet.
+    ///
+    /// `spec` is what users write under `spec`. Nothing that was due before now is run.
+    ///
+    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    ///   error if the name is taken.
+    /// - Complexity: One read of the store for the job and one for each calendar that it names, and
+    ///   one commit.
+    package func add(
+        _ name: String,
+        _ spec: Value,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WrittenObject {
+        try caller.require(.editJob)
+        return try await putJob(name, spec, expecting: .absent, as: caller, intent)
+    }
+
+    /// Replaces the spec of the job `name`, or creates the job if it is expected to be absent.
+    ///
+    /// Its pause stays, and scheduled times up to now keep the schedule they were due under.
+    ///
+    /// - Throws: As ``add(_:_:as:_:)``, or if the job does not meet `expectation`.
+    /// - Complexity: As ``add(_:_:as:_:)``, and up to ten times that under concurrent edits,
+    ///   unless a version is expected.
+    package func replace(
+        _ name: String,
+        with spec: Value,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WrittenObject {
+        try caller.require(.editJob)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            try await putJob(name, spec, expecting: expectation, as: caller, intent)
+        }
+    }
+
+    /// Applies a merge patch to a job's spec, in which `null` removes a field (RFC 7396).
+    ///
+    /// - Throws: As ``replace(_:with:expecting:as:_:)``, or if the job does not exist or cannot
+    ///   be decoded.
+    /// - Complexity: As ``replace(_:with:expecting:as:_:)``.
+    package func patchJob(
+        _ name: String,
+        with patch: Value,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.editJob)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            let (record, job) = try await editor.job(name, tenant: caller.tenant)
+            let expecting = try expectation.edit(of: record.key, on: record)
+            let merged = MergePatch.apply(patch, to: job.spec)
+            let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
+            let edited = job.edited(with: spec, at: await clock.timestamp())
+            let edit = Editor.put(
+                edited,
+                as: record.key,
+                expecting: expecting ?? .version(record.version)
+            )
+            return try await editor.change(edit, as: caller, intent)
+        }
+    }
+
+    /// Deletes a job; runs under way continue, and those that wait for a node do not start.
+    ///
+    /// - Returns: The job's tombstone.
+    /// - Throws: If the job does not exist, or does not meet `expectation`.
+    /// - Complexity: One read of the store and one commit.
+    package func remove(
+        _ name: String,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.editJob)
+        let record = try await editor.record(caller.job(name))
+        let version = try expectation.edit(of: record.key, on: record)
+        let edit = Editor.delete(
+            record,
+            expecting: expectation.requiresExactState ? version ?? .any : .any
+        )
+        return try await editor.change(edit, as: caller, intent)
+    }
+
+    /// Creates or replaces a job; if `value` restores a `former` version, no defaults are added.
+    func putJob(
+        _ name: String,
+        _ value: Value,
+        restoring former: JobVersionView? = nil,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> WrittenObject {
+        let key = caller.job(name)
+        let present = try await editor.current(key)
+        if present == nil { try ObjectName.check(name) }
+        let expecting =
+            try expectation.edit(of: key, on: present)
+            ?? present.map { .version($0.version) } ?? .absent
+        let value =
+            former != nil
+            ? JobDocument.keepingTimes(of: value)
+            : try await editor.tenant(key.tenant).completing(value, replacing: present)
+        let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
+        if case .version = expecting { _ = try await editor.record(key) }
+        let moment = await clock.timestamp()
+        var pause = former?.pause.map(Pause.init(lenient:))
+        pause?.since = moment
+        var job =
+            if let present, expecting != .absent {
+                Editor.job(present, replacedBy: spec, at: moment)
+            } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
+        if present == nil { job.applySet = former?.head.applySet }
+        let edit = Editor.put(job, as: key, expecting: expecting)
+        let record = try await editor.change(edit, as: caller, intent)
+        return WrittenObject(record: record, isNew: present == nil)
+    }
+}
+
+extension JobService {
+}
+
+extension Caller {
+    /// The key of the job `name` in the caller's tenant.
+    func job(_ name: String) -> ObjectKey { ObjectKey(tenant: tenant, kind: .job, name: name) }
+}
+
+extension Editor {
+    /// The most attempts of a change without an expected version, when concurrent edits conflict.
+    private static let maximumAttempts = 10
+
+    /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
+    func retryingConflicts<Answer: Sendable>(
+        _ expectation: ObjectExpectation,
+        _ change: () async throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        for _ in 1..<Self.maximumAttempts {
+            do throws(Problem) { return try await change() } catch {
+                // Without a precondition, the conflict may also be a concurrent creation.
+                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)
+                else {
+                    throw error
+                }
+            }
+        }
+        return try await change()
+    }
+}

@@ -1,0 +1,152 @@
+// Applying manifests: many declarative edits in one commit.
+
+internal import JobList
+internal import LockLease
+package import Manifests
+package import Vocabulary
+
+/// The result of applying manifests.
+package struct AppliedManifests: Equatable, Sendable {
+    /// The revision of the job list that includes the changes.
+    package let revision: Revision
+    /// The steps in manifest order, followed by deletions.
+    package let steps: [ManifestStep]
+}
+
+/// Applies and deletes sets of manifests.
+package struct ManifestService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var renameService: RenameService { RenameService(editor: editor, calendarCache: calendarCache) }
+    var tenantService: TenantService { TenantService(editor: editor) }
+
+    /// Applies manifests to the caller's tenant in one atomic commit.
+    ///
+    /// - Parameters:
+    ///   - manifests: The manifests, in any order. They may refer to each other.
+    ///   - pruned: The kinds whose objects are deleted if no manifest names them. At least one
+    ///     object of each kind must be named, or with an apply set at least one object of any kind.
+    ///   - marking: The apply set. Only its objects are pruned, or without a set only objects in no
+    ///     set.
+    ///   - caller: The requester.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The outcome for each object.
+    /// - Throws: All validation errors at once, each with its path below `#/items`;
+    ///   ``Problem/wouldPruneAll(_:)`` if all objects of a kind would be deleted.
+    /// - Complexity: One read of the store for each manifest and each calendar that jobs name, and
+    ///   one commit. O(objects of the tenant) if it prunes.
+    package func apply(
+        _ manifests: [Value],
+        pruning pruned: Set<ManifestKind> = [],
+        marking: SetAssignment = SetAssignment(),
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> AppliedManifests {
+        try caller.require(.applyManifests)
+        guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
+        func attempt() async throws(Problem) -> AppliedManifests {
+            let moment = await clock.timestamp()
+            let stored = try await Ledger(store).tenant(caller.tenant)
+            var reader = ManifestReader(self, for: caller, in: stored, marking, moment: moment)
+            var steps = try await reader.steps(of: manifests)
+            steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
+            try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
+            try await renameService.completeRenames(in: &steps, as: caller)
+            let edits = steps.compactMap(\.edit)
+            let revision = try await commit(edits, reader.settings, as: caller, intent)
+            return AppliedManifests(revision: revision, steps: steps)
+        }
+        // The editor retries conflicts itself, unless it is given ledger writes, as for settings.
+        let hasSettings = manifests.contains { Manifest.Subject(of: $0) == .tenant }
+        return hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
+    }
+
+    private func commit(
+        _ edits: [ObjectEdit],
+        _ settings: SettingsChange,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> Revision {
+        var writes: [LedgerWrite] = []
+        if !settings.isEmpty {
+            try caller.require(.editTenant)
+            guard caller.maySetTenant else {
+                throw Problems.apps.tokenOnlyForApp(caller.name)
+            }
+            writes = try self.tenantService.writes(replacing: settings.stored, by: settings.new, as: caller)
+            // The editor admits a tenant that gets a new object.
+            let names = Set([caller.tenant]).subtracting(edits.growingTenants)
+            switch intent {
+            case .dryRun: try await editor.tenancy.announce(names)
+            case .change:
+                writes += try await editor.tenancy.admit(to: names)
+                if edits.isEmpty { try await Ledger(store).post(writes) }
+            }
+        }
+        guard !edits.isEmpty else { return await editor.replica.position().revision }
+        return try await editor.change(edits, as: caller, intent, posting: writes).position.revision
+    }
+
+    /// Deletes a pool, channel, template or policy that nothing uses.
+    package func remove(
+        _ kind: ObjectKind,
+        _ name: String,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.applyManifests)
+        let record = try await editor.record(
+            ObjectKey(tenant: caller.tenant, kind: kind, name: name)
+        )
+        try expectation.check(record)
+        return try await editor.change(
+            Editor.delete(record, expecting: .version(record.version)),
+            as: caller,
+            intent
+        )
+    }
+
+    /// Plans the deletion of the objects of `kinds` that `kept` does not name, dependents first.
+    private func prune(
+        _ kinds: Set<ManifestKind>,
+        in tenant: String,
+        _ marking: SetAssignment,
+        keeping kept: [ManifestStep]
+    ) async throws(Problem) -> [ManifestStep] {
+        guard !kinds.isEmpty else { return [] }
+        let names = Dictionary(grouping: kept, by: \.subject).mapValues {
+            Set($0.map { $0.edit?.formerKey?.name ?? $0.name })
+        }
+        if let refusal = Problem.problems(toPrune: kinds, beside: Set(names.keys), marking).last {
+            throw refusal
+        }
+        // Catch up, so that objects that another master has just applied are pruned too.
+        try await editor.catchUp()
+        let timers = kinds.contains(.job) ? try await editor.timerSummary().jobs : [:]
+        var steps: [ManifestStep] = []
+        for kind in ManifestKind.allCases.reversed() where kinds.contains(kind) {
+            try await editor.replica.forEach(kind.objectKind, in: tenant) { record in
+                guard names[.object(kind)]?.contains(record.key.name) != true,
+                    marking.prunes(objectIn: ObjectDocument.applySet(of: record.body))
+                else { return }
+                let edit = Editor.delete(record, expecting: .version(record.version))
+                let open = timers[record.uid]?.unsettled ?? 0
+                let warnings = open > 0 ? [Reasons.warnings.timersAlsoDeleted(open)] : []
+                steps.append(
+                    ManifestStep(kind, record.key.name, .delete, warnings: warnings, edit: edit)
+                )
+            }
+        }
+        return steps
+    }
+}
+
+extension Problem {
+    /// The error for input that is not a list of manifests, or has too many.
+    package static let noManifests = Problems.edits.itemsNotAList(Limits.manifestEntries).at(
+        "#/items",
+        Problems.edits.noListOfManifests()
+    )
+}

@@ -1,0 +1,240 @@
+// Pausing and resuming jobs.
+
+internal import Gossip
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Pauses and resumes jobs.
+package struct PauseService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var windowService: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
+
+    /// Pauses a job: future scheduled times are skipped, and runs in progress continue.
+    ///
+    /// A job that is already paused runs again when both pauses have ended. A job can be paused
+    /// even if this member cannot parse its spec.
+    ///
+    /// - Parameters:
+    ///   - name: The job.
+    ///   - reason: An explanation. ``resume(_:from:expecting:as:_:)`` can end a single pause by
+    ///     reason.
+    ///   - start: A future start, which requires `end`. `nil` or a past time means now.
+    ///   - end: A future time at which the pause expires, or `nil` to pause until resumed.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The requester.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The updated job.
+    /// - Throws: If the job does not exist, the precondition fails, or `#/reason` or `#/until` is
+    ///   invalid.
+    /// - Complexity: One read of the store and one commit, up to ten times while others change the
+    ///   job, unless a version is expected.
+    package func pause(
+        _ name: String,
+        reason: String = "",
+        from start: Instant? = nil,
+        until end: Instant? = nil,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.pauseJob)
+        if let end { try requireFuture(end) }
+        if let start, start > clock.now {
+            guard let end, end > start else {
+                throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
+            }
+            try requirePlannable(start, for: name)
+        }
+        // A client undoes a resume or a deletion by sending the pauses that the job had. The pause
+        // of an existing window, or of the job's app, must then go back to that owner.
+        let ofWindows =
+            end == nil ? [] : try await windowService.list(in: caller.tenant).flatMap(\.pause.parts)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
+            do throws(Problem) {
+                return try await editPause(of: name, expectation, caller, intent) {
+                    job throws(Problem) in
+                    let ofApp = job.spec.task.app.map {
+                        [Pause.Part.ofApp($0), .undeclared(by: $0)]
+                    }
+                    let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
+                    var part = owned ?? Pause.Part(reason: reason)
+                    part.until = end
+                    guard let start, start > moment else {
+                        return job.paused(by: [part], at: moment)
+                    }
+                    let pause = Pause([part], since: start)
+                    return try job.admitting(pause, as: name, at: moment)
+                }
+            } catch {
+                throw error.rebased(from: "#/pause", to: "#")
+            }
+        }
+    }
+
+    /// Ends a job's pauses, or only the one for `reason`; skipped runs stay skipped.
+    ///
+    /// - Returns: The updated job, unchanged if it was not paused.
+    /// - Throws: If the job does not exist or the precondition fails.
+    /// - Complexity: As ``pause(_:reason:from:until:expecting:as:_:)``.
+    package func resume(
+        _ name: String,
+        from reason: String? = nil,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.resumeJob)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
+            return try await editPause(of: name, expectation, caller, intent) { job in
+                job.pause == nil && !job.isPaused(at: moment)
+                    ? nil : job.resumed(from: reason, at: moment)
+            }
+        }
+    }
+
+    /// Adds or removes the pause that belongs to clients of other schedulers; other pauses stay.
+    ///
+    /// - Returns: The pause that holds the job afterwards, if any.
+    @discardableResult
+    package func setDisabled(
+        _ isDisabled: Bool,
+        job name: String,
+        as caller: Caller
+    ) async throws(Problem) -> Pause? {
+        try caller.require(isDisabled ? .pauseJob : .resumeJob)
+        let record = try await editor.retryingConflicts(.anything) { () async throws(Problem) in
+            let moment = await clock.timestamp()
+            return try await editPause(of: name, .anything, caller, .once) { job in
+                let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
+                return changed == job ? nil : changed
+            }
+        }
+        return try Editor.salvage(record).0.pause(at: clock.now)
+    }
+
+    /// Cancels a job's pauses that have not begun, optionally filtered by `reason` and `start`.
+    ///
+    /// - Throws: If the job does not exist or the precondition fails.
+    package func cancelPlannedPauses(
+        of name: String,
+        for reason: String? = nil,
+        from start: Instant? = nil,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.resumeJob)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
+            return try await editPause(of: name, expectation, caller, intent) { job in
+                let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
+                let futureCount = job.plannedPauses.count { $0.since > moment }
+                return rest.plannedPauses.count == futureCount ? nil : rest
+            }
+        }
+    }
+
+    /// The scheduled times whose chain is still stopped at the job by its last pause, oldest first.
+    ///
+    /// - Complexity: Two reads of the store for a job that follows others.
+    package func interruptedTimes(of record: ObjectRecord) async throws(Problem) -> [Instant] {
+        guard let job = ifValid({ try Editor.decode(record) }), job.spec.isFollower else {
+            return []
+        }
+        let now = clock.now
+        let periods = job.periods
+        let starts = [.startOfTime] + periods.map(\.through)
+        let spans = Array(zip(starts, periods))
+        let paused = spans.last { $1.isPaused && $0 < now }
+        // One pause may span several stretches.
+        let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
+        return try await scheduledTimes(
+            of: record.uid,
+            interruptedIn: (since ?? .startOfTime)..<Instant.endOfTime
+        )
+    }
+
+    /// The scheduled times whose chain stopped at `job` in `span` and is still stopped, oldest
+    /// first.
+    func scheduledTimes(
+        of job: UID,
+        interruptedIn span: Range<Instant>,
+        butNotIn others: [Range<Instant>] = []
+    ) async throws(Problem) -> [Instant] {
+        try await withStore { store async throws(StoreError) in
+            let scheduledTimes = try await store.stepInstants(of: job)
+            let steps = try await store.steps(of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) })
+            return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
+                guard let step, step.isSkippedByPause else { return nil }
+                // The store's clock may differ slightly from the clock that stamped the edit.
+                let time = step.pausedAt ?? clock.now
+                let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
+                return span.overlaps(near) && !others.contains { $0.contains(time) } ? scheduledTime : nil
+            }
+        }
+    }
+
+    /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
+    func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
+        guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
+            throw .field("from", Problems.starts.plannedTooFar(start))
+        }
+        let outdated = fleet.lacking(.scheduledPauses)
+        guard outdated.isEmpty else {
+            throw Problems.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
+        }
+    }
+
+    /// Throws unless the pause's `end` is in the future.
+    private func requireFuture(_ end: Instant) throws(Problem) {
+        guard end <= clock.now else { return }
+        throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
+    }
+
+    /// Edits a job's pause state, even if this member cannot parse its spec.
+    ///
+    /// `change` returns `nil` if there is nothing to do.
+    private func editPause(
+        of name: String,
+        _ expectation: ObjectExpectation,
+        _ caller: Caller,
+        _ intent: Intent,
+        _ change: (Job) throws(Problem) -> Job?
+    ) async throws(Problem) -> ObjectRecord {
+        let record = try await editor.record(caller.job(name))
+        let (job, errors) = try Editor.salvage(record)
+        guard let changed = try change(job) else {
+            try expectation.check(record)
+            return record
+        }
+        let expecting = try expectation.edit(of: record.key, on: record)
+        let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
+        let edit = Editor.put(
+            changed,
+            body ?? JobDocument.encodeBody(changed),
+            as: record.key,
+            expecting: expecting ?? .version(record.version)
+        )
+        // Pauses and eras are rewritten, so only errors in other fields are tolerated.
+        let known = errors.filter { fieldError in
+            !["#/pause", "#/planned_pauses", "#/eras"].contains { fieldError.pointer.hasPrefix($0) }
+        }
+        return try await editor.change(edit, as: caller, intent, tolerating: known)
+    }
+}
+
+extension Job {
+    /// The job called `name` with one more planned pause, unless it has too many.
+    func admitting(_ pause: Pause, as name: String, at moment: Instant) throws(Problem) -> Job {
+        let planned = planning(pause, at: moment)
+        guard planned.plannedPauses.count <= Self.plannedPauseLimit else {
+            throw Problems.starts.tooManyPlannedPauses(name, Self.plannedPauseLimit)
+        }
+        return planned
+    }
+}

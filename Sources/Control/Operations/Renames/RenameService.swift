@@ -1,0 +1,137 @@
+// Renaming a job: what changes with it, what forbids it, and what stays with the old name.
+
+internal import Documents
+internal import Fields
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+package import Vocabulary
+
+/// Renames a job, and updates everything that refers to it.
+package struct RenameService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var windowService: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
+
+    /// Renames a job and updates its downstream jobs in one commit; the job keeps its uid.
+    ///
+    /// - Returns: The job, and a warning for each remaining reference to the old name.
+    /// - Throws: If the job does not exist or fails the precondition; if `newName` is invalid or
+    ///   taken; if code, another scheduler's client or a window relies on the old name.
+    /// - Complexity: A few reads of the store for the job and each follower, and one commit.
+    package func renameJob(
+        _ name: String,
+        to newName: String,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> (record: ObjectRecord, warnings: [Reason]) {
+        try caller.require(.editJob)
+        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            try ObjectName.check(newName)
+            let key = caller.job(newName)
+            let other = try await editor.current(key)
+            // The response to an earlier request may have been lost.
+            if let other, caller.app == nil,
+                try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
+                    == true
+            {
+                return (other, [Problems.renames.doneAlready(name, newName)])
+            }
+            let (record, job) = try await editor.job(name, tenant: caller.tenant)
+            try expectation.check(record)
+            guard other == nil else { throw Problems.renames.nameTaken(newName) }
+            var step = ManifestStep(.job, newName, .update, edit: nil)
+            try step.rename(record, to: key)
+            if let set = job.applySet { step.warnings = [Problems.renames.inSet(set, name)] }
+            var steps = [step]
+            try await completeRenames(in: &steps, as: caller)
+            let batch = try await editor.change(steps.compactMap(\.edit), as: caller, intent)
+            guard let renamed = batch.records.first else { throw Problems.edits.commitEmpty() }
+            return (renamed, steps.flatMap(\.warnings))
+        }
+    }
+
+    /// Validates the renames among `steps`, and adds warnings and steps for their downstream jobs.
+    ///
+    /// A downstream job that already has a step is not adjusted: its manifest must use the new
+    /// name.
+    func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws(Problem) {
+        let edits = steps.compactMap(\.edit)
+        let renames = JobRenames(in: edits)
+        guard !renames.newNames.isEmpty else { return }
+        // A name decides which app a job and its logs belong to.
+        guard caller.app == nil else { throw Problems.renames.byAppToken() }
+        let outdated = fleet.lacking(.renames)
+        guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
+        let users = try await nameReferences(in: caller.tenant, after: edits)
+        var followers: Set<String> = []
+        for index in steps.indices {
+            guard let old = steps[index].edit?.formerKey else { continue }
+            let (record, job) = try await editor.job(old.name, tenant: old.tenant)
+            try await requireNoOtherSource(of: record)
+            let new = renames[old.name]
+            steps[index].warnings += try users.warnings(renaming: old.name, job.spec, to: new)
+            followers.formUnion(job.links.followers.keys)
+        }
+        followers.subtract(renames.newNames.keys)
+        followers.subtract(steps.filter { $0.subject == .object(.job) }.map(\.name))
+        for name in followers.sorted() {
+            let record = try await editor.record(caller.job(name))
+            try await requireNoOtherSource(of: record)
+            steps.append(try editor.step(adapting: record, to: renames))
+        }
+    }
+
+    /// Rejects a job whose external source would recreate it under the old name.
+    private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
+        let name = job.key.name
+        if let app = job.jobSpec?.task.app {
+            let code = try await Ledger(store).value(AppService.codeKey(of: app, in: job.key.tenant))
+            if code?["jobs"]?[name] != nil { throw Problems.renames.declaredByCode(name, app) }
+        }
+        guard try await editor.originals(of: [job.key]).values.first?["document"] == nil else {
+            throw Problems.renames.ofOtherScheduler(name)
+        }
+    }
+
+    private func nameReferences(
+        in tenant: String,
+        after edits: [ObjectEdit]
+    ) async throws(Problem) -> JobNameReferences {
+        try await editor.catchUp()
+        var policies: [String: [UInt8]] = [:]
+        try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
+        for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
+        let log = MessageLog(store)
+        return try await JobNameReferences(
+            policies: policies.compactMapValues {
+                PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
+            },
+            silences: log.silences(at: clock.now).filter { $0.tenant == tenant },
+            incidents: log.incidents(in: tenant),
+            windows: windowService.list(in: tenant)
+        )
+    }
+
+    /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
+    /// it.
+    func requireNoRename(since start: Revision) async throws(Problem) {
+        let head = try await withStore { store async throws(StoreError) in
+            try await store.identify().head.revision
+        }
+        var last: Revision? = start
+        while let revision = last, revision < head {
+            let batches = try await withStore { store async throws(StoreError) in
+                try await store.changes(after: revision, limit: 20)
+            }
+            if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
+                throw Problems.renames.duringBackup(left.key.name)
+            }
+            last = batches.last?.position.revision
+        }
+    }
+}

@@ -1,0 +1,274 @@
+// Backfills, which run a job for past scheduled times.
+
+internal import CronEval
+internal import Gossip
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// The result of a backfill request.
+package struct Backfill: Equatable, Sendable {
+    /// The outcome for one scheduled time.
+    package struct Item: Equatable, Sendable {
+        package let scheduledTime: Instant
+        package let verdict: BackfillVerdict
+    }
+
+    package let job: ObjectKey
+    /// Oldest first.
+    package let items: [Item]
+    /// The scheduled time to continue from, if the range held more than the limit.
+    package let next: Instant?
+    /// The job's current pause, during which none of its runs start.
+    package let pause: Pause?
+    /// The id under which the backfill is listed; `nil` for a dry run, or if nothing starts.
+    package let id: String?
+    /// Whether the job's chain runs its scheduled times one by one; `nil` if there is no chain.
+    package let isSerial: Bool?
+    /// The later jobs of its chain that are paused now.
+    package let pausedFollowers: [String]
+    /// The jobs whose outcomes are checked for each scheduled time.
+    package let preconditions: [String]
+}
+
+/// Starts, lists and cancels backfills.
+package struct BackfillService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var jobService: JobService { JobService(editor: editor) }
+    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+
+    /// The job of a backfill.
+    private struct BackfillTarget {
+        let record: ObjectRecord
+        let keep: Retention
+        let timeline: JobTimeline
+    }
+
+    /// Starts a job for past scheduled times that definitely never ran.
+    ///
+    /// The times come from the schedules that were in force then, including during pauses. For the
+    /// time before the job was created, its current schedule is used.
+    ///
+    /// - Parameters:
+    ///   - name: The job's name.
+    ///   - options: Which scheduled times to run.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The caller that requests the backfill.
+    ///   - intent: Whether to start the runs, or only do a dry run.
+    /// - Returns: The actual or predicted outcome for each scheduled time.
+    /// - Throws: If the options are invalid, there are too many scheduled times, or the job does
+    ///   not exist or has never had a schedule.
+    /// - Complexity: Four reads of the store, and one write for each 500 scheduled times.
+    package func backfill(
+        _ name: String,
+        _ options: BackfillOptions,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> Backfill {
+        try caller.require(.backfillJob)
+        try options.check(at: clock.now)
+        let (record, job) = try await editor.job(name, tenant: caller.tenant)
+        try expectation.check(record)
+        try await runService.requireApprover(before: [record], caller)
+        guard !options.isParallel || !job.spec.flow.isSerial else {
+            throw .field("parallel", Problems.starts.parallelOfSerial(name))
+        }
+        let timeline = try await timeline(of: record, job)
+        let (scheduledTimes, next) = try scheduledTimes(of: record, timeline, options)
+        let subject = BackfillTarget(record: record, keep: job.spec.keep, timeline: timeline)
+        var options = options
+        // A node of an earlier release would start the next scheduled time anyway.
+        options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
+        let id = try await id(of: options, record, intent)
+        try await runService.requireQueueCapacity(of: record, for: scheduledTimes.count) { () throws(Problem) in
+            try await write(scheduledTimes, of: subject, options, nil, caller, .dryRun).count(
+                where: \.isStart
+            )
+        }
+        let verdicts = try await write(scheduledTimes, of: subject, options, id, caller, intent)
+        let hasStarts = intent != .dryRun && verdicts.contains(where: \.isStart)
+        if hasStarts { await fleet.announceStarts() }
+        let followers = try await chain(of: record).dropFirst()
+        return Backfill(
+            job: record.key,
+            items: zip(scheduledTimes, verdicts).map { .init(scheduledTime: $0, verdict: $1) },
+            next: next,
+            pause: job.pause(at: clock.now),
+            id: hasStarts ? id : options.continued,
+            isSerial: followers.isEmpty ? nil : !options.isParallel,
+            pausedFollowers: followers.filter { $0.job?.isPaused(at: clock.now) == true }.map(
+                \.name
+            ),
+            preconditions: job.spec.flow.after.keys.sorted()
+        )
+    }
+
+    /// The job's schedules over time, using the calendars in this member's replica.
+    package func timeline(
+        of record: ObjectRecord,
+        _ job: Job
+    ) async throws(Problem) -> JobTimeline {
+        JobTimeline(
+            record: record,
+            job: job,
+            calendars: try await calendarCache.all(of: job, in: record.key.tenant),
+            zones: editor.zones
+        )
+    }
+
+    /// The ranges in `range` where a backfill may have had runs whose records are gone.
+    ///
+    /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `range`.
+    package func prunedBackfillRanges(
+        of job: ObjectRecord,
+        in range: ClosedRange<Instant>,
+        keeping keep: Retention,
+        along timeline: JobTimeline
+    ) async throws(Problem) -> [ClosedRange<Instant>] {
+        let entries = try await withStore { store async throws(StoreError) in
+            try await store.ledger(under: BackfilledRange.prefix(of: job))
+        }
+        let all = entries.compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
+        let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }
+        let near = all.filter { $0.scheduledTimes.overlaps(range) }
+        guard let since = near.map(\.requestedAt).min() else { return moved }
+        let least = try await jobService.leastRetention(of: job, since: since, keeping: keep)
+        let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
+        let acceptance = try await acceptedAt()
+        let claims: [Instant] = try await withStore { store async throws(StoreError) in
+            var filter = RunFilter()
+            filter.job = job.uid
+            filter.limit = max(1, count)
+            return try await store.runs(filter).map(\.claimedAt)
+        }
+        // Runs between a backup and its restore have left no records.
+        let lost = near.filter {
+            $0.requestedAt <= acceptance
+                || $0.mayBePruned(under: least, claims: claims, at: clock.now)
+        }
+        return moved + lost.map(\.scheduledTimes)
+    }
+
+    /// When the store was last restored or accepted; the start of time if never.
+    func acceptedAt() async throws(Problem) -> Instant {
+        try await withStore { store async throws(StoreError) in
+            HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
+        }
+    }
+
+    /// The backfill's id, which stays the same when the request is retried.
+    private func id(
+        of options: BackfillOptions,
+        _ job: ObjectRecord,
+        _ intent: Intent
+    ) async throws(Problem) -> String? {
+        if let id = options.continued {
+            let record = try await backfillRecord(id, in: job.key.tenant)
+            guard record?.job == job.uid, record?.cancelledBy == nil else {
+                throw .field(
+                    "continues",
+                    Problems.starts.backfillNotContinued(id.truncated(to: 40).sanitized)
+                )
+            }
+            return id
+        }
+        guard case .change(let request) = intent else { return nil }
+        return WindowService.shortID(of: request.text)
+    }
+
+    /// The scheduled times in the range, up to the limit, and the first one beyond it.
+    private func scheduledTimes(
+        of record: ObjectRecord,
+        _ timeline: JobTimeline,
+        _ options: BackfillOptions
+    ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
+        guard timeline.spans.contains(where: { $0.period.schedule != nil }) else {
+            throw Problems.starts.noScheduleToBackfill(record.key.name)
+        }
+        let limit = options.limit ?? BackfillOptions.defaultLimit
+        var found = timeline.scheduledTimes(from: options.from, through: options.to, limit: limit + 1)
+        guard found.count > limit, let next = found.popLast() else { return (found, nil) }
+        guard options.limit == nil else { return (found, next) }
+        throw Problems.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
+    }
+
+    private func write(
+        _ scheduledTimes: [Instant],
+        of job: BackfillTarget,
+        _ options: BackfillOptions,
+        _ backfill: String?,
+        _ caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> [BackfillVerdict] {
+        let uncertainRanges = try await prunedBackfillRanges(
+            of: job.record,
+            in: options.from...options.to,
+            keeping: job.keep,
+            along: job.timeline
+        )
+        var verdicts: [BackfillVerdict] = []
+        for start in stride(from: 0, to: scheduledTimes.count, by: BackfillOrder.limit) {
+            var order = BackfillOrder(
+                job: job.record.key,
+                scheduledTimes: Array(scheduledTimes[start..<min(start + BackfillOrder.limit, scheduledTimes.count)]),
+                isRerun: options.isAgain,
+                isDryRun: intent == .dryRun
+            )
+            order.isParallel = options.isParallel
+            order.id = backfill
+            order.uncertainRanges = uncertainRanges
+            let period = BackfilledRange(
+                scheduledTimes: scheduledTimes[start]...scheduledTimes[start + order.scheduledTimes.count - 1],
+                requestedAt: clock.now,
+                keep: job.keep,
+                delay: job.timeline.delay(at: scheduledTimes[start])
+            )
+            // Each order of a request needs its own id, as the store deduplicates them separately.
+            let id =
+                switch intent {
+                case .change(let request): RequestID("\(request.text)+\(start)")
+                case .dryRun: RequestID.random
+                }
+            verdicts += try await write(
+                order,
+                id: id,
+                posting: period.writes(for: job.record),
+                as: caller
+            )
+        }
+        return verdicts
+    }
+
+    /// Commits one order, retrying with the same id while its outcome is unknown.
+    private func write(
+        _ order: BackfillOrder,
+        id: RequestID,
+        posting writes: [LedgerWrite],
+        as caller: Caller
+    ) async throws(Problem) -> [BackfillVerdict] {
+        let span = (order.scheduledTimes.prefix(1) + order.scheduledTimes.suffix(1)).map(\.description)
+        let entry = audit(
+            "job.backfill",
+            order.job.name,
+            by: caller,
+            diff: ["instants: \(span.joined(separator: " … "))"]
+        )
+        var attempt = 0
+        while true {
+            do throws(StoreError) {
+                return try await store.backfill(
+                    order,
+                    id: id,
+                    author: caller.name,
+                    posting: entry + writes
+                )
+            } catch {
+                attempt += 1
+                guard case .unknown = error, attempt < 5 else { throw Problem(error) }
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+// Draining nodes, and returning them to service.
+
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Platform
+package import Vocabulary
+
+/// Drains nodes, and enforces the deadlines of drains.
+package struct DrainService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+
+    /// Starts or stops draining a node; runs in progress continue.
+    ///
+    /// - Parameters:
+    ///   - name: A known node, whether it is up or not.
+    ///   - isDraining: Whether the node stops taking new runs.
+    ///   - deadline: The time at which remaining runs are killed.
+    ///   - expectation: The precondition on the node's current drain setting.
+    ///   - caller: The requester, who needs a cluster-wide role because nodes serve all tenants.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The node's drain setting as stored in the job list.
+    /// - Throws: If the node does not exist, or its setting has changed in the meantime.
+    /// - Complexity: One commit, and one or two reads of the store.
+    package func drain(
+        _ name: NodeName,
+        _ isDraining: Bool = true,
+        deadline: Instant? = nil,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.require(.drainNode)
+        let nodes =
+            try await fleet.nodes
+            + withStore { store async throws(StoreError) in
+                try await store.sessions().filter(\.isLive).map(\.node.name)
+            }
+        guard nodes.contains(name) else {
+            let near = name.text.nearest(among: nodes.map(\.text))
+            throw Problems.edits.noSuchNode(name, near)
+        }
+        let key = NodeDocument.key(of: name)
+        let present = expectation.requiresExactState ? try await editor.current(key) : nil
+        let version =
+            expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
+        if case .version? = version, present == nil {
+            throw Problems.edits.nodeNeverDrained(name)
+        }
+        let edit = ObjectEdit(
+            key: key,
+            expecting: version ?? .any,
+            uid: Editor.newUID(),
+            change: .put(
+                body: NodeDocument.body(isDraining: isDraining, deadline: deadline),
+                gate: nil
+            )
+        )
+        return try await editor.change(edit, as: caller, intent)
+    }
+
+    /// Moves approvals off draining nodes, and kills their other runs after the drain deadline.
+    ///
+    /// Both are attributed to the drain's author. Any number of masters may do this concurrently,
+    /// because a run's first kill order wins.
+    package func enforceDrainDeadlines() async throws {
+        // The replica only supplies candidates. Each drain is confirmed against the store.
+        var drained: [ObjectKey] = []
+        try await editor.replica.forEach(.node, in: NodeDocument.tenant) {
+            if NodeDocument.isDraining($0.body) { drained.append($0.key) }
+        }
+        guard !drained.isEmpty else { return }
+        let live = Set(try await store.sessions().filter(\.isLive).map(\.node.name.text))
+        try await drained.filter { live.contains($0.name) }.attemptEach { key in
+            let node = NodeName(key.name)
+            var filter = RunFilter()
+            (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
+            let runs = try await withStore { store async throws(StoreError) in
+                try await store.runs(filter)
+                    + store.openTimerRuns(in: nil).filter { $0.node == node }
+            }
+            guard !runs.isEmpty, let drain = try await editor.current(key),
+                NodeDocument.isDraining(drain.body)
+            else { return }
+            let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
+            // A node hands over its Pods itself.
+            try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
+                var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
+                caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
+                if case .approval? = try await editor.replica.jobSpec(of: run.key.job)?.task {
+                    try await runService.move(approval: run, as: caller)
+                } else if isOverdue {
+                    _ = try await runService.kill(run.id, cancellingTimer: false, as: caller)
+                }
+            }
+        }
+    }
+}

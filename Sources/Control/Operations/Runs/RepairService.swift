@@ -1,0 +1,288 @@
+// Retrying a finished scheduled time, or marking it as done manually.
+
+internal import Documents
+internal import LockLease
+internal import Manifests
+internal import Sealing
+package import Vocabulary
+
+/// Retries finished runs, and overrides their outcome.
+package struct RepairService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var backfillService: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+
+    /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
+    ///
+    /// Downstream jobs wait for that attempt. In a sharded job, only unsuccessful shards run.
+    ///
+    /// - Parameters:
+    ///   - run: Any attempt for the scheduled time.
+    ///   - isAgain: Whether to run even after a success, with all shards and downstream jobs.
+    ///   - caller: The requester.
+    ///   - id: The idempotency key. Repeating it starts nothing new.
+    /// - Returns: The pending trigger. Its id is 0 if a node has already claimed it.
+    /// - Throws: If the run does not exist, its job is deleted, its scheduled time is in progress
+    ///   or has succeeded, or it follows an approval that the caller may not give.
+    package func retry(
+        _ run: RunID,
+        isAgain: Bool = false,
+        as caller: Caller,
+        _ id: RequestID = .random
+    ) async throws(Problem) -> Trigger {
+        try caller.require(.retryRun)
+        let run = try await self.runService.run(run, of: caller)
+        let requestKey = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
+        if let attempt = try await Ledger(store).value(requestKey)?.integer {
+            return try await start(ofAttempt: Int(attempt), after: run, caller)
+        }
+        var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
+        try await runService.requireQueueCapacity(of: job)
+        order.attempt = plan.attempt
+        let isInChain =
+            run.cause.isShard || ifValid { try Editor.decode(job) }?.links.isEmpty == false
+        let diff =
+            ["run: \(run.id)", "instant: \(run.key.scheduledTime)"] + (isAgain ? ["again: true"] : [])
+        let writes =
+            audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
+            + [
+                .put(requestKey, JSON.bytes(.of(plan.attempt))),
+                .expire(requestKey, at: clock.now.advanced(by: .seconds(900))),
+            ]
+        guard
+            let attempt = try await runService.submit(
+                .rerun(order),
+                of: run.name.name,
+                run: run.id,
+                posting: writes
+            ).attempt
+        else { throw Problems.starts.jobOfRunDeleted(run.id, run.name.name) }
+        return try await start(ofAttempt: attempt, after: run, caller)
+    }
+
+    /// A dry run of ``retry(_:isAgain:as:_:)``, or with `isWholeChain` of ``retryChain(of:as:)``.
+    ///
+    /// - Throws: The same errors as the real operation.
+    package func planRetry(
+        of id: RunID,
+        isAgain: Bool,
+        isWholeChain: Bool,
+        as caller: Caller
+    ) async throws(Problem) -> RetryPlan {
+        try caller.require(.retryRun)
+        let run = try await runService.run(id, of: caller)
+        let outcome: FlowOutcome
+        if isWholeChain {
+            let first = try await runService.chain(of: id, caller).first
+            try await runService.requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
+            let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
+            try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
+            outcome = try await runService.submit(.dryRun(order), of: run.name.name, run: id)
+        } else {
+            outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
+        }
+        let graph = try await runService.graph(around: run.name.name, as: caller)
+        let steps = try await steps(in: graph, at: run.key.scheduledTime)
+        return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
+    }
+
+    /// Records that `caller` completed a step by other means, and lets downstream jobs continue.
+    ///
+    /// - Parameters:
+    ///   - id: Any run for the scheduled time.
+    ///   - options: The outcome to record, and the job in the run's chain that it applies to.
+    ///   - caller: The requester.
+    /// - Returns: The record of the mark, which counts as the scheduled time's next attempt.
+    /// - Throws: If the step is in progress, has succeeded, is an approval, or follows an approval
+    ///   that the caller may not give.
+    package func mark(
+        _ id: RunID,
+        _ options: MarkOptions,
+        as caller: Caller
+    ) async throws(Problem) -> RunRecord {
+        try caller.require(.markRun)
+        try options.check()
+        let run = try await runService.run(id, of: caller)
+        try Self.refuse(ofTimer: run)
+        let name = options.job ?? run.name.name
+        _ = try await job(of: run)
+        let (record, job) = try await editor.job(name, tenant: caller.tenant)
+        let graph = try await runService.graph(around: run.name.name, as: caller)
+        guard graph.chainRoots[name] == graph.chainRoots[run.name.name] else {
+            throw Problems.starts.jobNotInChain(name, id)
+        }
+        if case .approval = job.spec.task { throw Problems.starts.approvalNotMarked(name, id) }
+        if case .ping = job.spec.task { throw Problems.starts.pingNotStarted(name) }
+        let scheduledTime = run.key.scheduledTime
+        try await runService.requireApprover(before: [record], caller)
+        try await runService.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
+        if !options.isForced, !job.links.followers.isEmpty,
+            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
+        {
+            throw Problems.starts.timeOvertaken(later, name)
+        }
+        var random = SystemRandomNumberGenerator()
+        let markID = RunID.make(at: clock.now, using: &random)
+        var mark = FlowOrder.Mark(record.uid, scheduledTime, as: options.state, markID, by: caller.name)
+        mark.reason = options.reason(by: caller.name)
+        mark.results = options.results
+        mark.isForced = options.isForced
+        let diff: [String] =
+            ["run: \(id)", "instant: \(scheduledTime)", "state: \(options.state.rawValue)"]
+            + (options.why.isEmpty ? [] : ["reason: \(options.why)"])
+            + (options.isForced ? ["force: true"] : [])
+            + options.results.map { "result.\($0): \($1)" }.sorted()
+        _ = try await runService.submit(
+            .mark(mark),
+            of: name,
+            run: id,
+            posting: audit("run.mark", name, by: caller, diff: diff)
+        )
+        return try await self.runService.run(markID, of: caller)
+    }
+
+    /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
+    private static func refuse(ofTimer run: RunRecord) throws(Problem) {
+        guard let key = run.cause.timer else { return }
+        throw Problems.timers.runOfTimer(run.id, run.name.name, key.text)
+    }
+
+    /// Builds the order that retries `run`, after checking that `caller` may issue it.
+    private func planRerun(
+        of run: RunRecord,
+        isAgain: Bool,
+        _ caller: Caller
+    ) async throws(Problem) -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
+        try Self.refuse(ofTimer: run)
+        guard !run.state.isOpen else { throw Problems.starts.runInProgress(run.id) }
+        let record = try await job(of: run)
+        let name = run.name.name
+        let scheduledTime = run.key.scheduledTime
+        guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
+        let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
+        let order = FlowOrder.Rerun(record.uid, scheduledTime, scope, by: caller.name)
+        // A spec that only partly parses must not allow an approval to be bypassed.
+        let job = try Editor.salvage(record).job
+        if !job.links.isEmpty {
+            // Any caller may request an approval again, because downstream jobs wait for the
+            // decision.
+            let isApproval = if case .approval = job.spec.task { true } else { false }
+            try await runService.requireApprover(
+                before: [record],
+                unlessGivenAt: isApproval ? scheduledTime : nil,
+                caller
+            )
+            let graph =
+                isAgain
+                ? try await runService.graph(around: name, as: caller)
+                : try await editor.graph(around: name, tenant: caller.tenant)
+            try await runService.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
+        }
+        let plan = try await runService.submit(.dryRun(.rerun(order)), of: name, run: run.id)
+        if !isAgain, job.spec.isFollower || plan.shards != nil,
+            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
+        {
+            throw Problems.starts.timeOvertaken(later, name)
+        }
+        return (order, record, plan)
+    }
+
+    /// Rejects a retry that would resume a chain midway with another scheduled time's data.
+    func requireNotOvertaken(
+        for order: FlowOrder,
+        from name: String,
+        at scheduledTime: Instant,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard let later = try await overtakingTime(of: name, at: scheduledTime, caller),
+            let next = try await runService.submit(.dryRun(order), of: name).jobs.first
+        else { return }
+        let spec = try await editor.job(next, tenant: caller.tenant).job.spec
+        guard spec.isFollower || spec.flow.shards != nil else { return }
+        throw Problems.starts.timeOvertaken(later, next)
+    }
+
+    /// The scheduled time that last entered the serial chain of `name`, if it is not
+    /// `scheduledTime`.
+    ///
+    /// The store detects this from steps, but backups have none. This uses runs if steps are
+    /// missing.
+    private func overtakingTime(
+        of name: String,
+        at scheduledTime: Instant,
+        _ caller: Caller
+    ) async throws(Problem) -> Instant? {
+        let graph = try await editor.graph(around: name, tenant: caller.tenant)
+        guard let head = graph.chainRoots[name], let first = graph.members[head],
+            first.job.spec.flow.isSerial
+        else { return nil }
+        let steps = try await steps(in: graph, at: scheduledTime)
+        guard steps[name]?.isStandalone != true else { return nil }
+        let runs: [RunRecord] = try await withStore { store async throws(StoreError) in
+            var filter = RunFilter()
+            filter.job = first.uid
+            return try await store.runs(filter)
+        }
+        guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
+        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) { return lost }
+        return steps[head] != nil || last.key.scheduledTime == scheduledTime ? nil : last.key.scheduledTime
+    }
+
+    /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
+    private func lostScheduledTime(
+        of key: ObjectKey,
+        after start: Instant
+    ) async throws(Problem) -> Instant? {
+        let (record, job) = try await editor.job(key.name, tenant: key.tenant)
+        let skips = try await withStore { store async throws(StoreError) in
+            try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
+        }
+        let timeline = try await backfillService.timeline(of: record, job)
+        for skip in skips where skip.reason == .history {
+            if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
+                return due
+            }
+        }
+        return nil
+    }
+
+    /// The job of `run`, verified by UID because another job may have its name now.
+    private func job(of run: RunRecord) async throws(Problem) -> ObjectRecord {
+        guard let job = try await editor.current(run.name), job.uid == run.key.job else {
+            throw Problems.starts.jobOfRunDeleted(run.id, run.name.name)
+        }
+        return job
+    }
+
+    private func start(
+        ofAttempt attempt: Int,
+        after run: RunRecord,
+        _ caller: Caller
+    ) async throws(Problem) -> Trigger {
+        let waiting = try await withStore { store async throws(StoreError) in
+            try await store.waitingTriggers(of: run.key.job)
+        }
+        return waiting.first { $0.key.scheduledTime == run.key.scheduledTime && $0.key.attempt == attempt }
+            ?? Trigger(
+                id: TriggerID(0),
+                key: RunKey(job: run.key.job, scheduledTime: run.key.scheduledTime, attempt: attempt),
+                name: run.name,
+                cause: .manual(by: caller.name),
+                notBefore: clock.now
+            )
+    }
+
+    /// The retained steps of `scheduledTime`, keyed by job name.
+    func steps(in graph: JobGraph, at scheduledTime: Instant) async throws(Problem) -> [String: FlowStep]
+    {
+        let members = graph.members.sorted { $0.key < $1.key }
+        let steps = try await withStore { store async throws(StoreError) in
+            try await store.steps(of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) })
+        }
+        return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
+            \.self
+        )
+    }
+}

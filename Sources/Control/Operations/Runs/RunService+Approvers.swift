@@ -1,0 +1,149 @@
+// Permission checks for manual starts of jobs that come after an approval.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension RunService {
+    /// Refuses a manual start of `jobs` unless `caller` may answer every approval before them.
+    ///
+    /// A manual start waits for nothing, so it would bypass the approval. Approvals that were given
+    /// for the scheduled time `excused`, or are in `askedAgain`, are exempt.
+    ///
+    /// - Complexity: One read of the store for each upstream job, at any distance.
+    func requireApprover(
+        before jobs: [ObjectRecord],
+        unlessGivenAt excused: Instant? = nil,
+        besides askedAgain: Set<String> = [],
+        _ caller: Caller
+    ) async throws(Problem) {
+        var seen: Set<String> = []
+        for job in jobs {
+            var rest = job.jobSpec?.flow.after.keys.sorted() ?? []
+            while let name = rest.popLast() {
+                guard seen.insert(name).inserted,
+                    let record = try await editor.current(caller.job(name)),
+                    let spec = record.jobSpec
+                else { continue }
+                if case .approval(let task) = spec.task, !task.admits(caller.name),
+                    !askedAgain.contains(name), try await !hasSucceeded(record, at: excused)
+                {
+                    let approvers = task.approvers.joined(separator: ", ").sanitized
+                    throw Problems.starts.onlyApproversStart(job.key.name, name, approvers)
+                }
+                rest += spec.flow.after.keys.sorted()
+            }
+        }
+    }
+
+    /// Checks the approvals for all jobs that a retry of `scheduledTime` would start, from `first`
+    /// on.
+    ///
+    /// Any caller may have a refused approval asked again, if the approvals before it were given,
+    /// since the jobs after it wait for the answer.
+    ///
+    /// - Complexity: One read of the store for each job of the chain, and for each before it.
+    func requireApprover(
+        toRetry scheduledTime: Instant,
+        from first: String,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let graph = try await editor.graph(around: first, tenant: caller.tenant)
+        guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
+            return
+        }
+        let plan = try await submit(.dryRun(.retry(uid, scheduledTime, by: caller.name)), of: first).jobs
+        let steps = try await repairService.steps(in: graph, at: scheduledTime)
+        var retried: [ObjectRecord] = []
+        var askedAgain: [ObjectRecord] = []
+        let chain = graph.followers(of: first).filter { graph.chainRoots[$0] == graph.chainRoots[first] }
+        for name in [first] + chain {
+            guard let spec = graph.members[name]?.job.spec,
+                steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
+            else { continue }
+            let record = try await editor.record(caller.job(name))
+            if case .approval = spec.task {
+                askedAgain.append(record)
+            } else {
+                retried.append(record)
+            }
+        }
+        try await requireApprover(before: retried, caller)
+        try await requireApprover(before: askedAgain, unlessGivenAt: scheduledTime, caller)
+        try await requireApprover(toRepeatAfter: plan, in: graph, at: scheduledTime, caller)
+    }
+
+    /// Checks the approvals for the jobs after `names` that ran at `scheduledTime` and would run
+    /// again.
+    ///
+    /// An approval that was given once does not cover a second run, unless it is asked again too.
+    func requireApprover(
+        toRepeatAfter names: [String],
+        in graph: JobGraph,
+        at scheduledTime: Instant,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard graph.hasApproval(closedTo: caller) else { return }
+        let downstream = Set(
+            names.flatMap { name in
+                graph.followers(of: name).filter { graph.chainRoots[$0] == graph.chainRoots[name] }
+            }
+        )
+        let steps = try await repairService.steps(in: graph, at: scheduledTime)
+        var repeated: [ObjectRecord] = []
+        // A job without a step may have run and been pruned, unless the chain has yet to reach it.
+        var pending: Set<String> = []
+        for name in graph.order {
+            let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
+                where: pending.contains
+            )
+            if steps[name].map({ $0.attempt == 0 && !$0.isFinished }) ?? (needs == true) {
+                pending.insert(name)
+            }
+        }
+        for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0 {
+            repeated.append(try await editor.record(caller.job(follower)))
+        }
+        try await requireApprover(before: repeated, besides: downstream.union(names), caller)
+    }
+
+    private func hasSucceeded(
+        _ job: ObjectRecord,
+        at scheduledTime: Instant?
+    ) async throws(Problem) -> Bool {
+        guard let scheduledTime, let step = try await flowStep(of: job, at: scheduledTime) else { return false }
+        return step.phase == .ended && step.state == .succeeded
+    }
+
+    private func flowStep(
+        of job: ObjectRecord,
+        at scheduledTime: Instant
+    ) async throws(Problem) -> FlowStep? {
+        let key = RunKey(job: job.uid, scheduledTime: scheduledTime, attempt: 1)
+        return try await withStore { store async throws(StoreError) in
+            try await store.steps(of: [key])[0]
+        }
+    }
+}
+
+extension JobGraph {
+    fileprivate func hasApproval(closedTo caller: Caller) -> Bool {
+        members.values.contains { member in
+            guard case .approval(let task) = member.job.spec.task else { return false }
+            return !task.admits(caller.name)
+        }
+    }
+}
+
+extension FlowStep {
+    /// Whether a retry may start this step of a job without waiting for the jobs before it.
+    fileprivate func mayStartAtOnce(_ spec: JobSpec) -> Bool {
+        switch phase {
+        case .begun: true
+        case .ended: !state.isSuccessful
+        case .waiting, .passed:
+            isStandalone || !spec.isFollower
+                || spec.flow.after.allSatisfy { name, end in upstreamStates[name].map(end.isMet) ?? false }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+// Operations that retry or kill whole chains, and answer approvals.
+
+internal import LockLease
+package import Manifests
+package import Vocabulary
+
+extension RunService {
+    /// Retries the unsuccessful steps in a run's chain, and the steps after them.
+    ///
+    /// - Returns: The jobs that run again; empty if there was nothing to fix.
+    package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
+        try caller.require(.retryRun)
+        let (run, first) = try await chain(of: id, caller)
+        try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
+        let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
+        try await repairService.requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
+        return try await submit(order, "chain.retry", run, caller).jobs
+    }
+
+    /// Retries the unsuccessful steps of a chain at `scheduledTime`, from the job `name` on.
+    package func retryChain(
+        from name: String,
+        at scheduledTime: Instant,
+        as caller: Caller
+    ) async throws(Problem) -> [String] {
+        try caller.require(.retryRun)
+        let record = try await editor.record(caller.job(name))
+        _ = try await graph(around: name, as: caller)
+        try await requireApprover(toRetry: scheduledTime, from: name, caller)
+        let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(scheduledTime)"])
+        let order = FlowOrder.retry(record.uid, scheduledTime, by: caller.name)
+        try await repairService.requireNotOvertaken(for: order, from: name, at: scheduledTime, caller)
+        return try await submit(order, of: name, posting: entry).jobs
+    }
+
+    /// Kills the runs in a run's chain, and stops further starts for the same scheduled time.
+    ///
+    /// - Returns: The jobs that were under way.
+    package func killChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
+        try caller.require(.killRun)
+        let (run, first) = try await chain(of: id, caller)
+        return try await submit(
+            .kill(first.uid, run.key.scheduledTime, by: caller.name),
+            "chain.kill",
+            run,
+            caller
+        ).jobs
+    }
+
+    /// Approves or refuses a run that waits for approval; the first answer counts.
+    ///
+    /// - Throws: If the run is not waiting for approval, or the caller is not an approver.
+    package func decideApproval(
+        _ id: RunID,
+        approving: Bool,
+        reason: String,
+        as caller: Caller
+    ) async throws(Problem) -> RunRecord {
+        try caller.require(.approveRun)
+        let run = try await pendingApproval(after: try await run(id, of: caller))
+        let id = run.id
+        let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
+        guard record.uid == run.key.job, case .approval(let task) = job.spec.task else {
+            throw Problems.starts.notAnApproval(id)
+        }
+        guard task.admits(caller.name) else {
+            throw Problems.starts.onlyApproversDecide(task.approvers.map(\.sanitized))
+        }
+        guard reason.utf8.count <= 1_000 else {
+            throw .field("reason", Problems.starts.reasonTooLong())
+        }
+        let endings = Reasons.endings
+        let decision =
+            reason.isEmpty
+            ? (approving ? endings.approved : endings.refused)(caller.name)
+            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.sanitized)
+        _ = try await submit(
+            .forceClose(run.key.job, id, approving ? .succeeded : .failed, reason: decision),
+            approving ? "run.approve" : "run.refuse",
+            run,
+            caller
+        )
+        let ended = try await self.run(id, of: caller)
+        guard ended.ending.reason == decision else {
+            throw Problems.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
+        }
+        // Have the node free the run's slot; if this order is lost, it does so at the deadline.
+        await fleet.send(
+            KillOrder(run: id, author: caller.name, grace: nil, requestedAt: clock.now),
+            to: run.node
+        )
+        return ended
+    }
+
+    /// Moves a waiting approval to another node, without counting against the approval.
+    func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
+        let reason = Reasons.endings.approvalMoved(run.node)
+        _ = try await submit(
+            .forceClose(run.key.job, run.id, .returned, reason: reason),
+            "run.move",
+            run,
+            caller
+        )
+        await fleet.send(
+            KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now),
+            to: run.node
+        )
+    }
+
+    /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
+    private func pendingApproval(after run: RunRecord) async throws(Problem) -> RunRecord {
+        guard run.state == .returned || run.state == .lost else { return run }
+        var filter = RunFilter()
+        filter.job = run.key.job
+        filter.from = run.key.scheduledTime
+        filter.through = run.key.scheduledTime
+        let later = try await editor.tenancy.runs(filter).filter {
+            $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
+        }
+        // After a refusal and a retry, it is a different approval request.
+        let isSame = later.allSatisfy { [.open, .returned, .lost].contains($0.state) }
+        return isSame ? later.first(where: \.state.isOpen) ?? run : run
+    }
+
+    /// The graph around the job `name`; throws unless the caller may access all of its jobs.
+    package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
+        let graph = try await editor.graph(around: name, tenant: caller.tenant)
+        guard graph.order.allSatisfy({ TokenScope.app(caller.app, mayAccess: $0) }) else {
+            throw Problems.apps.chainOutsideApp()
+        }
+        return graph
+    }
+
+    func chain(
+        of id: RunID,
+        _ caller: Caller
+    ) async throws(Problem) -> (RunRecord, first: (name: String, uid: UID)) {
+        let run = try await run(id, of: caller)
+        let graph = try await graph(around: run.name.name, as: caller)
+        let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
+        guard record.uid == run.key.job, JobFlow(job) != nil,
+            let name = graph.chainRoots[run.name.name], let first = graph.members[name]
+        else {
+            throw Problems.starts.runInNoChain(id)
+        }
+        return (run, (name, first.uid))
+    }
+
+    private func submit(
+        _ order: FlowOrder,
+        _ action: String,
+        _ run: RunRecord,
+        _ caller: Caller
+    ) async throws(Problem) -> FlowOutcome {
+        let entry = audit(action, run.name.name, by: caller, diff: ["run: \(run.id)"])
+        return try await submit(order, of: run.name.name, run: run.id, posting: entry)
+    }
+
+    /// Has the store carry out `order`, which is about the job `name` and perhaps its `run`.
+    ///
+    /// - Throws: An error for the obstacle that blocks the order.
+    func submit(
+        _ order: FlowOrder,
+        of name: String,
+        run: RunID? = nil,
+        posting writes: [LedgerWrite] = []
+    ) async throws(Problem) -> FlowOutcome {
+        let outcome = try await withStore { store async throws(StoreError) in
+            try await store.steer(order, posting: writes)
+        }
+        let subject = run?.text ?? name
+        switch outcome.blocker {
+        case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)
+        case .alreadySucceeded?: throw Problems.starts.stepSucceeded(name, subject)
+        case .upstreamNotMet?: throw Problems.starts.stepNotReached(name, subject)
+        case .chainBusy(let scheduledTime)?: throw Problems.starts.chainBusy(name, scheduledTime)
+        case .overtaken(let scheduledTime)?: throw Problems.starts.timeOvertaken(scheduledTime, name)
+        case nil: break
+        }
+        if !writes.isEmpty { await fleet.announceStarts() }
+        return outcome
+    }
+}

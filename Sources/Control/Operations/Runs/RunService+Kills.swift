@@ -1,0 +1,91 @@
+// Killing runs.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension RunService {
+    /// Kills a run and cancels its next attempt: it gets TERM, its grace period, then KILL.
+    ///
+    /// The order is recorded in the store, so it applies even if the run's node is unavailable.
+    ///
+    /// - Parameters:
+    ///   - id: The run. If it has finished, only its next attempt is cancelled.
+    ///   - grace: The time allowed after TERM, or `nil` for the job's setting. If this is given, a
+    ///     finished run is left alone.
+    ///   - caller: The requester.
+    /// - Returns: The run with its first kill order, which takes precedence over later ones.
+    /// - Throws: If the run does not exist.
+    /// - Complexity: One read of the store and one write.
+    package func kill(
+        _ id: RunID,
+        grace: Duration? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> RunRecord {
+        let requestTime = clock.now
+        var run = try await kill(id, grace: grace, cancellingTimer: true, as: caller)
+        while let successor = run.values.pod?.successor {
+            run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
+        }
+        guard run.outlivesNode, let order = run.kill,
+            order.requestedAt.duration(to: requestTime) >= Self.podAbandonTimeout,
+            try await isUnreachable(run)
+        else { return run }
+        _ = try await submit(.abandon(run.key.job, run.id), of: run.name.name)
+        return try await self.run(run.id, of: caller)
+    }
+
+    /// Whether no node watches the Pod of `run`, or its node reports it stuck.
+    private func isUnreachable(_ run: RunRecord) async throws(Problem) -> Bool {
+        if run.isUnwatched { return true }
+        let profiles = try await withStore { store async throws(StoreError) in
+            try await store.profiles(of: [run.session])
+        }
+        return profiles[run.session]?.stuckPods[run.id.text] != nil
+    }
+
+    /// The time after a first kill from which a second kill abandons an unreachable Pod.
+    private static let podAbandonTimeout = Duration.seconds(30)
+
+    /// Kills one run, and also cancels its timer if `cancellingTimer` is set.
+    func kill(
+        _ id: RunID,
+        grace: Duration? = nil,
+        cancellingTimer: Bool,
+        as caller: Caller
+    ) async throws(Problem) -> RunRecord {
+        try caller.require(.killRun)
+        let run = try await run(id, of: caller)
+        guard run.state.isOpen || grace == nil else { return run }
+        let order = KillOrder(
+            run: run.id,
+            author: caller.name,
+            grace: grace,
+            requestedAt: clock.now
+        )
+        let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
+        let marked = try await withStore { store async throws(StoreError) in
+            guard let key = run.cause.timer else {
+                return try await store.kill(order, posting: writes)
+            }
+            _ = try await store.timers(
+                TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job),
+                posting: writes
+            )
+            // The kill is committed, so a failed read must not fail it.
+            var known = run
+            if run.state.isOpen { known.kill = run.kill ?? order }
+            return await ifAvailable { try await store.anyRun(id) } ?? known
+        }
+        if run.state.isOpen { await fleet.send(order, to: run.node) }
+        return marked ?? run
+    }
+
+    /// The run called `id`, unless it is another tenant's.
+    package func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
+        guard let run = try await editor.tenancy.run(id, of: caller.tenant),
+            TokenScope.app(caller.app, mayAccess: run.name.name)
+        else { throw .noSuchRun(id) }
+        return run
+    }
+}

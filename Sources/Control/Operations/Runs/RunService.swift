@@ -1,0 +1,200 @@
+// Manual starts, and cancelling pending starts.
+
+internal import Manifests
+internal import LockLease
+internal import Manifests
+internal import Platform
+package import Vocabulary
+
+/// Starts, approves and kills runs and chains.
+package struct RunService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var repairService: RepairService { RepairService(editor: editor, calendarCache: calendarCache) }
+
+    static let chainParameterBytes = 256 << 10
+
+    /// Starts a job now, outside its schedule, on the first node with a free slot.
+    ///
+    /// - Parameters:
+    ///   - name: The job.
+    ///   - parameters: Values that override the defaults, by name.
+    ///   - inputs: Additional inputs specific to the kind of task.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The requester.
+    ///   - id: The idempotency key. Repeating it starts nothing new and returns the first result.
+    /// - Returns: The pending trigger.
+    /// - Throws: If the job does not exist, cannot be parsed, fails the precondition, is running
+    ///   and forbids overlap, follows an approval that the caller may not give, or has too many
+    ///   pending starts.
+    /// - Complexity: Two reads of the store for the job, one for each upstream job, and one write.
+    package func start(
+        _ name: String,
+        parameters: Value? = nil,
+        inputs: [String: String] = [:],
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ id: RequestID = .random
+    ) async throws(Problem) -> Trigger {
+        try caller.require(.startJob)
+        let (record, job) = try await editor.job(name, tenant: caller.tenant)
+        try expectation.check(record)
+        let given = try job.spec.inputs(ofParameters: parameters)
+        try await requireAccepted(given.under(InputName.parameterPrefix), downstreamOf: job, caller)
+        return try await start(record, given.merging(inputs) { $1 }, caller, id)
+    }
+
+    /// Throws if a downstream job would receive `parameters` that it does not accept.
+    ///
+    /// - Complexity: With parameters, one read of the store for each job of the chain.
+    private func requireAccepted(
+        _ parameters: [String: String],
+        downstreamOf first: Job,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard !parameters.isEmpty, !first.spec.isFollower else { return }
+        var rest = first.links.followers.keys.sorted()
+        var seen = Set(rest)
+        while let name = rest.popLast() {
+            guard let record = try await editor.current(caller.job(name)),
+                let job = JobDocument.salvage(record.body)?.job, job.spec.isFollower
+            else { continue }
+            rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
+            // Each job stores the parameters, and one commit may write them for every job.
+            guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
+                let reason = Problems.starts.parametersTooLargeForChain(Self.chainParameterBytes)
+                throw .invalid(reason, at: "#/parameters")
+            }
+            for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
+                guard let declared = job.spec.flow.parameters[parameter] else { continue }
+                guard TokenScope.app(caller.app, mayAccess: name) else {
+                    throw Problems.apps.chainOutsideApp()
+                }
+                guard let advice = declared.advice(on: value) else { continue }
+                let reason = Problems.starts.followerRefusesParameter(parameter, name, advice)
+                throw .invalid(reason, at: "#/parameters/\(parameter)")
+            }
+        }
+    }
+
+    /// Cancels all pending starts of a job: manual starts, retries, queued runs and backfills.
+    ///
+    /// - Returns: The cancelled starts, excluding any that a node claimed first.
+    /// - Throws: If the job does not exist or the precondition fails.
+    /// - Complexity: Two reads of the store, and one write for each start.
+    package func cancelStarts(
+        of name: String,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller
+    ) async throws(Problem) -> [Trigger] {
+        try await cancel(try await startsToCancel(of: name, expectation, caller), caller)
+    }
+
+    /// Cancels a job's first `limit` pending starts, or as many as `time` allows.
+    ///
+    /// At least one is tried, so repeated calls always make progress.
+    ///
+    /// - Returns: The cancelled starts, and the number that were not tried.
+    /// - Throws: If the job does not exist or the precondition fails.
+    /// - Complexity: Two reads of the store, and one write for each start.
+    package func cancelStarts(
+        of name: String,
+        limit: Int,
+        within time: Duration = WaitingStarts.cancelTimeLimit,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller
+    ) async throws(Problem) -> (cancelled: [Trigger], left: Int) {
+        let waiting = try await startsToCancel(of: name, expectation, caller)
+        let deadline = SystemClock.monotonic.advanced(by: time)
+        var cancelled: [Trigger] = []
+        var left = waiting.count
+        for trigger in waiting.prefix(limit) {
+            cancelled += try await cancel([trigger], caller)
+            left -= 1
+            if SystemClock.monotonic >= deadline { break }
+        }
+        return (cancelled, left)
+    }
+
+    private func startsToCancel(
+        of name: String,
+        _ expectation: ObjectExpectation,
+        _ caller: Caller
+    ) async throws(Problem) -> [Trigger] {
+        try caller.require(.cancelStarts)
+        let record = try await editor.record(caller.job(name))
+        try expectation.check(record)
+        return try await withStore { store async throws(StoreError) in
+            try await store.waitingTriggers(of: record.uid)
+        }
+    }
+
+    /// Cancels one pending start, by the `id` shown in listings.
+    ///
+    /// - Throws: If no pending start has that id, possibly because it has begun.
+    /// - Complexity: O(pending starts in the tenant), and one write.
+    package func cancelStart(
+        _ id: String,
+        as caller: Caller
+    ) async throws(Problem) -> [Trigger] {
+        try caller.require(.cancelStarts)
+        let all = try await withStore { store async throws(StoreError) in
+            try await store.waitingTriggers(in: caller.tenant, limit: .max)
+        }
+        let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
+        guard !cancelled.isEmpty else {
+            throw Problems.starts.noSuchStart(id.sanitized, caller.tenant)
+        }
+        return cancelled
+    }
+
+    private func start(
+        _ record: ObjectRecord,
+        _ inputs: [String: String],
+        _ caller: Caller,
+        _ id: RequestID
+    ) async throws(Problem) -> Trigger {
+        guard PingTask(record.body) == nil else {
+            throw Problems.starts.pingNotStarted(record.key.name)
+        }
+        try await requireApprover(before: [record], caller)
+        try await requireQueueCapacity(of: record)
+        let job = record.key
+        let trigger = try await withStore { store async throws(StoreError) in
+            try await store.trigger(
+                job,
+                id: id,
+                author: caller.name,
+                inputs: inputs,
+                posting: audit(
+                    "job.start",
+                    job.name,
+                    by: caller,
+                    diff: inputs.map { "\($0): \($1)" }.sorted()
+                )
+            )
+        }
+        await fleet.announceStarts()
+        return trigger
+    }
+
+    /// Cancels the `triggers` that are still unclaimed.
+    private func cancel(_ triggers: [Trigger], _ caller: Caller) async throws(Problem) -> [Trigger]
+    {
+        var cancelled: [Trigger] = []
+        for trigger in triggers {
+            let entry = audit(
+                "job.cancel",
+                trigger.name.name,
+                by: caller,
+                diff: ["instant: \(trigger.key.scheduledTime)"]
+            )
+            let found = try await withStore { store async throws(StoreError) in
+                try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)
+            }
+            if let found { cancelled.append(found) }
+        }
+        return cancelled
+    }
+}

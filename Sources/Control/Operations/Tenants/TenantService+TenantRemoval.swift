@@ -1,0 +1,95 @@
+// Atomic removal of a tenant.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension TenantService {
+    /// Removes the caller's tenant and all it owns, so a later tenant with that name starts empty.
+    ///
+    /// The default tenant always exists, so it loses only its defaults and quotas.
+    ///
+    /// - Throws: If the tenant does not exist, or still has jobs, calendars, tokens, users or open
+    ///   runs. Nothing is changed in that case.
+    /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
+    package func removeTenant(as caller: Caller) async throws(Problem) {
+        guard caller.tenant != Tenancy.standard else {
+            try caller.require(.governTenants)
+            _ = try await ownedObjects(ofIdleTenant: caller.tenant)
+            return try await changeTenant(as: caller) { _ throws(Problem) in try TenantSpec([:]) }
+        }
+        try await beginRemovingTenant(as: caller)
+        // The tenant is gone. If cleanup fails, maintenance or the next use of the name finishes
+        // it.
+        await bestEffort { try await editor.tenancy.finishRemoval(of: caller.tenant) }
+    }
+
+    /// Deletes the tenant's objects and settings in one commit, and marks the rest for cleanup.
+    func beginRemovingTenant(as caller: Caller) async throws(Problem) {
+        try caller.require(.governTenants)
+        let name = caller.tenant
+        try await Ledger.retrying { () async throws(Problem) in
+            let guards = try await editor.tenancy.writes(removing: name)
+            if try await editor.tenancy.removal(of: name)?.isFinished == false { return }
+            if try await !editor.tenancy.exists(name), try await !editor.tenancy.hasTombstones(name) {
+                throw Problem.noTenant(name)
+            }
+            let objects = try await ownedObjects(ofIdleTenant: name)
+            let entry = AuditEntry(
+                "tenant.delete",
+                name,
+                in: name,
+                by: caller.source,
+                at: await clock.timestamp(),
+                diff: SpecDiff.lines(from: try await editor.tenant(name).value, to: [:])
+                    + objects.map { "\($0.key.kind.rawValue) \($0.key.name)" }
+            )
+            try await delete(objects, posting: guards + [.audit(entry)], as: caller)
+        }
+    }
+
+    /// The objects that are deleted together with the tenant.
+    ///
+    /// - Throws: An error listing everything that must first be removed explicitly.
+    private func ownedObjects(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
+        var ownedObjects: [ObjectRecord] = []
+        var blockers: [(words: String, command: String)] = []
+        for kind in ObjectKind.allCases {
+            switch kind.owner {
+            case .cluster: break
+            case .tenantSupporting: ownedObjects += try await editor.tenancy.objects(of: kind, ownedBy: name)
+            case .tenantPrimary, .namedInBody:
+                if try await !editor.tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
+                    blockers.append((kind.plural, "\(kind.rawValue) list"))
+                }
+            }
+        }
+        if try await editor.tenancy.hasUsers(name) { blockers.append(("users", "user list")) }
+        if try await editor.use(of: .running, in: name) > 0 {
+            blockers.append(("runs under way", "run list --state running"))
+        }
+        guard let last = blockers.last else { return ownedObjects }
+        let others = blockers.dropLast().map(\.words)
+        throw Problems.tenants.tenantNotEmpty(
+            name,
+            others,
+            last.words,
+            blockers.map { "rota \($0.command) --tenant \(name)" }
+        )
+    }
+
+    private func delete(
+        _ objects: [ObjectRecord],
+        posting writes: [LedgerWrite],
+        as caller: Caller
+    ) async throws(Problem) {
+        guard !objects.isEmpty else { return try await Ledger(store).post(writes) }
+        let edits = objects.map { Editor.delete($0, expecting: .any) }
+        do throws(Problem) {
+            _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)
+        } catch {
+            // One of the objects was deleted concurrently.
+            throw error.kind == .notFound ? .concurrentChange : error
+        }
+    }
+}

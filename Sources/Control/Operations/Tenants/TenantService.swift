@@ -1,0 +1,107 @@
+// Listing tenants and changing their settings.
+
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Creates, changes and removes tenants.
+package struct TenantService: OperationService {
+    package let editor: Editor
+
+    /// The sorted names of all existing tenants, including `default`.
+    package func list() async throws(Problem) -> [String] {
+        var names: Set = [Tenancy.standard]
+        for kind in [LedgerKind.addition, .settings] {
+            names.formUnion(try await Ledger(store).values(under: kind.prefix).map(\.name))
+        }
+        // Releases up to 0.2.0 did not record additions.
+        names.formUnion(try await accounts.users().flatMap(\.roles.keys))
+        for kind in ObjectKind.allCases where kind.owner == .namedInBody {
+            try await editor.replica.forEach(kind, in: "system") { record in
+                if let name = ObjectKind.tenant(of: record.key, body: record.body) {
+                    names.insert(name)
+                }
+            }
+        }
+        for kind in ManifestKind.allCases.map(\.objectKind) {
+            var after: ObjectKey?
+            while let key = try await editor.replica.page(of: kind, in: nil, after: after, limit: 1)
+                .first?.key
+            {
+                names.insert(key.tenant)
+                after = ObjectKey(tenant: key.tenant + "\u{1}", kind: kind, name: "")
+            }
+        }
+        return names.sorted()
+    }
+
+    /// Changes the settings of the caller's tenant by a merge patch (RFC 7396), or replaces them.
+    ///
+    /// A quota may be set below current usage: nothing is removed, and nothing can be added.
+    ///
+    /// - Throws: Validation errors below `#/spec`. For quotas, also if the caller is not a cluster
+    ///   admin or a member of an older release would not enforce them.
+    package func update(
+        _ patch: Value,
+        replacing isReplacing: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.require(.editTenant)
+        try await changeTenant(as: caller) { old throws(Problem) in
+            try TenantSpec(
+                isReplacing ? patch : MergePatch.apply(patch, to: old),
+                zones: editor.zones
+            )
+        }
+    }
+
+    func changeTenant(
+        as caller: Caller,
+        _ change: (TenantSpec) throws(Problem) -> TenantSpec
+    ) async throws(Problem) {
+        try await Ledger.retrying { () async throws(Problem) in
+            let stored = try await Ledger(store).tenant(caller.tenant)
+            let new = try change(stored.spec)
+            guard new != (stored.exists ? stored.spec : nil) else { return }
+            let writes = try writes(replacing: stored, by: new, as: caller)
+            try await Ledger(store).post(writes + editor.tenancy.admit(to: [caller.tenant]))
+        }
+    }
+
+    /// The writes that give a tenant `new` settings, with their entry in the audit log.
+    ///
+    /// - Throws: For quotas, if the caller is not a cluster admin or a member would not enforce
+    ///   them.
+    func writes(
+        replacing stored: StoredTenant,
+        by new: TenantSpec,
+        as caller: Caller
+    ) throws(Problem) -> [LedgerWrite] {
+        let old = stored.spec
+        if new.quotas != old.quotas { try caller.require(.governTenants) }
+        let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
+        let outdated = fleet.lacking(.runQuotas)
+        if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
+            throw Problems.tenants.releaseLacksQuota(outdated, "runs")
+        }
+        try requireQuotaSupport(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
+        let entry = audit(
+            "tenant.\(stored.exists ? "update" : "create")",
+            caller.tenant,
+            by: caller,
+            diff: SpecDiff.lines(from: old.value, to: new.value)
+        )
+        return stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
+    }
+
+    /// Rejects `quotas` that a member of release 0.2.0 would ignore.
+    private func requireQuotaSupport(to quotas: [Quota: Int]) throws(Problem) {
+        let outdated = fleet.lacking(.extendedQuotas)
+        guard !outdated.isEmpty,
+            let quota = Set(quotas.keys).subtracting(Quota.legacyQuotas).map(\.rawValue).min()
+        else { return }
+        throw Problems.tenants.releaseLacksQuota(outdated, quota)
+    }
+}

@@ -1,0 +1,91 @@
+// Creating, listing and revoking tokens.
+
+internal import JobList
+internal import LockLease
+package import Manifests
+package import Sealing
+package import Vocabulary
+
+/// Creates, lists and revokes API tokens.
+package struct TokenService: OperationService {
+    package let editor: Editor
+
+    /// Creates a token and stores only its digest.
+    ///
+    /// It cannot outlive the caller's own token, and inherits that token's expiry by default.
+    ///
+    /// - Throws: If its tenant is not the caller's or has reached its token limit, or if it would
+    ///   expire after the caller's token.
+    package func create(
+        _ scope: TokenScope,
+        as caller: Caller
+    ) async throws(Problem) -> (token: AccessToken, record: ObjectRecord) {
+        try caller.require(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
+        if let limit = caller.expires, let end = scope.expires, end > limit {
+            throw Problems.people.tokenOutlastsYours(limit)
+        }
+        var scope = scope
+        scope.expires = scope.expires ?? caller.expires
+        scope.creator = caller.creator
+        let token = AccessToken.generate()
+        return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
+    }
+
+    /// The tokens that the caller may manage, oldest first, optionally filtered by `tenant`.
+    package func list(
+        of tenant: String? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
+        try caller.require(.manageTokens)
+        try await editor.catchUp()
+        var found: [ObjectRecord] = []
+        try await editor.replica.forEach(.token, in: "system") { record in
+            if caller.may(.governAccess) || TokenScope(record)?.tenant == caller.tenant {
+                found.append(record)
+            }
+        }
+        if let tenant { found.removeAll { TokenScope($0)?.tenant != tenant } }
+        return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
+    }
+
+    /// The unexpired tokens in ``tokens(of:as:)`` that the user `name` created.
+    func tokens(createdBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
+        try await list(as: caller).filter { record in
+            guard let scope = TokenScope(record) else { return false }
+            return scope.creator == name && scope.expires.map { $0 > clock.now } ?? true
+        }
+    }
+
+    /// Revokes the unexpired tokens that the user `name` created in one commit, and returns them.
+    func removeTokens(
+        createdBy name: String,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
+        let tokens = try await tokens(createdBy: name, as: caller)
+        let edits = tokens.map { Editor.delete($0, expecting: .version($0.version)) }
+        if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+        return tokens
+    }
+
+    /// Revokes a token and its sessions; members reject it once gossip has reached them.
+    ///
+    /// - Throws: If `id` is not among ``tokens(of:as:)``.
+    package func remove(
+        _ id: String,
+        of tenant: String? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> ObjectRecord {
+        let known = try await list(of: tenant, as: caller)
+        guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
+            if let named = known.first(where: { TokenScope($0)?.name == id }) {
+                throw Problems.people.tokenNamedByName(id.sanitized, TokenScope.id(of: named.key.name))
+            }
+            throw .noSuch("token", id.sanitized)
+        }
+        return try await editor.change(
+            Editor.delete(record, expecting: .version(record.version)),
+            as: caller,
+            .once
+        )
+    }
+}

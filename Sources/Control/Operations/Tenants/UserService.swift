@@ -1,0 +1,202 @@
+// User administration.
+
+package import API
+internal import LockLease
+package import Manifests
+package import Vocabulary
+
+/// A user after a change of their roles.
+package struct ChangedUser: Sendable {
+    package let user: User
+    /// Whether the change left the user as they were.
+    package let isUnchanged: Bool
+    /// Which of `password`, `link` and `sessions` were revoked because their issuer has fewer
+    /// rights.
+    package let revoked: [String]
+    /// The code of the sign-in link that replaces a revoked password or link.
+    package let code: LoginSecret?
+}
+
+/// Whether removing a user also revokes the tokens they created.
+package enum UserTokens: Sendable { case kept, revoked }
+
+/// A tenant's admin can see its users and set their role in it.
+///
+/// Other operations are limited to users with no rights outside that tenant, because a sign-in link
+/// allows impersonating the user.
+/// Creates, changes and removes users.
+package struct UserService: OperationService {
+    package let editor: Editor
+
+    var tokenService: TokenService { TokenService(editor: editor) }
+
+    /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
+    package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
+    {
+        try caller.require(.manageUsers)
+        let users = try await accounts.users().filter(caller.canSee).map(caller.view)
+        guard let tenant else { return users }
+        return users.filter { $0.roles[tenant] != nil }
+    }
+
+    /// One of ``users(of:as:)``, with their sessions if the caller may end them.
+    package func user(
+        _ name: String,
+        as caller: Caller
+    ) async throws(Problem) -> (user: User, sessions: [Login.Credential]) {
+        try caller.require(.manageUsers)
+        let state = try await accounts.state(of: .user(name))
+        let user = try caller.visible(state.user, name)
+        return (caller.view(user), caller.canManage(user) ? state.login.sessions : [])
+    }
+
+    /// Creates a user, a reader by default, and returns them with their invitation code.
+    package func add(
+        _ request: NewUserRequest,
+        as caller: Caller
+    ) async throws(Problem) -> (user: User, code: LoginSecret) {
+        try caller.require(.manageUsers)
+        var user = try request.fields.applied(
+            to: User(name: request.name),
+            in: caller.tenant,
+            zones: editor.zones
+        )
+        if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
+        if !caller.canManage(user) { try caller.require(.governAccess) }
+        return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
+            state throws(Problem) in
+            guard state.user == nil else {
+                throw Problems.people.userExists(user.name)
+            }
+            state.user = user
+            return (user, try accounts.addLink(to: &state, of: .user(user.name), by: caller.issuer))
+        }
+    }
+
+    /// Updates a user, effective from their next request.
+    ///
+    /// Granting rights beyond one tenant revokes credentials that its admins could hold.
+    package func update(
+        _ name: String,
+        _ patch: UserChangeRequest,
+        as caller: Caller
+    ) async throws(Problem) -> ChangedUser {
+        try await changeUser(name, "user.update", isRoleOnly: patch.changesOnlyRole, caller) {
+            user,
+            state throws(Problem) in
+            let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
+            if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
+            if user.subject != nil { throw .managedByProvider(name) }
+            state.user = changed
+            let isLockedOut = state.revoked.contains { $0 != "sessions" } && state.login.isLocked
+            let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty
+            var code: LoginSecret?
+            if isLockedOut, hasRole, caller.canManage(changed) {
+                code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
+            }
+            return ChangedUser(
+                user: caller.view(changed),
+                isUnchanged: changed == user,
+                revoked: state.revoked,
+                code: code
+            )
+        }
+    }
+
+    /// Updates the caller's own profile.
+    package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws(Problem) {
+        try await accounts.change(.user(caller.name), "user.update", by: caller.source) {
+            state throws(Problem) in
+            guard let user = state.user else { throw .noUser(caller.name) }
+            state.user = try patch.applied(to: user, zones: editor.zones)
+        }
+    }
+
+    /// Removes a user with their password and sessions.
+    ///
+    /// - Returns: The unexpired tokens that the user created and the caller may manage.
+    package func remove(
+        _ name: String,
+        tokens tokenPolicy: UserTokens = .kept,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
+        var revoked: [ObjectRecord] = []
+        if tokenPolicy == .revoked {
+            // Revoke first, so that the request can be repeated if this master dies between the
+            // steps.
+            try caller.require(.manageUsers)
+            let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
+            try caller.requireCanManage(user)
+            revoked = try await tokenService.removeTokens(createdBy: name, as: caller)
+        }
+        try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
+        switch tokenPolicy {
+        case .kept: return try await tokenService.tokens(createdBy: name, as: caller)
+        case .revoked: return revoked + (try await tokenService.removeTokens(createdBy: name, as: caller))
+        }
+    }
+
+    /// The code of a new link, by which a user signs in once and chooses a password.
+    package func link(forUser name: String, as caller: Caller) async throws(Problem) -> LoginSecret
+    {
+        try await changeUser(name, "user.link", caller) { _, state throws(Problem) in
+            try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
+        }
+    }
+
+    /// Ends all sessions of a user, and their link.
+    package func signOut(user name: String, as caller: Caller) async throws(Problem) {
+        try await changeUser(name, "session.delete", caller) { _, state in
+            (state.login.sessions, state.login.link) = ([], nil)
+        }
+    }
+
+    private func changeUser<Answer>(
+        _ name: String,
+        _ action: String,
+        isRoleOnly: Bool = false,
+        _ caller: Caller,
+        _ change: (User, inout Accounts.State) throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        try caller.require(.manageUsers)
+        return try await accounts.change(
+            .user(name),
+            action,
+            by: caller.source,
+            in: isRoleOnly ? caller.tenant : nil
+        ) { state throws(Problem) in
+            let user = try caller.visible(state.user, name)
+            if !isRoleOnly { try caller.requireCanManage(user) }
+            return try change(user, &state)
+        }
+    }
+}
+
+extension Caller {
+    fileprivate func canSee(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
+
+    fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
+
+    /// Returns `user`, or throws "not found" if it is `nil` or hidden from this caller.
+    fileprivate func visible(_ user: User?, _ name: String) throws(Problem) -> User {
+        guard let user, canSee(user) else { throw .noUser(name) }
+        return user
+    }
+
+    fileprivate func canManage(_ user: User) -> Bool {
+        may(.governAccess) || user.onlyTenant == tenant
+    }
+
+    /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
+    fileprivate func requireCanManage(_ user: User) throws(Problem) {
+        guard !canManage(user) else { return }
+        throw Problems.people.userBeyondTenant(user.name, tenant)
+    }
+
+    /// The user without their roles in tenants that the caller may not see.
+    fileprivate func view(_ user: User) -> User {
+        var user = user
+        user.roles = user.roles.filter { may(.governAccess) || $0.key == tenant }
+        return user
+    }
+}

@@ -1,0 +1,207 @@
+// Setting, cancelling, retrying and reading timers, on any member.
+
+package import API
+internal import Gossip
+internal import JobList
+package import LockLease
+internal import Manifests
+internal import Sealing
+package import Vocabulary
+
+/// Sets, reads and cancels timers, including those that webhooks create.
+package struct TimerService: OperationService {
+    package let editor: Editor
+    let rejectionTally: RejectionTally
+    let timerBatcher: TimerBatcher
+
+    var rejectionService: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
+
+    /// The number of timers read from the store per page; each may hold 64 KiB.
+    private static let timerPageSize = 200
+
+    /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
+    ///
+    /// - Parameters:
+    ///   - name: The job.
+    ///   - items: The requested timer changes, in order.
+    ///   - caller: The requester. Retries and batch cancellations are audited.
+    ///   - stamp: The idempotency key, if repeating the request must change nothing.
+    ///   - link: The request's trace context, which the timers' spans will link to.
+    /// - Returns: One result for each item.
+    /// - Throws: If the job does not exist or takes no timers; a validation error below
+    ///   `#/items/N`.
+    /// - Complexity: One commit, which other callers share.
+    package func changeTimers(
+        of name: String,
+        _ items: [TimerItem],
+        as caller: Caller,
+        stamp: UInt64? = nil,
+        link: TraceContext? = nil
+    ) async throws(Problem) -> [TimerResponse] {
+        if caller.role != .worker { try caller.require(.changeTimers) }
+        guard (1...TimerBatchRequest.limit).contains(items.count) else {
+            throw .field("items", Problems.timers.timerBatchSize(TimerBatchRequest.limit))
+        }
+        let outdated = fleet.lacking(.exactPayloads)
+        if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
+            let feature = "a payload with a number beyond 64 bits or half a character"
+            throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
+        }
+        var writes = audit(.retry, among: items, from: 1, of: name, by: caller)
+        // Applications cancel constantly, but a batch cancellation by a person is rare and serious.
+        if caller.app == nil {
+            writes += audit(.cancel, among: items, from: 2, of: name, by: caller)
+        }
+        let now = clock.now
+        let firstStamp = stamp ?? SecureRandom.seed()
+        return try await changeTimers(of: caller.job(name), as: caller, posting: writes) {
+            spec throws(Problem) in
+            try items.enumerated().map { index, item throws(Problem) in
+                do throws(Problem) {
+                    return try item.change(
+                        of: name,
+                        spec,
+                        stamp: firstStamp &+ UInt64(index),
+                        isKeyed: stamp != nil,
+                        link: link,
+                        at: now
+                    )
+                } catch { throw error.rebased(from: "#", to: "#/items/\(index)") }
+            }
+        }
+    }
+
+    /// One audit entry for the `items` with `operation`, if there are `least` or more of them.
+    private func audit(
+        _ operation: TimerItem.Operation,
+        among items: [TimerItem],
+        from least: Int,
+        of job: String,
+        by caller: Caller
+    ) -> [LedgerWrite] {
+        let keys = items.filter { $0.operation.known == operation }.map(\.key)
+        guard keys.count >= least else { return [] }
+        let named = keys.prefix(10).map { "timer: \($0.sanitized)" }
+        let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
+        return audit("timer.\(operation.word)", job, by: caller, diff: diff)
+    }
+
+    /// The UID of the job `name`, for accessing its timers.
+    ///
+    /// - Throws: If the job does not exist, or is outside the scope of the caller's app token.
+    package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
+        try await accessibleJob(caller.job(name), as: caller) { key async throws(Problem) in
+            try await editor.record(key)
+        }.uid
+    }
+
+    /// Reads the timer `key` of the job `name`.
+    ///
+    /// - Throws: If the job or the timer does not exist.
+    package func timer(
+        _ key: String,
+        of name: String,
+        as caller: Caller
+    ) async throws(Problem) -> TimerRecord {
+        let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
+        let timer = try await withStore { store async throws(StoreError) in try await store.timer(id) }
+        guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
+        return timer
+    }
+
+    /// Passes a job's timers in `state` to `accept` in time order, until it returns `false`.
+    ///
+    /// - Returns: Whether `accept` accepted all timers.
+    package func readTimers(
+        of job: UID,
+        _ state: TimerState,
+        after start: TimerPosition?,
+        accept: (TimerRecord) -> Bool
+    ) async throws(Problem) -> Bool {
+        var after = start
+        while true {
+            let query = TimerQuery.page(job, state, after: after, limit: Self.timerPageSize)
+            let page = try await withStore { store async throws(StoreError) in
+                try await store.timers(query)
+            }
+            guard page.allSatisfy(accept) else { return false }
+            guard page.count == Self.timerPageSize else { return true }
+            after = page.last?.position
+        }
+    }
+
+    /// Commits `changes`, computed from the job version that is current at the commit.
+    ///
+    /// The replica is tried first, so an error is final only after a refresh. Without a `caller`
+    /// the request is unauthenticated, and those refreshes are rate-limited to protect the store.
+    func changeTimers(
+        of key: ObjectKey,
+        as caller: Caller? = nil,
+        posting writes: [LedgerWrite] = [],
+        _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
+    ) async throws(Problem) -> [TimerResponse] {
+        var responses: [TimerResponse] = []
+        for attempt in 0..<4 {
+            if attempt > 0 { try await editor.catchUp() }
+            let record: ObjectRecord
+            let wanted: [TimerChange]
+            do throws(Problem) {
+                record = try await accessibleJob(key, as: caller) { key async throws(Problem) in
+                    try await attempt == 0 ? replicaRecord(key) : editor.record(key)
+                }
+                let spec = try timerBatcher.job(of: record).spec
+                guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
+                wanted = Array(try await changes(spec).dropFirst(responses.count))
+                guard try await editor.restoreProblem() == nil else {
+                    throw Problems.timers.timersBeingRestored()
+                }
+            } catch {
+                guard attempt == 0, caller != nil || timerBatcher.allowsRefresh() else {
+                    throw error
+                }
+                continue
+            }
+            guard !wanted.isEmpty else { return responses }
+            let made = try await timerBatcher.send(
+                wanted,
+                of: record,
+                posting: responses.isEmpty ? writes : []
+            )
+            responses += made
+            if made.count == wanted.count { return responses }
+        }
+        throw Problems.timers.timerJobChanging(key.name)
+    }
+
+    /// Reads the job `key` if the caller's token covers it.
+    ///
+    /// An app's token covers the app's jobs, and its worker token the jobs that the app executes.
+    /// For other names, the error does not reveal whether the job exists.
+    private func accessibleJob(
+        _ key: ObjectKey,
+        as caller: Caller?,
+        by read: (ObjectKey) async throws(Problem) -> ObjectRecord
+    ) async throws(Problem) -> ObjectRecord {
+        guard let caller, let app = caller.app else { return try await read(key) }
+        if caller.role != .worker, AppScope(codeOf: app).owns(key.name, nil) {
+            return try await read(key)
+        }
+        do throws(Problem) {
+            let record = try await read(key)
+            if try timerBatcher.job(of: record).spec.task.app == app { return record }
+        } catch  where error.kind == .notFound {}
+        throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
+    }
+
+    /// Reads a job from the replica.
+    ///
+    /// Only a webhook ever sees the error; other callers fall back to the store.
+    private func replicaRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
+        do throws(ReplicaError) {
+            if let record = try await editor.replica.record(key), !record.isDeleted {
+                return record
+            }
+        } catch { throw Problems.edits.listUnavailable(error.description) }
+        throw Problems.timers.noSuchHook()
+    }
+}

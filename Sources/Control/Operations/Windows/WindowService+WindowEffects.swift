@@ -1,0 +1,48 @@
+// Checks a window's effects on other jobs, and whether its catch-up is possible.
+
+internal import API
+internal import Manifests
+internal import Vocabulary
+
+extension WindowService {
+    /// Throws now if catching up `starts` runs of `job` would be rejected later.
+    func requireCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
+    {
+        guard starts <= BackfillOptions.defaultLimit else {
+            throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
+        }
+        if starts > 0 { try await runService.requireApprover(before: [job], caller) }
+    }
+
+    /// Warnings about a chain that crosses the boundary of `window` at `job`.
+    ///
+    /// - Throws: If the window catches up, but the chain could not be resumed afterwards.
+    func effects(
+        of window: MaintenanceWindow,
+        onChainOf record: ObjectRecord,
+        _ job: Job,
+        _ caller: Caller
+    ) async throws(Problem) -> [Reason] {
+        let name = record.key.name
+        let entersWindow = job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)
+        guard entersWindow || !job.links.followers.keys.allSatisfy(window.covers) else { return [] }
+        let graph = try await editor.graph(around: name, tenant: window.tenant)
+        let warnings = graph.followers(of: name)
+            .filter { !window.covers($0) && graph.members[$0]?.job.spec.isFollower == false }
+            .map { Problems.windows.preconditionPaused($0) }
+        guard entersWindow, let first = graph.chainRoots[name], !window.covers(first) else {
+            return warnings
+        }
+        let head = try await editor.job(first, tenant: window.tenant)
+        let interruptions = window.countStarts(in: try await backfillService.timeline(of: head.record, head.job))
+        if window.plan.catchesUp {
+            try await runService.requireApprover(before: [record], caller)
+            // In a serial chain, each scheduled time overwrites the data of the previous one.
+            let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.interruptionLimit
+            guard interruptions <= limit else {
+                throw Problems.windows.tooManyInterruptions(name, interruptions, limit, first)
+            }
+        }
+        return warnings + (interruptions > 0 ? [Problems.windows.chainStops(first, name, interruptions)] : [])
+    }
+}

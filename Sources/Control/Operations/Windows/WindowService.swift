@@ -1,0 +1,225 @@
+// Planning, listing and cancelling maintenance windows.
+
+package import API
+internal import Fields
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Sealing
+package import Vocabulary
+
+/// Manages maintenance windows, and catches up on the starts that they held back.
+package struct WindowService: OperationService {
+    package let editor: Editor
+    let calendarCache: CalendarCache
+
+    var backfillService: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
+    var jobService: JobService { JobService(editor: editor) }
+    var messageService: MessageService { MessageService(editor: editor, calendarCache: calendarCache) }
+    var pauseService: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+
+    /// The windows of `tenant` that are not over, earliest first.
+    package func list(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
+        try await Ledger(store).values(under: MaintenanceWindow.prefix(of: tenant))
+            .map { MaintenanceWindow(lenient: $0.value) }
+            .filter { $0.state(at: clock.now) != .over }
+            .sorted { ($0.span.lowerBound, $0.id) < ($1.span.lowerBound, $1.id) }
+    }
+
+    /// Plans a window's pauses and silences in one commit; a repeated request returns the same
+    /// window.
+    ///
+    /// - Throws: If the request is invalid, a name matches no job, or the jobs do not fit in one
+    ///   commit.
+    /// - Complexity: O(jobs of the tenant).
+    package func add(
+        _ request: WindowRequest,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WindowView {
+        try caller.require(.pauseJob)
+        if request.catchesUp { try caller.require(.backfillJob) }
+        if request.silencesAlerts { try caller.require(.silenceIncidents) }
+        var window = MaintenanceWindow()
+        if case .change(let id) = intent { window.id = Self.shortID(of: id.text) }
+        window.tenant = caller.tenant
+        window.author = caller.name
+        window.plan = request
+        window.plan.reason = request.reason.sanitized
+        let present = try await list(in: caller.tenant)
+        if let same = present.first(where: { $0.id == window.id }) {
+            return same.view(at: clock.now)
+        }
+        try TenantLimit.windows.requireCapacity(beside: present.count, in: caller.tenant)
+        do throws(Problem) {
+            return try await editor.retryingConflicts(.anything) { () async throws(Problem) in
+                try await Ledger.retrying { () async throws(Problem) in
+                    try await commit(window, as: caller, intent)
+                }
+            }
+        } catch {
+            throw error.kind == .tooLarge ? Problems.windows.tooLarge() : error
+        }
+    }
+
+    /// Ends the pauses and silences of a window, and no others.
+    ///
+    /// A window that has begun still does its planned catch-up, unless `givingUp` is set. It stays
+    /// listed until everything is done, so after a failure a second call finishes the work.
+    package func endWindow(
+        _ id: String,
+        givingUp: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) -> WindowView {
+        try caller.require(.resumeJob)
+        guard var window = try await list(in: caller.tenant).first(where: { $0.id == id }) else {
+            throw .noSuch("window", id.truncated(to: 40).sanitized)
+        }
+        guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
+        let names = try await jobNames(of: window)
+        for start in stride(from: 0, to: names.count, by: 500) {
+            try await release(names[start...].prefix(500), from: window, as: caller)
+        }
+        let now = clock.now
+        let ends = window.silences.map { LedgerWrite.remove(Silence.key($0)) }
+        window.plan.catchesUp = window.plan.catchesUp && !givingUp && window.span.lowerBound <= now
+        window.plan.until = min(window.plan.until, now)
+        window.silences = []
+        let rest = window.plan.catchesUp ? window.write : .remove(window.key)
+        try await Ledger(store).post(audit("window.delete", id, by: caller) + ends + [rest])
+        return window.view(at: now)
+    }
+
+    /// The jobs that currently match the name patterns of `window`.
+    func jobNames(of window: MaintenanceWindow) async throws(Problem) -> [String] {
+        try await editor.catchUp()
+        var names: [String] = []
+        try await editor.replica.forEach(.job, in: window.tenant) { record in
+            if window.covers(record.key.name) { names.append(record.key.name) }
+        }
+        return names
+    }
+
+    static func shortID(of text: String) -> String {
+        String(Hashing.digest(Array(text.utf8)).description.prefix(10))
+    }
+
+    private func commit(
+        _ wanted: MaintenanceWindow,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> WindowView {
+        var window = wanted
+        let records = try await jobs(toPauseBy: window)
+        let moment = await clock.timestamp()
+        window.plan.from = try beginning(of: window.plan, at: moment)
+        var warnings: [Reason] = []
+        var edits: [ObjectEdit] = []
+        for record in records {
+            let job = try Editor.decode(record)
+            let starts =
+                job.isPing ? 0 : window.countStarts(in: try await backfillService.timeline(of: record, job))
+            if window.plan.catchesUp { try await requireCatchUp(of: starts, record, caller) }
+            warnings += try await effects(of: window, onChainOf: record, job, caller)
+            window.starts += starts
+            let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
+            edits.append(Editor.put(paused, as: record.key, expecting: .version(record.version)))
+        }
+        let silences = try await silences(for: window)
+        if intent != .dryRun {
+            window.silences = silences.map(\.id)
+            let diff = SpecDiff.lines(from: [:], to: window.plan.value)
+            let entry = audit("window.create", window.id, by: caller, diff: diff)
+            let writes = entry + silences.flatMap(\.writes) + [window.write]
+            _ = try await editor.change(edits, as: caller, intent, posting: writes)
+            if !silences.isEmpty { await fleet.announceMessage() }
+        }
+        var view = window.view(at: clock.now)
+        var seen: Set<String> = []
+        view.warnings = warnings.filter { seen.insert($0.text).inserted }
+        view.paused = records.map(\.key.name)
+        return view
+    }
+
+    private func beginning(of plan: WindowRequest, at moment: Instant) throws(Problem) -> Instant {
+        let start = max(plan.from ?? moment, moment.advanced(by: .milliseconds(1)))
+        guard start < plan.until else {
+            throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
+        }
+        guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
+            throw .field("until", Problems.windows.tooLong(MaintenanceWindow.dayLimit))
+        }
+        try pauseService.requirePlannable(start, for: plan.jobs.joined(separator: ", "))
+        return start
+    }
+
+    /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
+    private func jobs(toPauseBy window: MaintenanceWindow) async throws(Problem) -> [ObjectRecord] {
+        guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
+            throw .field("jobs", Problems.windows.namesWrong(MaintenanceWindow.nameLimit))
+        }
+        try await editor.catchUp()
+        var records: [ObjectRecord] = []
+        var budget = CommitBudget()
+        var fits = true
+        try await editor.replica.forEach(.job, in: window.tenant) { record in
+            guard fits, window.covers(record.key.name) else { return }
+            fits = budget.spend(record.body.count, replacing: record)
+            records.append(record)
+        }
+        guard fits else { throw Problems.windows.tooLarge() }
+        for name in window.plan.jobs where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
+            throw Problems.windows.nameUnmatched(name.truncated(to: 200).sanitized)
+        }
+        return records
+    }
+
+    private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
+        guard window.plan.silencesAlerts else { return [] }
+        let subjects = Set(window.plan.jobs).sorted()
+        try await messageService.requireCapacity(forSilences: subjects.count, in: window.tenant)
+        return subjects.map { subject in
+            var silence = Silence(subject: subject)
+            silence.id = Self.shortID(of: window.id + subject)
+            silence.tenant = window.tenant
+            silence.since = clock.now
+            silence.start = window.span.lowerBound
+            silence.until = window.span.upperBound
+            silence.author = window.author
+            silence.reason = window.pause.reason
+            return silence
+        }
+    }
+
+    /// Removes the window's pause from the jobs in one commit, splitting it in half if too large.
+    private func release(
+        _ names: ArraySlice<String>,
+        from window: MaintenanceWindow,
+        as caller: Caller
+    ) async throws(Problem) {
+        do throws(Problem) {
+            try await editor.retryingConflicts(.anything) { () async throws(Problem) in
+                let moment = await clock.timestamp()
+                var budget = CommitBudget()
+                var edits: [ObjectEdit] = []
+                for name in names {
+                    guard let record = try await editor.current(caller.job(name)),
+                        let job = ifValid({ try Editor.decode(record) }),
+                        let free = window.releasing(job, at: moment)
+                    else { continue }
+                    try budget.add(record.body.count, replacing: record)
+                    edits.append(
+                        Editor.put(free, as: record.key, expecting: .version(record.version))
+                    )
+                }
+                if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+            }
+        } catch {
+            guard error.kind == .tooLarge, names.count > 1 else { throw error }
+            try await release(names.prefix(names.count / 2), from: window, as: caller)
+            try await release(names.dropFirst(names.count / 2), from: window, as: caller)
+        }
+    }
+}
