@@ -51,7 +51,7 @@ struct RaceList {
         case 2_401..<7_001: return ("\(pick(0..<60)) \(pick(0..<24)) * * *", true)
         case 7_001..<8_001: return ("H * * * *", false)
         case 8_001..<9_001: return ("H H * * *", true)
-        case _: return ("@every \(pick(2..<60))m", false)
+        default: return ("@every \(pick(2..<60))m", false)
         }
     }
 

@@ -24,7 +24,7 @@ package enum SchedulerRaceProgram {
                 try await FileRace(jobs: count, folder: arguments[2]).run()
             case ("fill", let count?, 3):
                 try await StoreFiller(jobs: count, store: arguments[2]).run()
-            case _:
+            default:
                 Terminal.write(Array(usage.utf8), to: .errors)
                 Terminal.exit(2)
             }

@@ -13,7 +13,7 @@ func fuzzSeals(_ bytes: [UInt8]) {
     case 0: openForeign(rest)
     case 1: openDamaged(rest)
     case 2: greet(rest)
-    case _: readRing(rest)
+    default: readRing(rest)
     }
 }
 

@@ -142,7 +142,7 @@ final class Restriction: Sendable {
         return timing.count(in: range, by: clock, under: calendar)
     }
 
-    private func addingDelay(_ fire: Instant) -> Instant { fire.advanced(by: delay) }
+    private func addingDelay(_ fire: Instant) -> Instant { fire + delay }
 
     /// `instant` with the jitter subtracted, clamped so that no arithmetic overflows.
     private func removingDelay(_ instant: Instant) -> Instant {

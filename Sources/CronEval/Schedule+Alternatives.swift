@@ -15,14 +15,14 @@ extension Schedule {
     /// The index of the first schedule in the list that fires at `instant`.
     package func alternative(naming instant: Instant) -> Int? {
         guard !alternatives.isEmpty else { return fires(at: instant) ? 0 : nil }
-        let time = instant.advanced(by: .zero - delay(at: instant))
+        let time = instant - delay(at: instant)
         return alternatives.firstIndex { $0.fires(at: time) }
     }
 
     var alternatives: [Schedule] { restriction?.alternatives ?? [] }
 
     func fires(at instant: Instant) -> Bool {
-        next(after: instant.advanced(by: .milliseconds(-1))) == instant
+        next(after: instant - .milliseconds(1)) == instant
     }
 }
 
@@ -36,7 +36,7 @@ extension [Schedule] {
         }
         var total = ranked.first?.count ?? 0
         for index in ranked.indices.dropFirst() {
-            var last = range.lowerBound.advanced(by: .milliseconds(-1))
+            var last = range.lowerBound - .milliseconds(1)
             while let fire = ranked[index].schedule.next(after: last), fire < range.upperBound {
                 if !ranked[..<index].contains(where: { $0.schedule.fires(at: fire) }) { total += 1 }
                 last = fire

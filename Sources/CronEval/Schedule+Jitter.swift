@@ -15,7 +15,7 @@ struct DelayPeriod: Equatable, Sendable {
     var filter: Schedule?
 
     fileprivate func time(of fire: Instant) -> Instant {
-        min(max(fire, Self.earliest), Self.latest).advanced(by: .zero - delay)
+        min(max(fire, Self.earliest), Self.latest) - delay
     }
 
     fileprivate func contains(_ time: Instant) -> Bool { after < time && time <= through }
@@ -31,7 +31,7 @@ struct DelayPeriod: Equatable, Sendable {
 
     fileprivate func last(through end: Instant, of times: Schedule) -> Instant? {
         var end = min(end, through)
-        while end > after, let time = times.previous(before: end.advanced(by: .milliseconds(1))),
+        while end > after, let time = times.previous(before: end + .milliseconds(1)),
             time > after
         {
             guard let filter, !filter.fires(at: time) else { return time }
@@ -81,15 +81,13 @@ extension Schedule {
             let delay = Spread.delay(upTo: era.rules.jitter, of: seed)
             guard era.keepsDelay else {
                 // This kind of edit took effect by fire time, not by scheduled time.
-                add(through: era.until.advanced(by: .zero - delay), delay)
-                start = era.until.advanced(
-                    by: .zero - Spread.delay(upTo: change.newJitter, of: seed)
-                )
+                add(through: era.until - delay, delay)
+                start = era.until - Spread.delay(upTo: change.newJitter, of: seed)
                 continue
             }
             if era.schedule != text || era.timeZone != zoneName {
                 // Only the times of the former schedule were waiting out their delay.
-                add(through: era.until.advanced(by: .zero - delay), delay)
+                add(through: era.until - delay, delay)
                 if let former = schedule(of: era, seed: seed, in: zones) {
                     add(through: era.until, delay, filter: former)
                 }
@@ -147,7 +145,7 @@ extension Schedule {
     }
 
     func previousInPeriods(before instant: Instant) -> Instant? {
-        let end = max(instant, DelayPeriod.earliest).advanced(by: .milliseconds(-1))
+        let end = max(instant, DelayPeriod.earliest) - .milliseconds(1)
         return lastFires(through: end, scheduledBy: .endOfTime).max()
     }
 

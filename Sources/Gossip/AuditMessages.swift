@@ -92,7 +92,7 @@ extension ByteReader {
                 buckets.append(Int(try number("a bucket", upTo: UInt64(WireLimit.buckets - 1))))
             }
             return .rowDigests(buckets)
-        case _: throw makeError(.outOfRange("a question", value: "\(code)"))
+        default: throw makeError(.outOfRange("a question", value: "\(code)"))
         }
     }
 
@@ -111,7 +111,7 @@ extension ByteReader {
                 )
             }
             return .rowDigests(rowDigests, at: position)
-        case _: throw makeError(.outOfRange("an answer", value: "\(code)"))
+        default: throw makeError(.outOfRange("an answer", value: "\(code)"))
         }
     }
 

@@ -245,7 +245,7 @@ extension ByteReader {
             return .timers(
                 TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: UInt16(clamping: lanes)))
             )
-        case _: return nil
+        default: return nil
         }
     }
 
@@ -272,7 +272,7 @@ extension ByteReader {
             shards.append(
                 SettledShard(
                     shard: VirtualShard(number: Int(shard)),
-                    through: base.advanced(by: .milliseconds(-behind))
+                    through: base + .milliseconds(-behind)
                 )
             )
         }

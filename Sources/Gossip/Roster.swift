@@ -265,6 +265,6 @@ extension MonotonicInstant {
         return Self(sinceBoot: .seconds(seconds) + .microseconds(microseconds))
     }
 
-    static func + (lhs: Self, rhs: Duration) -> Self { lhs.advanced(by: rhs) }
-    static func - (lhs: Self, rhs: Duration) -> Self { lhs.advanced(by: .zero - rhs) }
+    static func + (lhs: Self, rhs: Duration) -> Self { lhs + rhs }
+    static func - (lhs: Self, rhs: Duration) -> Self { lhs - rhs }
 }

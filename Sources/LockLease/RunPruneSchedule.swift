@@ -26,7 +26,7 @@ package struct RunPruneSchedule {
     /// Starts a pass at `now`; returns the time from which runs count as new.
     package mutating func begin(at now: Instant) -> Instant {
         defer { lastPassAt = now }
-        return lastPassAt ?? now.advanced(by: .zero - Self.first)
+        return lastPassAt ?? now - Self.first
     }
 
     /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in
@@ -58,6 +58,6 @@ extension RunFilter {
     /// job: those runs are few, and decisions to start a run depend on them.
     package var lowestID: String? {
         guard job == nil, let from, from > Instant(unixSeconds: 600) else { return nil }
-        return RunID.first(at: from.advanced(by: .seconds(-600)))
+        return RunID.first(at: from - .seconds(600))
     }
 }

@@ -103,7 +103,7 @@ package actor InMemoryLogSink: LogSink {
         guard let log = logs[run], log.closedAt == nil, log.layout.end <= offset else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
-            loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+            loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
         }
@@ -137,7 +137,7 @@ package actor InMemoryLogSink: LogSink {
     /// Removes one job's logs that exceed the age or count limit; `runs` must be newest first.
     private func pruneJob(_ runs: [RunID], _ policy: LogRetention) {
         guard let newest = runs.first, let keep = logs[newest]?.keep else { return }
-        let oldest = policy.now.advanced(by: .zero - min(policy.age, keep.age))
+        let oldest = policy.now - min(policy.age, keep.age)
         let limit = max(0, min(policy.runsPerJob, keep.runs))
         for (position, run) in runs.enumerated() {
             guard let closedAt = logs[run]?.closedAt else { continue }

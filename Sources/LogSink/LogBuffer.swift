@@ -47,7 +47,7 @@ struct LogBuffer: Sendable {
 
     mutating func markStored(at now: MonotonicInstant) {
         layout.markStored()
-        due = now.advanced(by: Self.flushDelay)
+        due = now + Self.flushDelay
     }
 
     /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.

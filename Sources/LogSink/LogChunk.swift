@@ -136,7 +136,7 @@ extension LogStream {
         case 0: self = .out
         case 1: self = .err
         case 2: self = .note
-        case _: return nil
+        default: return nil
         }
     }
 }

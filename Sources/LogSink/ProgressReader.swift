@@ -30,7 +30,7 @@ package enum ProgressLine: Equatable, Sendable {
         switch fields[0] {
         case "progress": self.init(progress: rest)
         case "set": self.init(result: rest)
-        case _: return nil
+        default: return nil
         }
     }
 

@@ -44,7 +44,7 @@ extension NodeContext {
                     try await logs.facts(of: run).results[PodTask.stuckResult]
                 }
                 profile.stuckPods = pods.machines
-                nextPodCheck = SystemClock.monotonic.advanced(by: timings.selfCheck)
+                nextPodCheck = SystemClock.monotonic + timings.selfCheck
             }
             let write = profile.write(for: session)
             if write != written {

@@ -13,7 +13,7 @@ extension NodeContext {
 
     /// Gives claimed runs `grace` to end, and then flushes their completions, logs and mail.
     func stop(grace: Duration) async {
-        let end = SystemClock.monotonic.advanced(by: grace)
+        let end = SystemClock.monotonic + grace
         var rest: Duration { max(.zero, SystemClock.monotonic.duration(to: end)) }
         log.info("node.stopping")
         ServiceManager.reportStopping(within: grace + .seconds(75))
@@ -45,7 +45,7 @@ extension NodeContext {
     }
 
     private func wait(atMost limit: Duration, until isDone: () async -> Bool) async {
-        let deadline = SystemClock.monotonic.advanced(by: limit)
+        let deadline = SystemClock.monotonic + limit
         while await !isDone(), SystemClock.monotonic < deadline {
             await Task.pause(for: .milliseconds(20))
         }

@@ -54,7 +54,7 @@ package enum NodeCommand {
                 await LocalDoctor.run(invocation, as: .node) {
                     try settings($0, MemberOptions($0)).member
                 }
-            case _: try await run(invocation)
+            default: try await run(invocation)
             }
         }
     }

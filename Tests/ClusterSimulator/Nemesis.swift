@@ -43,7 +43,7 @@ final class Nemesis {
             }
             world.evidence.trouble(nil, from: 0, to: end + recovery)
         case .narrow: world.evidence.trouble(nil, from: 0, to: .max)
-        case _: break
+        default: break
         }
     }
 
@@ -53,7 +53,7 @@ final class Nemesis {
             switch trouble {
             case .blackout: end / 3...end
             case .rollback: end / 4...end
-            case _: .minutes(1)...Int64.minutes(20)
+            default: .minutes(1)...Int64.minutes(20)
             }
         world.after(world.draw(gap), "nemesis") { [unowned self] in
             guard world.now < end else { return }
@@ -195,7 +195,7 @@ final class Nemesis {
             world.restartStore(for: time)
         case .failover: failOver()
         case .rollback: rollBack()
-        case _: break
+        default: break
         }
     }
 

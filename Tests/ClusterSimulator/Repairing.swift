@@ -97,7 +97,7 @@ final class Repairing {
         case 29...30: pause(run.name.name)
         case 31...32: retie()
         case 33: changeRetries(of: run.name.name)
-        case _: break
+        default: break
         }
     }
 
@@ -162,7 +162,7 @@ final class Repairing {
     private func backfill() {
         guard let key = world.master?.key(Self.first) else { return }
         let instants = (0..<world.draw(2...4) as Range<Int>).map { _ in
-            exchange(&unfilled, with: unfilled.advanced(by: .zero - Self.period))
+            exchange(&unfilled, with: unfilled - Self.period)
         }
         let isParallel = world.happens(25)
         var order = BackfillOrder(job: key, scheduledTimes: instants.reversed())

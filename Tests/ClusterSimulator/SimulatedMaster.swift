@@ -161,7 +161,7 @@ final class SimulatedMaster {
                 world.after(1_000, "again") { [unowned self] in
                     send(edits, id, declaredAt, tries: tries - 1)
                 }
-            case _: break
+            default: break
             }
         }
     }

@@ -31,7 +31,7 @@ extension SimulatedNode {
             case .failed(let error):
                 if error.isConnectivityFailure { witness.requireCheck() }
                 then(error)
-            case _: then(nil)
+            default: then(nil)
             }
         }
     }
@@ -93,7 +93,7 @@ extension SimulatedNode {
                 if case .won = $0 { true } else { false }
             }
             if hasWon { witness.recordWrite(id, since: view) }
-        case _: break
+        default: break
         }
         return reply
     }

@@ -147,7 +147,7 @@ extension SimulatedNode {
                 case .failed(.compacted):
                     plan.recordPage(nil)
                     follow(plan)
-                case _: caughtUp(after: 1_000)
+                default: caughtUp(after: 1_000)
                 }
             }
         }

@@ -187,7 +187,7 @@ extension SimulatedNode {
             handle(.claimed(id, outcomes))
         case .failed(let error) where error.isUnknown && world.mutant != .unknownIsRefused:
             handle(.failed(id, isUnknown: true))
-        case _:
+        default:
             claims[id] = nil
             handle(.failed(id, isUnknown: false))
         }

@@ -62,7 +62,7 @@ extension SimulatedNode {
                 for order in renewal.kills { kill(order) }
             case .failed(let error):
                 handle(.renewFailed(session, isLost: error == .sessionLost))
-            case _: break
+            default: break
             }
         }
         reach(.afterSendBeforeAnswer)

@@ -69,7 +69,7 @@ extension World {
         case 8: return ("\(minute / 2),\(30 + minute / 2) 0-5,20-23 * * *", zone)
         case 9: return ("*/20 1-3 * * *", zone)
         case 10: return ("\(pick([0, 15, 40])) */4 * * * *", zone)
-        case _: return ("\(minute) 2,3 * * *", zone)
+        default: return ("\(minute) 2,3 * * *", zone)
         }
     }
 
@@ -101,7 +101,7 @@ extension World {
                 return job.edited(with: spec, at: now)
             }
         case 18: atTheTick(name) { master.edit(name) { _, _ in nil } }
-        case _: makeJob("job-\(master.names.count)")
+        default: makeJob("job-\(master.names.count)")
         }
     }
 

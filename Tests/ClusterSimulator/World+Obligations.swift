@@ -11,7 +11,7 @@ import Manifests
 extension World {
     /// What is past its time and not excused, by the product's rules.
     var obligations: [Obligation] {
-        let cutoff = storeClock.advanced(by: .zero - Timings().obligationDelay)
+        let cutoff = storeClock - Timings().obligationDelay
         let open = store.model.openRuns
         let starts = store.model.triggerOutlook(perJob: 1, at: storeClock).due
             .filter { $0.notBefore <= cutoff }.compactMap { dueStart($0, among: open) }

@@ -85,7 +85,7 @@ extension World {
             let identity = store.model.acceptHistory(at: clock)
             inspector.accepted(self)
             return .identity(identity)
-        case _: return .done
+        default: return .done
         }
     }
 
@@ -216,7 +216,7 @@ extension World {
                     calendars: item.calendars
                 )
             }
-        case _: break
+        default: break
         }
         return items
     }

@@ -236,7 +236,7 @@ import Testing
                 // Some may have gone to instants from right before.
                 #expect((1...5).contains(counts["late"] ?? 0))
                 #expect(counts["missed"] == instants.count - (counts["late"] ?? 0))
-            case _: #expect(counts == ["missed": instants.count])
+            default: #expect(counts == ["missed": instants.count])
             }
             let settings = Set(told.compactMap(\.setting))
             let setting: Set<String> =
@@ -245,7 +245,7 @@ import Testing
                 case "skip": ["misfire=skip"]
                 case "five": ["misfire=all(5)"]
                 case "window": ["catch_up_window=1s"]
-                case _: []
+                default: []
                 }
             #expect(settings == setting, "\(job)")
         }

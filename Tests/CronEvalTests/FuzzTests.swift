@@ -31,7 +31,7 @@ import Vocabulary
                 case 0: bytes[place] = byte
                 case 1: bytes.insert(byte, at: place)
                 case _ where bytes.count > 1: bytes.remove(at: place)
-                case _: break
+                default: break
                 }
             }
             let text = String(decoding: bytes, as: UTF8.self)

@@ -67,7 +67,7 @@ import Vocabulary
                 switch Int.random(in: 0..<4, using: &dice) {
                 case 0: text.insert(character, at: place)
                 case 1: text.remove(at: place)
-                case _: text[place] = character
+                default: text[place] = character
                 }
             }
             if try check(String(text)) { accepted += 1 }

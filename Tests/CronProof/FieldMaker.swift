@@ -116,7 +116,7 @@ struct FieldMaker {
         case 3:
             Self.walk(from: low, to: high, step, bounds, into: &field)
             return "\(from)-\(to)/\(step)"
-        case _:
+        default:
             Self.walk(from: low, to: low, 1, bounds, into: &field)
             return from
         }
@@ -191,7 +191,7 @@ struct FieldMaker {
         case 1: return ("L-\(back)", { $0.day == length($0) - back })
         case 2: return ("LW", { isNearest($0, to: length($0)) })
         case 3: return ("L-\(back)W", { isNearest($0, to: length($0) - back) })
-        case _: return ("\(day)W", { isNearest($0, to: day) })
+        default: return ("\(day)W", { isNearest($0, to: day) })
         }
     }
 

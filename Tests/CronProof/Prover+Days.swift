@@ -16,7 +16,7 @@ extension Prover {
             switch Int.random(in: 0..<8, using: &dice) {
             case 0: -4
             case 1: 84_010 - length
-            case _: Int.random(in: 0..<84_000 - length, using: &dice)
+            default: Int.random(in: 0..<84_000 - length, using: &dice)
             }
         let days = first..<first + length
         let middle = first + Int.random(in: 0..<length, using: &dice)
@@ -161,7 +161,7 @@ extension Prover {
         case 2...5 where !zone.changes.isEmpty:
             let change = Int(zone.changes.random(using: &dice).instant.unixSeconds)
             return change + Int.random(in: -90_000...90_000, using: &dice)
-        case _: return Int.random(in: 0..<84_006 * 86_400, using: &dice)
+        default: return Int.random(in: 0..<84_006 * 86_400, using: &dice)
         }
     }
 

@@ -28,7 +28,7 @@ extension Prover {
             if job.rule?.shift != nil { job.rule = nil }
         case 2:
             job.text = "@at \(min(max(center, 0), 84_006 * 86_400 - 1))"
-        case _: break
+        default: break
         }
         return job
     }
@@ -48,7 +48,7 @@ extension Prover {
                     switch Int.random(in: 0..<4, using: &dice) {
                     case 0: center * 1_000
                     case 1: center * 1_000 + Int.random(in: -90_000_000...90_000_000, using: &dice)
-                    case _: Int.random(in: -100_000_000_000...8_000_000_000_000, using: &dice)
+                    default: Int.random(in: -100_000_000_000...8_000_000_000_000, using: &dice)
                     }
                 try laws.check(at: time, &tally)
                 if Bool.random(using: &dice) { try laws.check(at: time / 1_000 * 1_000, &tally) }

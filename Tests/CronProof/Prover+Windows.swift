@@ -63,7 +63,7 @@ extension Prover {
             switch Int.random(in: 0..<8, using: &dice) {
             case 0: -3
             case 1: 84_005 - length
-            case _: Int.random(in: 0..<84_000 - length, using: &dice)
+            default: Int.random(in: 0..<84_000 - length, using: &dice)
             }
         let core = day * 86_400..<(day + length) * 86_400
         let ticks = (day - 1) * 1_440..<(day + length + 2) * 1_440

@@ -24,7 +24,7 @@ extension ReferenceRule {
             }
         case 8:
             except = [.closure(around: day, using: &dice)]
-        case _:
+        default:
             only = .fewDays(around: day, using: &dice)
         }
         for place in except.indices where Bool.random(using: &dice) {
@@ -113,7 +113,7 @@ extension ReferenceDays {
             // Any two days of any year, often over its end.
             let (from, through) = (anyDay(using: &dice), anyDay(using: &dice))
             return Self(yearlyFrom: from, through: through)
-        case _:
+        default:
             let leapDay = CivilDate(year: 2000, month: 2, day: 29) ?? 0.date
             let other = Bool.random(using: &dice) ? leapDay : anyDay(using: &dice)
             return Bool.random(using: &dice)
@@ -164,7 +164,7 @@ enum ReferenceMoment {
         switch Int.random(in: 0..<4, using: &dice) {
         case 0...1: return (("", 0), true)
         case 2: return (("Z", 0), false)
-        case _:
+        default:
             let minutes = Int.random(in: -1_439...1_439, using: &dice)
             let clock = "\((abs(minutes) / 60).padded(to: 2)):\((abs(minutes) % 60).padded(to: 2))"
             return (("\(minutes < 0 ? "-" : "+")\(clock)", minutes * 60), false)

@@ -96,7 +96,7 @@ extension ReferenceCron {
             dayOfWeek = maker.field(.dayOfWeek, stars: 3, using: &dice)
             joinDays(using: &dice)
         case 5...6 where second != nil: years = Self.years(around: year, using: &dice)
-        case _: break
+        default: break
         }
     }
 
@@ -131,7 +131,7 @@ extension ReferenceCron {
         case 1: ("\(low)/\(step)", Set(stride(from: low, through: 2_199, by: step)))
         case 2: ("\(low)-\(high)", Set(low...high))
         case 3: ("\(low)-\(high)/\(step)", Set(stride(from: low, through: high, by: step)))
-        case _: ("\(low),\(high)", [low, high])
+        default: ("\(low),\(high)", [low, high])
         }
     }
 

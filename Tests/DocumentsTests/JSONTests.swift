@@ -151,7 +151,7 @@ extension Value {
         case 6:
             let count = Int.random(in: 0..<4, using: &random)
             return .array((0..<count).map { _ in Self.random(depth: depth - 1, using: &random) })
-        case _:
+        default:
             var fields: [String: Value] = [:]
             for _ in 0..<Int.random(in: 0..<4, using: &random) {
                 fields[randomText(using: &random)] = Self.random(depth: depth - 1, using: &random)

@@ -53,7 +53,7 @@ extension Scenario {
         case .duplication: cluster.weather.duplication = isLucky(oneIn: 2) ? 0.2 : 0
         case .small: cluster.weather.longest = isLucky(oneIn: 3) ? 600 : .max
         case .streams: cluster.weather.isStreamLost = isLucky(oneIn: 3)
-        case _: break
+        default: break
         }
     }
 
@@ -73,7 +73,7 @@ extension Scenario {
             mendings[end, default: []].append { [cluster] in
                 for node in cluster.nodes { node.island = 0 }
             }
-        case _: break
+        default: break
         }
     }
 
@@ -114,7 +114,7 @@ extension Scenario {
             for node in cluster.live where node.index % 3 == 1 {
                 node.serviceTime = .milliseconds(draw(1...150))
             }
-        case _: break
+        default: break
         }
     }
 

@@ -112,7 +112,7 @@ import Vocabulary
         case 0: bytes[place] = UInt8.random(in: 0...255, using: &chance)
         case 1: bytes.removeSubrange(place...)
         case 2: bytes.insert(UInt8.random(in: 0...255, using: &chance), at: place)
-        case _: bytes[place] = [0, 0x7F, 0x80, 0xFF].randomElement(using: &chance) ?? 0
+        default: bytes[place] = [0, 0x7F, 0x80, 0xFF].randomElement(using: &chance) ?? 0
         }
     }
 }

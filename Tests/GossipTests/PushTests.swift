@@ -50,7 +50,7 @@ private struct Publisher {
             case .apply(let batches):
                 _ = list.apply(batches)
                 hear(.applied(.applied(list.position)))
-            case _: break
+            default: break
             }
         }
     }
@@ -96,7 +96,7 @@ private struct Publisher {
                         told[packet.address] ?? .zero,
                         sender.position.revision
                     )
-                case _: break
+                default: break
                 }
             }
         }

@@ -42,7 +42,7 @@ import Vocabulary
                 case .send(let frames, let address):
                     for case .want(let revision) in frames { return (revision, nil, address) }
                 case .exchange(let number, .pull, let address): return (nil, number, address)
-                case _: break
+                default: break
                 }
             }
         }

@@ -263,7 +263,7 @@ private final class TwoChunks: HTTPBodyStream {
         case 1:
             await gate.opened()
             return Array("two".utf8)
-        case _: return nil
+        default: return nil
         }
     }
 

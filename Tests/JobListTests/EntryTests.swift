@@ -163,7 +163,7 @@ import Vocabulary
             switch Int.random(in: 0..<8, using: &random) {
             case 0: history.commit(number, nil)
             case 1: history.commit(number, Array(#"{"spec":{"moon":"full"}}"#.utf8))
-            case _: history.commit(number, JobDocument.encodeBody(job(&random)))
+            default: history.commit(number, JobDocument.encodeBody(job(&random)))
             }
         }
         return history

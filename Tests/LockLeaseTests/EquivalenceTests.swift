@@ -167,7 +167,7 @@ private struct Pair {
         case ..<98: await cancel()
         case ..<99 where Int.random(in: 0..<6, using: &random) == 0:
             ("acceptHistory", { "\(try await $0.acceptHistory().head)" })
-        case _: ("prune", { store in "\(try await store.prune(Self.retention))" })
+        default: ("prune", { store in "\(try await store.prune(Self.retention))" })
         }
     }
 

@@ -77,7 +77,7 @@ import Vocabulary
                 case .unknown: break
                 case .unavailable where pending != nil: break
                 case .unavailable, .nodeNameInUse: number += 1
-                case _: throw error
+                default: throw error
                 }
                 _ = try? await store.identify()
             }

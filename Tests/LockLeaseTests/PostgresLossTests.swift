@@ -159,7 +159,7 @@ import Vocabulary
             switch Int.random(in: 0..<4, using: &random) {
             case 0: bench.proxy.loseAnswers(with: "UPDATE 1")
             case 1: bench.proxy.loseNextQuestion()
-            case _: break
+            default: break
             }
             var outcomes: [ClaimOutcome]?
             while outcomes == nil {

@@ -92,7 +92,7 @@ private struct RandomCaller {
                 now: clock.now
             )
             return .prune(policy)
-        case _:
+        default:
             return .read(
                 run,
                 from: Int64(number(below: 60_000)) - 10,

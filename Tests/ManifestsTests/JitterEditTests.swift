@@ -39,7 +39,7 @@ import Vocabulary
                 // Nodes claim for a while longer, until the edit is committed.
                 let commit = edit.advanced(by: .seconds(30))
                 let fires = inForce.fires(in: now..<commit)
-                times += fires.map { $0.advanced(by: .zero - inForce.delay(at: $0)) }
+                times += fires.map { $0 - inForce.delay(at: $0) }
                 #expect(Array(fires.reversed()) == Array(Array(fires).reversed()))
                 job = job.edited(with: spec(text, jitter: draw()), at: edit)
                 now = commit

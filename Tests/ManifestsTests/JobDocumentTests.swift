@@ -310,7 +310,7 @@ extension Job {
             case 1:
                 let end = pick([nil, now.advanced(by: .seconds(30))])
                 job = job.paused(reason: pick(texts), until: end, at: now)
-            case _: job = job.resumed(at: now)
+            default: job = job.resumed(at: now)
             }
         }
         return job

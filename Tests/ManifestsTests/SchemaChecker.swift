@@ -64,7 +64,7 @@ final class SchemaChecker {
                 (argument.object ?? [:]).filter { matches(name, $0.key) }.map(\.value)
             }
         case "propertyNames": return members { [.bool(fits(.string($0), argument))] }
-        case _: return nil
+        default: return nil
         }
     }
 
@@ -87,7 +87,7 @@ final class SchemaChecker {
         case "maxLength": return length ?? 0 <= bound
         case "maxItems": return value.array?.count ?? 0 <= bound
         case "maxProperties": return value.object?.count ?? 0 <= bound
-        case _:
+        default:
             Issue.record("the checker does not know the keyword \(keyword)")
             return false
         }

@@ -26,7 +26,7 @@ import Vocabulary
             let speaksForItself =
                 switch field.shape {
                 case .word, .flag: true
-                case _: !field.shape.fields.isEmpty
+                default: !field.shape.fields.isEmpty
                 }
             #expect(speaksForItself || field.example ?? field.defaultValue != nil, "\(field.name)")
         }

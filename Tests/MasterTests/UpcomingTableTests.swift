@@ -110,7 +110,7 @@ import Vocabulary
             case 1:
                 table.put(name, due: nil, hasCalendar: false)
                 plain[name] = nil
-            case _:
+            default:
                 let due = at(Int64.random(in: 1...5_000, using: &random))
                 table.put(name, due: due, hasCalendar: false)
                 plain[name] = due

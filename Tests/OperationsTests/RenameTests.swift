@@ -69,7 +69,7 @@ import Vocabulary
             window.jobs = ["a"]
             window.until = Workshop.start.advanced(by: .seconds(7_200))
             _ = try await operations.windows.add(window, as: .editor, .once)
-        case _:
+        default:
             var worker = Caller(name: "billing", tenant: "acme", role: .worker)
             worker.app = "billing"
             let jobs: [Value] = [["name": "a", "spec": ["schedule": "@daily"]]]

@@ -92,7 +92,7 @@ import Vocabulary
         try await workshop.make("a")
         let hours = Duration.seconds(4 * 3_600)
         let options = BackfillOptions(
-            from: Workshop.start.advanced(by: .zero - hours),
+            from: Workshop.start - hours,
             to: Workshop.start
         )
         let tried = try await operations.backfills.backfill("a", options, as: .editor, .dryRun)

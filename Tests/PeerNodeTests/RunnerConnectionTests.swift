@@ -417,7 +417,7 @@ final class MuteRunner: Sendable {
             channel?.send(RunnerEvent.ready.line)
             if leavesAtOnce { hangUp() }
         case .callback: heard.withLock { $0 = true }
-        case _: break
+        default: break
         }
     }
 

@@ -353,7 +353,7 @@ struct Fleet {
         case .claimUnknown(let id): nodes[index].unsettled.insert(id)
         case .claimRefused(let id):
             if !nodes[index].unsettled.contains(id) { nodes[index].claiming[id] = nil }
-        case _: break
+        default: break
         }
         let moment = Moment(
             wall: Self.instant(now + nodes[index].offset),

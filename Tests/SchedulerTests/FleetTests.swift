@@ -149,7 +149,7 @@ import Vocabulary
             case 1...4: change(&fleet, Int(draw(0...5)), &random)
             case 5:
                 jump(&fleet, Int(draw(0...Int64(fleet.nodes.count - 1))), draw(-40_000...40_000))
-            case _: break
+            default: break
             }
         }
         fleet.faults = FleetFaults()

@@ -56,7 +56,7 @@ struct SimulateCluster {
             case "drawn,settings":
                 Scenario(seed: seed, adding: .settings, mutant: mutant, hours: hours)
             case "drawn,timers": Scenario(seed: seed, adding: .timers, mutant: mutant, hours: hours)
-            case _: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
+            default: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
             }
         }
         if let seed = options["seed"].flatMap({ UInt64($0) }) { return runOne(make(seed)) }

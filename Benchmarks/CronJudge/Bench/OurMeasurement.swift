@@ -86,7 +86,7 @@ package enum OurMeasurement {
             return {
                 instants.reduce(0) { mixed($0, schedule.next(after: $1) ?? start) }
             }
-        case _:
+        default:
             return {
                 var last = schedule
                 for _ in instants {

@@ -57,7 +57,7 @@ struct RandomExpression {
         case 1: "\(low)-\(low + 5)"
         case 2: "\(low)/3"
         case 3: "2150"
-        case _: "*"
+        default: "*"
         }
     }
 
@@ -89,7 +89,7 @@ struct RandomExpression {
         case 2: "\(range)/\(step)"
         case 6: "\(word(low, kind))/\(step)"
         case 7: chance(1, of: 8) ? "*" : "0\(low)"
-        case _: word(low, kind)
+        default: word(low, kind)
         }
     }
 
@@ -115,7 +115,7 @@ struct RandomExpression {
         case 2: "LW"
         case 3: "L-\(back)W"
         case 4: "\(day)W"
-        case _: "l"
+        default: "l"
         }
     }
 
@@ -124,7 +124,7 @@ struct RandomExpression {
         return switch Int.random(in: 0..<5, using: &dice) {
         case 0: "\(day)L"
         case 1: "\(day)#L"
-        case _: "\(day)#\(Int.random(in: 1...5, using: &dice))"
+        default: "\(day)#\(Int.random(in: 1...5, using: &dice))"
         }
     }
 
@@ -137,7 +137,7 @@ struct RandomExpression {
         switch Int.random(in: 0..<3, using: &dice) {
         case 0: characters.remove(at: place)
         case 1: characters.insert(strange.randomElement(using: &dice) ?? "0", at: place)
-        case _: characters[place] = strange.randomElement(using: &dice) ?? "0"
+        default: characters[place] = strange.randomElement(using: &dice) ?? "0"
         }
         return String(characters)
     }

@@ -43,7 +43,7 @@ package enum JudgeProgram {
             guard words.count == 1, let repetitions = Int(arguments[1]) else { break }
             Allocations.work(input: try standardInput(), repetitions: repetitions)
             return 0
-        case _: break
+        default: break
         }
         Terminal.write(Array(usage.utf8), to: .errors)
         return 2

@@ -20,7 +20,7 @@ struct VerifyCommand {
                     throw UsageProblem(word: "--seed", instead: "a number behind it")
                 }
                 seed = number
-            case _: throw UsageProblem(word: word, instead: "--short or --seed N")
+            default: throw UsageProblem(word: word, instead: "--short or --seed N")
             }
         }
     }

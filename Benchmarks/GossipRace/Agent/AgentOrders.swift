@@ -22,7 +22,7 @@ enum AgentOrder: Sendable {
                 perSecond: numbers[2],
                 isSpread: numbers[3] == 1
             )
-        case _: return nil
+        default: return nil
         }
     }
 

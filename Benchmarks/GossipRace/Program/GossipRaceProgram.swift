@@ -31,7 +31,7 @@ package enum GossipRaceProgram {
             )
             try await race.run(lines.isEmpty ? RaceLine.allCases : lines)
         case "agent": try await RaceAgent(words).run()
-        case _: return nil
+        default: return nil
         }
         return 0
     }

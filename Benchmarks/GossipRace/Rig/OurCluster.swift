@@ -79,7 +79,7 @@ final class OurCluster: Contestant {
             let failed = words.dropFirst(2).compactMap { Int($0.dropFirst()) }
             ledger.view(of: node, alive: Int(numbers[0]), failed: Set(failed))
         case "committed" where numbers.count == 1: ledger.committed(numbers[0])
-        case _: ledger.complain("n\(node): \(line)")
+        default: ledger.complain("n\(node): \(line)")
         }
     }
 

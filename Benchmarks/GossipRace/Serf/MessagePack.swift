@@ -93,7 +93,7 @@ struct PackedReader {
         case 0xDE: return try map(Int(number(2)), depth)
         case 0xDF: return try map(Int(number(4)), depth)
         case 0xE0...0xFF: return .number(Int(Int8(bitPattern: code)))
-        case _: throw Malformed()
+        default: throw Malformed()
         }
     }
 

@@ -72,7 +72,7 @@ final class SerfCluster: Contestant {
             for member in event["Members"]?.elements ?? [] {
                 if let victim = self.node(member) { ledger.failed(victim, at: node) }
             }
-        case _: break
+        default: break
         }
     }
 

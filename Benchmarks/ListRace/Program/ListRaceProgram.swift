@@ -31,7 +31,7 @@ package enum ListRaceProgram {
         case "log": try await ListFiller.log(words)
         case "member": try await RaceMember(words).run()
         case "import": try await Importer(words).run()
-        case _: return nil
+        default: return nil
         }
         return 0
     }

@@ -43,7 +43,7 @@ package enum RunRaceProgram {
             ]
         case "takeover": lines = [("unclaimed", race.raceDeadFirst), ("claimed", race.raceLost)]
         case "growth": lines = [("outage", race.raceOutage)]
-        case _: return refuse()
+        default: return refuse()
         }
         for line in lines where only == nil || only == line.name { try await line.hold() }
         return 0

@@ -39,7 +39,7 @@ package enum StoreRaceProgram {
             }
         case "racer": try await Racer(words).run()
         case "claimant": try await Claimant(words).run()
-        case _: return nil
+        default: return nil
         }
         return 0
     }

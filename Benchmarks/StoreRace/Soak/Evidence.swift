@@ -79,7 +79,7 @@ enum Evidence: Equatable {
             guard let instant = Int64(words[2]) else { return nil }
             self = .trigger(UID(words[1]), Instant(unixMilliseconds: instant))
         case ("unknown", 2): self = .unknown(call: words[1])
-        case _: return nil
+        default: return nil
         }
     }
 }

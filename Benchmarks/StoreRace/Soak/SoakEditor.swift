@@ -44,7 +44,7 @@ final class SoakEditor {
         case 0..<3: return edit(plan, id)
         case 3: return trigger(plan, id)
         case 4: return kill()
-        case _: return {}
+        default: return {}
         }
     }
 

@@ -119,7 +119,7 @@ struct CommandLineReader {
         switch option {
         case "--help", "-h": throw .at(.help(for: path))
         case "--version", "-V": throw .at(.version)
-        case _: return
+        default: return
         }
     }
 

@@ -55,7 +55,7 @@ extension StringProtocol {
             case "-": return "\\-"
             case "'": return "\\(aq"
             case "~": return "\\(ti"
-            case _: return String(scalar)
+            default: return String(scalar)
             }
         }
         return (isEmpty || first == "." ? "\\&" : "") + escaped.joined()

@@ -60,7 +60,7 @@ package enum RotaProgram {
         case "__complete":
             await CompletionResponder.print(invocation.arguments("WORD"), in: world)
             return .done
-        case _:
+        default:
             break
         }
         let styler = Styler(

@@ -78,7 +78,7 @@ package final class FeedCursor: Sendable {
     /// - Throws: ``FeedError``, which ends the cursor; later calls throw the same error.
     /// - Complexity: One page of the replica's log or objects.
     package func next(timeout: Duration) async throws(FeedError) -> [FeedItem] {
-        let deadline = SystemClock.monotonic.advanced(by: timeout)
+        let deadline = SystemClock.monotonic + timeout
         do throws(FeedError) {
             while true {
                 if let items = try await step(until: deadline) { return items }
@@ -135,7 +135,7 @@ package final class FeedCursor: Sendable {
             let head = await feed.replica.position().revision
             return try advance(to: .listing(base: head, after: nil))
         }
-        let deadline = SystemClock.monotonic.advanced(by: feed.settings.futureTimeout)
+        let deadline = SystemClock.monotonic + feed.settings.futureTimeout
         var bounds = try await bounds(of: revision)
         while bounds.head < revision {
             guard SystemClock.monotonic < deadline else { throw .future(head: bounds.head) }

@@ -136,7 +136,7 @@ package actor Replica: ReplicatedList {
     private func scheduleFlush() {
         guard !file.pending.isEmpty, !isFlushScheduled else { return }
         isFlushScheduled = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.flushDelay)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.flushDelay) { [weak self] in
             self?.assumeIsolated { replica in
                 replica.isFlushScheduled = false
                 // Retry on failure; the next read or write reports the error.
@@ -369,7 +369,7 @@ extension ReplicaError {
         case SQLiteError.corrupt, SQLiteError.notADatabase: self = .corrupt(error.message)
         case SQLiteError.busy: self = .unavailable("another process has it open")
         case SQLiteError.constraint: self = .refused(error.message)
-        case _: self = .unavailable(error.message)
+        default: self = .unavailable(error.message)
         }
     }
 }

@@ -93,7 +93,7 @@ package actor StoreTailer {
 
     /// Pulls, and retries for a while if gossip is installing a snapshot.
     private func pullAfterInstallation() async -> TailReport {
-        let deadline = SystemClock.monotonic.advanced(by: settings.installationTimeout)
+        let deadline = SystemClock.monotonic + settings.installationTimeout
         while true {
             let report = await pull()
             guard report == .replicaFailed(.installing), SystemClock.monotonic < deadline,

@@ -47,7 +47,7 @@ package struct MetricsPage: Sendable {
             case "\\": result += "\\\\"
             case "\"": result += "\\\""
             case "\n": result += "\\n"
-            case _: result.append(character)
+            default: result.append(character)
             }
         }
         return result

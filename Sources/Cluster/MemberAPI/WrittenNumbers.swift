@@ -68,7 +68,7 @@ enum WrittenNumbers {
                     }
                 )
             )
-        case _: read
+        default: read
         }
     }
 

@@ -84,7 +84,7 @@ extension RunManager {
 
     private func scheduleLogStoreCheck() {
         guard !exchange(&logStoreHealth.isCheckScheduled, with: true) else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .seconds(2)) { [weak self] in
             self?.assumeIsolated { manager in
                 manager.logStoreHealth.isCheckScheduled = false
                 manager.logStoreHealth.updateFile(at: SystemClock.monotonic)

@@ -162,7 +162,7 @@ extension ExitStatus {
         case "exit": self = .code(number)
         case "signal": self = .signal(number)
         case "HTTP": self = .httpStatus(Int(number))
-        case _: return nil
+        default: return nil
         }
     }
 }

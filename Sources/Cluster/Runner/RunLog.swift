@@ -176,7 +176,7 @@ struct RunLog {
         collector.endLines(at: wall)
         isEnding = true
         isHeldBack = false
-        giveUpAt = now.advanced(by: Self.retryTimeout)
+        giveUpAt = now + Self.retryTimeout
     }
 
     /// Whether lines or facts are pending, and will only be written by a later flush.
@@ -294,7 +294,7 @@ extension RunLog {
         }
         let pause = Self.firstPause * (1 << min(failures, 10))
         failures += 1
-        retryAt = now.advanced(by: min(pause, Self.longestPause))
+        retryAt = now + min(pause, Self.longestPause)
     }
 
     /// Restarts the log from offset 0 after the sink has lost it.

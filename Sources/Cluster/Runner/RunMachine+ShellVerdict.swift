@@ -13,7 +13,7 @@ extension RunMachine.Rules {
             case 126 where !isContainer: "the shell may not execute the command"
             case 127 where !isContainer: "the shell found no such command"
             case 129...192: limitDescription(forSignal: code - 128)
-            case _: nil
+            default: nil
             }
         if let meaning { return (.failed, .relaying("\(exit): \(meaning)")) }
         guard !successCodes.isEmpty else { return (.failed, exit) }
@@ -36,7 +36,7 @@ extension RunMachine.Rules {
             limits.cpuTime.map { "it used up its limit of \(DurationText.format($0)) of CPU time" }
         case 25:
             limits.fileSize.map { "a file of it grew to its limit of \(SizeText.format($0))" }
-        case _: nil
+        default: nil
         }
     }
 }

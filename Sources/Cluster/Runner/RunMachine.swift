@@ -178,15 +178,15 @@ package struct RunMachine: Equatable, Sendable {
 
     /// The time until which leftover processes may continue as part of the run.
     private func lingeringEnd(from now: MonotonicInstant) -> MonotonicInstant {
-        guard rules.leftovers == .wait else { return now.advanced(by: rules.lingering) }
-        return [timeoutAt, shutdownAt].compactMap(\.self).min() ?? now.advanced(by: Self.forever)
+        guard rules.leftovers == .wait else { return now + rules.lingering }
+        return [timeoutAt, shutdownAt].compactMap(\.self).min() ?? now + Self.forever
     }
 
     private mutating func shutDown(grace: Duration, at now: MonotonicInstant) -> [Action] {
         guard grace > .zero, phase != .idle else {
             return end(.shutdown, grace: rules.grace, at: now)
         }
-        let due = now.advanced(by: grace)
+        let due = now + grace
         shutdownAt = shutdownAt.map { min($0, due) } ?? due
         if case .closing(.lingering, let until) = phase, due < until {
             phase = .closing(.lingering, until: due)
@@ -216,7 +216,7 @@ package struct RunMachine: Equatable, Sendable {
             // The outcome is already decided; only the leftover processes end sooner.
             return terminate(grace: grace, at: now)
         case .closing(.terminating, let until):
-            let sooner = now.advanced(by: grace)
+            let sooner = now + grace
             givenGrace = min(givenGrace ?? grace, grace)
             guard sooner < until else { return [] }
             phase = .closing(.terminating, until: sooner)
@@ -230,20 +230,20 @@ package struct RunMachine: Equatable, Sendable {
         let note = stop.map { [Action.note(reason(for: $0).text)] } ?? []
         if stop != nil { givenGrace = grace }
         guard grace > .zero else { return note + kill(at: now) }
-        let until = now.advanced(by: grace)
+        let until = now + grace
         phase = .closing(.terminating, until: until)
         return note + [.end(.terminate), .wake(at: until)]
     }
 
     private mutating func kill(at now: MonotonicInstant) -> [Action] {
-        let until = now.advanced(by: rules.killTimeout)
+        let until = now + rules.killTimeout
         phase = .closing(.killing, until: until)
         return [.end(.kill), .wake(at: until)] + poll(at: now)
     }
 
     /// Schedules the next check of the run's processes.
     private mutating func poll(at now: MonotonicInstant) -> [Action] {
-        let next = now.advanced(by: rules.poll)
+        let next = now + rules.poll
         nextPoll = next
         return [.wake(at: next)]
     }
@@ -317,7 +317,7 @@ package struct RunMachine: Equatable, Sendable {
         if isOutputClosed { return finish() }
         switch phase {
         case .closing(.terminating, _), .closing(.killing, _):
-            let until = now.advanced(by: rules.flushing)
+            let until = now + rules.flushing
             phase = .closing(.flushing, until: until)
             return [.wake(at: until)]
         case .closing(.lingering, _), .closing(.flushing, _), .idle, .starting, .running, .finished:

@@ -78,7 +78,7 @@ extension RunManager {
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
-            if SystemClock.monotonic < death.advanced(by: WorkerLease.maxLength) {
+            if SystemClock.monotonic < death + WorkerLease.maxLength {
                 let isSuccessBarred = entry.isSuccessBarred || !isOfThisBoot
                 return inherit(order, task, diedBy: death, isSuccessBarred: isSuccessBarred)
             }
@@ -104,7 +104,7 @@ extension RunManager {
     private func end(_ orphans: Orphans) async {
         orphans.end(.terminate, in: takeOrphanSnapshot())
         if await areGone(orphans, within: Self.orphanGrace) { return }
-        let deadline = SystemClock.monotonic.advanced(by: Self.orphanKillTimeout)
+        let deadline = SystemClock.monotonic + Self.orphanKillTimeout
         repeat {
             orphans.end(.kill, in: takeOrphanSnapshot())
         } while await !areGone(orphans, within: .milliseconds(200))
@@ -112,7 +112,7 @@ extension RunManager {
     }
 
     private func areGone(_ orphans: Orphans, within limit: Duration) async -> Bool {
-        let deadline = SystemClock.monotonic.advanced(by: limit)
+        let deadline = SystemClock.monotonic + limit
         while !orphans.areGone(in: takeOrphanSnapshot()) {
             guard SystemClock.monotonic < deadline else { return false }
             await pause()

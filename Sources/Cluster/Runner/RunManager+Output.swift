@@ -62,7 +62,7 @@ extension RunManager {
     private func armFlush() {
         guard !isFlushArmed else { return }
         isFlushArmed = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.flushDelay)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.flushDelay) { [weak self] in
             self?.assumeIsolated { $0.flush() }
         }
     }

@@ -49,7 +49,7 @@ extension RunManager {
         guard let log = shortLogs.last, log.run == runReport.run, !log.lines.isEmpty else {
             return report(runReport)
         }
-        heldReports[runReport.run] = (runReport, SystemClock.monotonic.advanced(by: Self.reportTimeout))
+        heldReports[runReport.run] = (runReport, SystemClock.monotonic + Self.reportTimeout)
         if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
     }
 

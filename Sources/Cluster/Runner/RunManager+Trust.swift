@@ -35,7 +35,7 @@ extension RunManager {
             self?.assumeIsolated { manager in
                 guard manager.trust == watched, !manager.runs.isEmpty else { return }
                 manager.endOverdueRuns(grace: watched.grace)
-                let next = SystemClock.monotonic.advanced(by: Self.outageCheckInterval)
+                let next = SystemClock.monotonic + Self.outageCheckInterval
                 manager.checkOutage(of: watched, at: next)
             }
         }

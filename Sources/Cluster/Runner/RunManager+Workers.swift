@@ -75,7 +75,7 @@ extension RunManager {
             response.runs[run.text] = isVoid ? WorkResponse.refusal : outcome.response
             if outcome.response["go"] == true { response.grant(lease, to: run.text) }
             if outcome.response != WorkResponse.refusal, outcome.end == nil, let trust {
-                cancelledBy = trust.until.advanced(by: WorkerLease.cancelMargin)
+                cancelledBy = trust.until + WorkerLease.cancelMargin
             }
         }
         return response
@@ -136,7 +136,7 @@ extension RunManager {
 
     private func armLeaseCheck() {
         guard !exchange(&isLeaseCheckArmed, with: true) else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(500))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .milliseconds(500)) { [weak self] in
             self?.assumeIsolated { $0.checkLeases() }
         }
     }

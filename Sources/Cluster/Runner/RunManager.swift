@@ -186,7 +186,7 @@ package actor RunManager {
     }
 
     private func startNext() {
-        let end = SystemClock.monotonic.advanced(by: .microseconds(500))
+        let end = SystemClock.monotonic + .microseconds(500)
         while let order = waiting.popFirst() {
             begin(order)
             guard SystemClock.monotonic < end else { break }
@@ -254,7 +254,7 @@ package actor RunManager {
     /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus half a minute.
     /// Logs that are still open then are left to the next runner process.
     package func stopAll(grace: Duration) async {
-        let end = SystemClock.monotonic.advanced(by: grace)
+        let end = SystemClock.monotonic + grace
         // Queued runs are already claimed, so no other node will start them.
         while !waiting.isEmpty, SystemClock.monotonic < end { await pause() }
         isStopping = true
@@ -275,13 +275,13 @@ package actor RunManager {
 
     /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
     package func awaitRemovals() async {
-        let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
+        let deadline = SystemClock.monotonic + .seconds(5)
         while folders.isRemoving, SystemClock.monotonic < deadline { await pause() }
     }
 
     /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
     package func stopPodman() async {
-        let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
+        let deadline = SystemClock.monotonic + .seconds(5)
         while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
         guard let cgroup = containers.cgroup else { return }
         cgroup.kill()
@@ -292,7 +292,7 @@ package actor RunManager {
     /// Sleeps briefly between polls of a condition that has no notification.
     func pause() async {
         await withCheckedContinuation { continuation in
-            let due = SystemClock.monotonic.advanced(by: .milliseconds(20))
+            let due = SystemClock.monotonic + .milliseconds(20)
             loop.call(at: due) { continuation.resume() }
         }
     }
@@ -493,10 +493,10 @@ extension RunManager {
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.
-            nextReaping = begin.advanced(by: .seconds(1))
+            nextReaping = begin + .seconds(1)
             reapStrays(in: snapshot)
         }
-        nextCheck = end.advanced(by: min(begin.duration(to: end) * 9, .milliseconds(100)))
+        nextCheck = end + min(begin.duration(to: end) * 9, .milliseconds(100))
         for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
     }
 
@@ -523,7 +523,7 @@ extension RunManager {
         }
         guard let next = runs.values.flatMap(\.wakes).min() else { return }
         // Each wake-up scans every run, so coalesce wake-ups when there are thousands.
-        arm(for: max(next, now.advanced(by: .microseconds(10 * runs.count))))
+        arm(for: max(next, now + .microseconds(10 * runs.count)))
     }
 
     /// Resumes the callers waiting for shutdown, once every run is reported and every log closed.
@@ -531,7 +531,7 @@ extension RunManager {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
         guard logs.isEmpty else {
             // An unresponsive sink must not block shutdown forever.
-            let limit = SystemClock.monotonic.advanced(by: .seconds(5))
+            let limit = SystemClock.monotonic + .seconds(5)
             loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.abandonLogs() } }
             return
         }

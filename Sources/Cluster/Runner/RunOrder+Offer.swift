@@ -77,7 +77,7 @@ extension RunOrder {
         case .object(var members):
             for (name, member) in members { members[name] = try fill(member) }
             return .object(members)
-        case _: return value
+        default: return value
         }
     }
 }

@@ -269,7 +269,7 @@ package actor RunnerServer {
     private func holdForUnrecordedEnds() {
         guard hold != nil, let manager else { return }
         let (trust, hasEnds) = manager.assumeIsolated { ($0.trust, $0.hasUnrecordedResults) }
-        if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
+        if let trust, hasEnds { prolongHold(until: trust.until + trust.grace) }
     }
 
     private func prune(_ wanted: LogRetention) async {
@@ -325,7 +325,7 @@ package actor RunnerServer {
     /// would be killed with the unit.
     private func exitOnceIdle() {
         if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return beginExit() }
-        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(230))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .milliseconds(230)) { [weak self] in
             self?.assumeIsolated { $0.exitOnceIdle() }
         }
     }
@@ -336,7 +336,7 @@ package actor RunnerServer {
 
     private func scheduleExitCheck() {
         guard settings.service == nil else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: settings.idleTimeout)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + settings.idleTimeout) { [weak self] in
             self?.assumeIsolated { $0.exitIfUnused() }
         }
     }

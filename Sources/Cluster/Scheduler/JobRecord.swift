@@ -146,7 +146,7 @@ struct JobRecord: Sendable {
             switch code {
             case Self.beginning: .startOfTime
             case Self.elsewhere: overflow().map { Instant(unixMilliseconds: $0) } ?? .startOfTime
-            case _: Instant(unixMilliseconds: Int64(code) - Self.bias)
+            default: Instant(unixMilliseconds: Int64(code) - Self.bias)
             }
         job.phase = phase
         job.knowsCursor = state & Self.cursorFlag != 0

@@ -21,9 +21,7 @@ struct Backoff: Sendable {
     ) {
         let bound = min(settings.backoffLimit, settings.backoff * (1 << min(failures, 20)))
         failures += 1
-        until = now.advanced(
-            by: .milliseconds(Int64.random(in: 1...bound.milliseconds, using: &random))
-        )
+        until = now + .milliseconds(Int64.random(in: 1...bound.milliseconds, using: &random))
     }
 
     mutating func succeed() {

@@ -28,17 +28,17 @@ struct PlanClock: Equatable, Sendable {
 
     /// Records the store's time from a response that has just arrived.
     mutating func recordStoreTime(at clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.readingLifetime))
+        reading = Reading(clock: clock, at: now, until: now + Self.readingLifetime)
     }
 
     /// Records that this node's clock jumped forward from `clock`.
     mutating func recordJump(from clock: Instant, _ now: MonotonicInstant) {
-        reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.offsetMeasuringTime))
+        reading = Reading(clock: clock, at: now, until: now + Self.offsetMeasuringTime)
     }
 
     /// The time to plan by, which is never later than this node's clock.
     func time(at now: Moment) -> Instant {
         guard let reading, now.monotonic < reading.until else { return now.wall }
-        return min(now.wall, reading.clock.advanced(by: reading.at.duration(to: now.monotonic)))
+        return min(now.wall, reading.clock + reading.at.duration(to: now.monotonic))
     }
 }

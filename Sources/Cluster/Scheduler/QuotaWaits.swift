@@ -48,7 +48,7 @@ struct QuotaWaits: Sendable {
             lanes.removeValue(forKey: tenant) ?? Lane(since: now.wall, retryAt: now.monotonic)
         let isStuck = outcomes.allSatisfy { $0 == .overQuota }
         lane.pause = isStuck ? min(lane.pause * 2, Self.longestPause) : Self.shortestPause
-        lane.retryAt = now.monotonic.advanced(by: lane.pause)
+        lane.retryAt = now.monotonic + lane.pause
         lanes[tenant] = lane
     }
 
@@ -65,7 +65,7 @@ struct QuotaWaits: Sendable {
                 if isWanted(item) { released.append(item) }
             }
             // The store's response moves this retry earlier.
-            lanes[tenant]?.retryAt = now.advanced(by: Self.longestPause)
+            lanes[tenant]?.retryAt = now + Self.longestPause
             if released.count == before { lanes[tenant] = nil }
         }
         return released

@@ -195,8 +195,8 @@ extension SchedulerMachine {
         }
         if let end = endOfPause(holding: entry.trigger, at: now.wall) {
             let next = min(
-                end.advanced(by: .milliseconds(1)),
-                now.wall.advanced(by: Self.pauseCheckInterval)
+                end + .milliseconds(1),
+                now.wall + Self.pauseCheckInterval
             )
             return triggers.wait(id, .waiting, until: next)
         }
@@ -442,7 +442,7 @@ extension SchedulerMachine {
         case .won, .taken, .disabled:
             // The trigger is claimed, or waits for capacity or for its job to be resumed. The store
             // reports when that changes, whereas polling would never end.
-            let retry = now.wall.advanced(by: stagger * 4)
+            let retry = now.wall + stagger * 4
             return triggers.finishClaim(id, retryAt: retry)
         case .overQuota:
             if let entry = triggers.entries[id] { makeReady(entry.trigger) }
@@ -456,7 +456,7 @@ extension SchedulerMachine {
             let time = triggers.entries[id]?.trigger.notBefore ?? clock
             rest = delay(from: clock, to: time)
         }
-        triggers.wait(id, .waiting, until: now.wall.advanced(by: rest))
+        triggers.wait(id, .waiting, until: now.wall + rest)
     }
 
     /// Records that the store has decided every scheduled time up to `cursor`.
@@ -477,7 +477,7 @@ extension SchedulerMachine {
         guard !pendingClaims.mayHaveCommitted(id) else { return handleUnknownOutcome(id, at: now) }
         guard let request = pendingClaims.finish(id) else { return }
         // Runs that were on time when the claim was sent count as due during the store outage.
-        let since = request.sentAt.wall.advanced(by: .zero - settings.lateAfter)
+        let since = request.sentAt.wall - settings.lateAfter
         outages.begin(.refused, at: since)
         guard !request.isInLane else { return holdBack(request, at: now) }
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
@@ -494,7 +494,7 @@ extension SchedulerMachine {
     private mutating func hold(_ subject: ClaimRequest.Subject, for pause: Duration, at now: Moment)
     {
         switch subject {
-        case .trigger(let id): triggers.wait(id, .waiting, until: now.wall.advanced(by: pause))
+        case .trigger(let id): triggers.wait(id, .waiting, until: now.wall + pause)
         case .job(let slot, let key, _, _):
             if jobs.holds(slot, key, in: .claiming) { hold(slot, as: .held, for: pause, at: now) }
         }

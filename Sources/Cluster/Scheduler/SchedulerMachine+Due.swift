@@ -70,16 +70,16 @@ extension SchedulerMachine {
         }
         if let trusted = pendingClaims.trustedUntil, trusted <= now.monotonic {
             let since = trusted.duration(to: now.monotonic)
-            outages.begin(.untrusted, at: now.wall.advanced(by: .zero - since))
+            outages.begin(.untrusted, at: now.wall - since)
         }
         if let last = lastMoment {
             let elapsed = last.monotonic.duration(to: now.monotonic)
-            let expected = last.wall.advanced(by: elapsed)
-            if now.wall.advanced(by: .seconds(1)) < expected {
+            let expected = last.wall + elapsed
+            if now.wall + .seconds(1) < expected {
                 shortenDelays(at: now)
                 (auditSlot, auditAt) = (0, now.monotonic)
             }
-            if now.wall > expected.advanced(by: .seconds(1)) {
+            if now.wall > expected + .seconds(1) {
                 planClock.recordJump(from: expected, now.monotonic)
             }
         }
@@ -91,7 +91,7 @@ extension SchedulerMachine {
     /// Scheduled times that are in the future again simply wait, and the cursor keeps the others
     /// from repeating. The audit finds those that were left to other nodes before the jump.
     private mutating func shortenDelays(at now: Moment) {
-        let latest = now.wall.advanced(by: settings.holdBack)
+        let latest = now.wall + settings.holdBack
         for slot in fires.alarmed(jobs) {
             switch jobs[record: slot].phase {
             case .turn, .reading, .held, .aside:
@@ -135,7 +135,7 @@ extension SchedulerMachine {
     private mutating func expandNextList() {
         guard let list = fires.takeList(&jobs) else { return }
         let start = Instant(unixSeconds: list.second)
-        let end = start.advanced(by: .milliseconds(999))
+        let end = start + .milliseconds(999)
         var fires: [(slot: JobSlot, at: Instant)] = []
         fires.reserveCapacity(list.slots.count)
         for slot in list.slots {
@@ -164,7 +164,7 @@ extension SchedulerMachine {
             fires.alarm(
                 slot,
                 at: waitsLonger
-                    ? now.wall.advanced(by: settings.catchUpTimeout)
+                    ? now.wall + settings.catchUpTimeout
                     : turn(of: slot, due: due, rank: left, at: now),
                 &jobs
             )
@@ -205,8 +205,8 @@ extension SchedulerMachine {
         case .all:
             // Runs that fell into a pause are not caught up.
             let missed = plans.timeline(of: plan, for: jobs.seed(of: slot), library).newest(
-                after: due.advanced(by: .milliseconds(-1)),
-                through: now.wall.advanced(by: .zero - settings.lateAfter),
+                after: due - .milliseconds(1),
+                through: now.wall - settings.lateAfter,
                 passing: { _ in nil }
             )
             return missed != nil
@@ -217,7 +217,7 @@ extension SchedulerMachine {
     /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
     mutating func reviewLongWaits(at now: Moment) {
         for pending in turns where jobs.holds(pending.slot, pending.key, in: .turn) {
-            let soon = now.wall.advanced(by: stagger * 5)
+            let soon = now.wall + stagger * 5
             guard let time = fires.alarm(of: pending.slot, jobs), soon < time else { continue }
             waitUntilDue(pending.slot, at: now)
         }
@@ -240,7 +240,7 @@ extension SchedulerMachine {
 
     /// Records that `node` has no free slot, and moves this node's turns forward accordingly.
     mutating func recordPasses(_ notes: [SettledNote], by node: NodeName, at now: Moment) {
-        passedShards.record(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
+        passedShards.record(notes, by: node, upTo: now.wall + settings.noteLead)
         let shards = Set(notes.map(\.shard))
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
         for pending in turns where shards.contains(jobs[record: pending.slot].shard) {
@@ -314,7 +314,7 @@ extension SchedulerMachine {
             let rank = rank(slot, trigger: entry.trigger)
         else {
             // The job is not known here yet, or this node may not run it.
-            return triggers.wait(id, .waiting, until: now.wall.advanced(by: stagger * 4))
+            return triggers.wait(id, .waiting, until: now.wall + stagger * 4)
         }
         if case .waiting = entry.step, rank > 0 {
             let turn = turn(of: slot, due: entry.at, rank: rank, at: now)
@@ -365,14 +365,14 @@ extension SchedulerMachine {
         var wakes = [fires.first(jobs)?.at, triggers.first].compactMap { $0 }
         func add(_ deadline: MonotonicInstant) {
             let rest = now.monotonic.duration(to: deadline) + .milliseconds(1)
-            wakes.append(now.wall.advanced(by: rest))
+            wakes.append(now.wall + rest)
         }
         if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextBatchAt { add(next) }
         if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
             || !pendingReads.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
         {
-            wakes.append(now.wall.advanced(by: .seconds(1)))
+            wakes.append(now.wall + .seconds(1))
         }
         if !ready.isEmpty || pendingClaims.requests.contains(where: \.isUnknown) {
             if let until = pendingClaims.backoff.until, until > now.monotonic {
@@ -389,6 +389,6 @@ extension SchedulerMachine {
         }
         // While reads are held up, so is the audit.
         if pendingReads.isEmpty, unreadSlot == nil, auditSlot != nil, let auditAt { add(auditAt) }
-        return wakes.min().map { max($0, now.wall.advanced(by: .milliseconds(1))) }
+        return wakes.min().map { max($0, now.wall + .milliseconds(1)) }
     }
 }

@@ -42,7 +42,7 @@ extension SchedulerMachine {
         for first in Set(links.chainRoots.values) {
             let timeline = Timeline(periods: periods(of: first), lastEraEnd: nil)
             for time in scheduledTimes {
-                let due = time.advanced(by: .zero - (snapshot.jitter[time] ?? .zero))
+                let due = time - (snapshot.jitter[time] ?? .zero)
                 snapshot.lastDue[time, default: [:]][first] = timeline.newest(
                     dueBeforeJitterBy: due,
                     createdAt: creationTimes[first]
@@ -62,9 +62,9 @@ extension SchedulerMachine {
             .schedule
         // A manual start is not at a scheduled time, so it has no jitter to remove.
         if grant.cause.timer == nil, let delay = schedule?.delay(at: time), delay > .zero,
-            schedule?.next(after: time.advanced(by: .milliseconds(-1))) == time
+            schedule?.next(after: time - .milliseconds(1)) == time
         {
-            time = time.advanced(by: .zero - delay)
+            time = time - delay
         }
         let hasOwnZone = spec.isFollower && spec.timeZone != "UTC"
         let firstPlan = first.flatMap { jobs.slot(of: $0) }.flatMap { jobs.plan(of: $0) }
@@ -88,10 +88,10 @@ extension SchedulerMachine {
         _ plan: JobPlan.Index,
         at now: Moment
     ) {
-        let end = entry.trigger.notBefore.advanced(by: plans[plan].misfires.startDeadline)
+        let end = entry.trigger.notBefore + plans[plan].misfires.startDeadline
         if owner == ranking.me, ranking.isOwnRunnerSilent {
             // If claimed here, the run would stay open and block the job's next runs on every node.
-            triggers.wait(entry.trigger.id, .waiting, until: now.wall.advanced(by: .seconds(1)))
+            triggers.wait(entry.trigger.id, .waiting, until: now.wall + .seconds(1))
         } else if owner == ranking.me || end <= now.wall {
             makeReady(entry.trigger)
         } else {

@@ -152,7 +152,7 @@ extension SchedulerMachine {
         guard hasChanged else { return }
         reviewLongWaits(at: now)
         auditSlot = 0
-        auditAt = now.monotonic.advanced(by: stagger * 4)
+        auditAt = now.monotonic + stagger * 4
     }
 
     // MARK: Where a job stands
@@ -181,7 +181,7 @@ extension SchedulerMachine {
     /// This node's clock was ahead then, and the other nodes may be gone when a run is due.
     func isPassedIntoFuture(_ slot: JobSlot, at now: Moment) -> Bool {
         let job = jobs[slot]
-        return job.isAhead && job.position > now.wall.advanced(by: settings.noteLead)
+        return job.isAhead && job.position > now.wall + settings.noteLead
     }
 
     /// Queues a job that predates this process for a cursor read, in slot order or once it is due.
@@ -205,7 +205,7 @@ extension SchedulerMachine {
         guard !plans.isPaused(plan, at: now.wall) else {
             enter(slot, .dormant)
             if let until = plans.pause(of: plan, at: now.wall)?.until {
-                fires.alarm(slot, at: until.advanced(by: .milliseconds(1)), &jobs)
+                fires.alarm(slot, at: until + .milliseconds(1), &jobs)
             }
             return false
         }
@@ -234,7 +234,7 @@ extension SchedulerMachine {
         at now: Moment
     ) {
         enter(slot, phase)
-        fires.alarm(slot, at: now.wall.advanced(by: duration), &jobs)
+        fires.alarm(slot, at: now.wall + duration, &jobs)
     }
 
     mutating func makeReady(_ slot: JobSlot, due: Instant, at now: Moment) {

@@ -35,7 +35,7 @@ extension SchedulerMachine {
     private mutating func read(_ slot: JobSlot, in batches: inout [[UID]], at now: Moment) {
         enter(slot, .reading)
         fires.remove(slot, &jobs)
-        fires.alarm(slot, at: now.wall.advanced(by: settings.readTimeout), &jobs)
+        fires.alarm(slot, at: now.wall + settings.readTimeout, &jobs)
         let uid = jobs.uid(of: slot)
         if let last = batches.indices.last, batches[last].count < settings.readBatch {
             batches[last].append(uid)
@@ -138,6 +138,6 @@ extension SchedulerMachine {
             slot += 1
         }
         auditSlot = slot < jobs.end ? slot : nil
-        self.auditAt = now.monotonic.advanced(by: .milliseconds(100))
+        self.auditAt = now.monotonic + .milliseconds(100)
     }
 }

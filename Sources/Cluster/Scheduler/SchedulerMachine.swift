@@ -138,7 +138,7 @@ package struct SchedulerMachine: Sendable {
         case .claimUnknown(let id): handleUnknownOutcome(id, at: now)
         case .withdrawn(let id, let uids): withdraw(uids, from: id, at: now)
         case .settled(let notes):
-            settledShards.record(notes, upTo: now.wall.advanced(by: settings.noteLead))
+            settledShards.record(notes, upTo: now.wall + settings.noteLead)
         case .passed(let notes, let node): recordPasses(notes, by: node, at: now)
         case .ran(let lastNodes): for lastNode in lastNodes { recordLastNode(lastNode) }
         case .deadlineReached: break

@@ -71,7 +71,7 @@ package struct Timeline: Sendable {
     package func ordinal(of time: Instant) -> Int64 {
         let before = newest(
             after: .startOfTime,
-            through: time.advanced(by: .milliseconds(-1)),
+            through: time - .milliseconds(1),
             passing: { _ in nil }
         )
         guard let step = before?.duration(to: time).milliseconds, step > 0 else { return 0 }
@@ -115,11 +115,11 @@ package struct Timeline: Sendable {
             let lowerBound = max(lower, index == 0 ? .startOfTime : periods[index - 1].through)
             var top = min(upper, period.through)
             while top > lowerBound,
-                let due = schedule.previous(before: top.advanced(by: .milliseconds(1))),
+                let due = schedule.previous(before: top + .milliseconds(1)),
                 due > lowerBound
             {
                 guard let earlier = passing(due) else { return due }
-                top = min(earlier, due.advanced(by: .milliseconds(-1)))
+                top = min(earlier, due - .milliseconds(1))
             }
         }
         return nil

@@ -21,7 +21,7 @@ package struct WakeUpTimer: Sendable {
         after delay: Duration,
         from now: MonotonicInstant
     ) -> MonotonicInstant? {
-        let due = now.advanced(by: min(max(delay, .zero), Self.longestDelay))
+        let due = now + min(max(delay, .zero), Self.longestDelay)
         if let pending, pending <= due { return nil }
         pending = due
         return due

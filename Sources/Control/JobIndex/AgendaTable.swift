@@ -48,7 +48,7 @@ package struct AgendaTable {
         for period in job.periods where start <= period.through && start < span.upperBound {
             let end =
                 period.through < span.upperBound
-                ? period.through.advanced(by: Self.tick) : span.upperBound
+                ? period.through + Self.tick : span.upperBound
             defer { start = end }
             let count = schedule.count(in: start..<end)
             guard !period.isPaused else {
@@ -56,7 +56,7 @@ package struct AgendaTable {
                 continue
             }
             item.starts += count
-            var last = start.advanced(by: .zero - Self.tick)
+            var last = start - Self.tick
             while item.scheduledTimes.count < Self.listedTimesLimit, let due = schedule.next(after: last),
                 due < end
             {

@@ -58,7 +58,7 @@ package final class JobJSONCache: Sendable {
         at now: Instant
     ) {
         let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
-        let end = ends.compactMap(\.self).reduce(now.advanced(by: .seconds(5)), min)
+        let end = ends.compactMap(\.self).reduce(now + .seconds(5), min)
         let isCacheable = Self.uncacheableFields.allSatisfy { view.spec.value[$0] == nil }
         guard isCacheable, now < end, bytes.count < 16_384 else { return }
         texts.withLock { texts in

@@ -92,7 +92,7 @@ package struct JobQuery: Sendable {
             needsNext = true
             let isWithin = key == "next<"
             return { $0.job.next.map { (now.duration(to: $0) < span) == isWithin } ?? false }
-        case _:
+        default:
             throw Self.invalidTerm(
                 String(key),
                 ["state:", "label:", "owner:", "node:", "name:", "next<"],
@@ -108,7 +108,7 @@ package struct JobQuery: Sendable {
         case ("running", _): return { !$0.running.isEmpty }
         case ("new", _): return { $0.last == nil && $0.running.isEmpty }
         case (_, let state?) where !state.isOpen: return { $0.last?.state == state }
-        case _:
+        default:
             throw Self.invalidTerm(
                 "state:" + word,
                 [

@@ -40,9 +40,9 @@ package struct LoadTable {
     ) {
         let tick = Duration.milliseconds(1)
         var rest = max(first, start)
-        while let due = schedule.next(after: rest.advanced(by: .zero - tick)), due < end {
+        while let due = schedule.next(after: rest - tick), due < end {
             if let pause = Pause.inForce(nil, planned: pauses, at: due) {
-                rest = min(pause.end, end).advanced(by: tick)
+                rest = min(pause.end, end) + tick
                 continue
             }
             let index = Int(start.duration(to: due).milliseconds / step.milliseconds)

@@ -63,7 +63,7 @@ package actor UpcomingJobs {
             await update(
                 refreshing: { withNext && isWanted($0) },
                 at: now,
-                until: SystemClock.monotonic.advanced(by: .seconds(10))
+                until: SystemClock.monotonic + .seconds(10)
             )
         else {
             throw Problems.search.stillReadingList()
@@ -96,7 +96,7 @@ package actor UpcomingJobs {
         await update(
             refreshing: { _ in false },
             at: now,
-            until: SystemClock.monotonic.advanced(by: time)
+            until: SystemClock.monotonic + time
         )
     }
 

@@ -193,7 +193,7 @@ package struct Master: Sendable {
                 { try await context.store.pruneLedger(at: now) },
                 {
                     try await context.store.pruneAudit(
-                        before: now.advanced(by: .zero - context.api.auditAge)
+                        before: now - context.api.auditAge
                     )
                 },
                 { try await context.operations.editor.tenancy.finishRemovals() },

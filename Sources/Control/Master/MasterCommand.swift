@@ -69,7 +69,7 @@ package enum MasterCommand {
                 return try await TokenCommands.run(invocation)
             case let path where path.first == "store":
                 return try await StoreCommands.run(invocation)
-            case _: return try await serve(invocation)
+            default: return try await serve(invocation)
             }
         }
     }

@@ -88,7 +88,7 @@ enum MoveCommand {
         switch (invocation.text("to"), invocation.text("to-file")) {
         case (let url?, nil): return url
         case (nil, let path?): return try MemberOptions.setting("to-file", in: path)
-        case _: throw MemberError("name the new store with either --to URL or --to-file FILE")
+        default: throw MemberError("name the new store with either --to URL or --to-file FILE")
         }
     }
 

@@ -69,7 +69,7 @@ enum StoreCommands {
         case "accept": return try await accept(url, isConfirmed: invocation.flag("yes"))
         case "backup": return try await backUp(url, to: invocation.text("to"))
         case "move": return try await MoveCommand.run(invocation, from: url)
-        case _: return try await show(url)
+        default: return try await show(url)
         }
     }
 

@@ -74,7 +74,7 @@ enum TokenCommands {
                 invocation.argument("ID") ?? "",
                 try openStore(url, mustExist: true)
             )
-        case _: return try await create(invocation, url)
+        default: return try await create(invocation, url)
         }
     }
 

@@ -114,7 +114,7 @@ struct Page {
             switch problem.kind {
             case .notSignedIn: "用户名、密码或链接无效。请向管理员索取新的登录链接。"
             case .rateLimited: "尝试次数过多，请在 \(problem.extra["retry_after"]?.integer ?? 1) 秒后重试。"
-            case _: problem.detail
+            default: problem.detail
             }
         return "<p role=\"alert\">\(localized("\(problem.detail) \(hint)", chinese))</p>"
     }

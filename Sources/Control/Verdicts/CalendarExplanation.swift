@@ -19,7 +19,7 @@ package enum CalendarExplanation {
         }
         guard let bare = span.withoutCalendars, let zone = zones.rules(named: bare.zoneName) else { return [] }
         // Calendars apply to the scheduled day, before jitter is added.
-        let named = time.advanced(by: .zero - bare.delay(at: time))
+        let named = time - bare.delay(at: time)
         let allowed = use.rule(calendars.map(\.calendar)).allowed
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil

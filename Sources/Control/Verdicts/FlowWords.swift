@@ -45,7 +45,7 @@ extension RunRecord {
         guard state.isOpen, case .approval(let task) = job.task else { return nil }
         return Reasons.waits.awaitsApproval(
             task.approvers,
-            claimedAt.advanced(by: task.deadline),
+            claimedAt + task.deadline,
             id
         )
     }

@@ -28,7 +28,7 @@ package struct WhyQuestion: Equatable, Sendable {
             requested.map { Self.resolve($0, timeline, others) } ?? Self.resolveLatest(now, timeline)
         self.at = at
         self.dueStatus = dueStatus
-        before = timeline.instant(atOrBefore: at.advanced(by: .milliseconds(-1)))
+        before = timeline.instant(atOrBefore: at - .milliseconds(1))
         after = timeline.instant(after: at)
     }
 

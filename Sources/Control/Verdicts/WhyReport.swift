@@ -241,7 +241,7 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func explainPruned(_ facts: WhyFacts) {
         let keep = facts.job.spec.keep
-        let prunedAt = facts.at.advanced(by: keep.age)
+        let prunedAt = facts.at + keep.age
         let isKept = facts.newerRuns.map { $0 < keep.runs } ?? false
         if isKept, prunedAt > facts.now, facts.at.duration(to: facts.now) < StoreRetention().skips {
             return explainPassedByCursor(facts)

@@ -148,7 +148,7 @@ extension UInt8 {
     fileprivate var isICalendarName: Bool {
         switch self {
         case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"): true
-        case _: (0x41...0x5A).contains(self & 0xDF)
+        default: (0x41...0x5A).contains(self & 0xDF)
         }
     }
 }

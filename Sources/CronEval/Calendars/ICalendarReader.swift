@@ -78,7 +78,7 @@ struct ICalendarReader {
             case _ where open.isEmpty:
                 guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
                 ignore(line)
-            case _: try read(property)
+            default: try read(property)
             }
         }
         if let (name, line) = open.last { throw .unclosed(name, line: line) }
@@ -152,7 +152,7 @@ struct ICalendarReader {
             }
         case "NAME", "X-WR-CALNAME":
             if name == nil { name = text(try property.text(), of: property) }
-        case _: break
+        default: break
         }
     }
 
@@ -190,11 +190,11 @@ struct ICalendarReader {
             switch try keyword(of: property) {
             case "WORK-HOLIDAY": entry?.marker = .holiday
             case "ALTERNATE-WORKDAY": entry?.marker = .workday
-            case _: break
+            default: break
             }
         case "X-MICROSOFT-CDO-ALLDAYEVENT", "X-MICROSOFT-MSNCALENDAR-ALLDAYEVENT":
             if try keyword(of: property) == "TRUE" { entry?.isMarkedAllDay = true }
-        case _: break
+        default: break
         }
     }
 

@@ -117,7 +117,7 @@ private struct ICalendarRuleReader {
             // RFC 5545, section 3.3.10, requires ignoring these for dates.
             let part = "\(name)=\(value)".utf8.quoted
             remarks.append((.ignoredPart, "\(part) means nothing for whole days: ignored"))
-        case _: break
+        default: break
         }
     }
 

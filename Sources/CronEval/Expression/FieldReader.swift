@@ -64,7 +64,7 @@ struct FieldReader {
             UInt8(ascii: "l") where field == .dayOfMonth:
             position += 1
             try readFromLast()
-        case _:
+        default:
             try readValues()
         }
     }
@@ -97,7 +97,7 @@ struct FieldReader {
         case UInt8(ascii: "#") where field == .dayOfWeek:
             position += 1
             try readOccurrence(of: low)
-        case _:
+        default:
             if field == .dayOfMonth, accept(letter: "W") {
                 try endSpecial()
                 selection.nearest |= 1 << UInt32(start)
@@ -276,7 +276,7 @@ struct FieldReader {
         switch next {
         case UInt8(ascii: "-"): throw .special(.invalidRange, in: field, bytes: bytes, at: item)
         case UInt8(ascii: "/"): throw .special(.invalidStep, in: field, bytes: bytes, at: item)
-        case _: try expectEnd()
+        default: try expectEnd()
         }
     }
 

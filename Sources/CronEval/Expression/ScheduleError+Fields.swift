@@ -58,7 +58,7 @@ extension ScheduleError {
             case UInt8(ascii: "L"), UInt8(ascii: "W"), UInt8(ascii: "l"), UInt8(ascii: "w"):
                 field == .dayOfMonth ? errors.writeLastDay() : errors.writeNoLastDay(field.bounds)
             case _ where byte.isLetter && !field.hasNames: errors.writeNoNames(field.bounds)
-            case _: errors.writeCronValues(field.bounds)
+            default: errors.writeCronValues(field.bounds)
             }
         let reason = errors.cronUnexpectedCharacter(String(Unicode.Scalar(byte)), text(bytes, item), advice)
         return Self(.invalidCharacter, in: field, at: index..<index + 1, reason)

@@ -51,7 +51,7 @@ struct ScheduleReader {
         switch name {
         case IntervalKeyword.elapsed.rawValue: return try .every(readGrid())
         case "@at": return try .at(readInstant(in: zone))
-        case _:
+        default:
             guard let pattern = try FieldPattern.named(name, at: word) else {
                 throw .unknownMacro(name, at: word)
             }
@@ -141,7 +141,7 @@ extension FieldPattern {
         case "@daily", "@midnight": daily
         case "@hourly": hourly
         case "@reboot": throw .rebootUnsupported(at: range)
-        case _: nil
+        default: nil
         }
     }
 

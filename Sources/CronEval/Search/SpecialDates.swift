@@ -74,7 +74,7 @@ final class SpecialDates: Sendable {
         switch (first + day - 1) % 7 {
         case 6: day == 1 ? 3 : day - 1
         case 0: day == length ? day - 2 : day + 1
-        case _: day
+        default: day
         }
     }
 

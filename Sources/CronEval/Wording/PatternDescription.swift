@@ -117,7 +117,7 @@ struct PatternDescription {
         switch days {
         case 0: phrases.lastDay
         case 1: phrases.dayBeforeLast
-        case _: Phrases.fill(phrases.daysBeforeLast, phrases.count(Int64(days), phrases.day))
+        default: Phrases.fill(phrases.daysBeforeLast, phrases.count(Int64(days), phrases.day))
         }
     }
 

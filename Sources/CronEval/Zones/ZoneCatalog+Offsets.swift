@@ -15,11 +15,11 @@ extension ZoneCatalog {
     package func firstInstant(showing civil: Instant, in zone: String) -> Instant {
         guard let rules = rules(named: zone) else { return civil }
         // No zone is a full day from UTC; the one that skipped a day crossed the date line.
-        var start = civil.advanced(by: .seconds(-2 * 86_400))
+        var start = civil + .seconds(-2 * 86_400)
         while true {
             let offset = Duration.seconds(rules.offsetInSeconds(at: start))
             let change = rules.firstChange(after: start)?.instant
-            let found = max(start, civil.advanced(by: .zero - offset))
+            let found = max(start, civil - offset)
             guard let change, found >= change else { return found }
             start = change
         }

@@ -91,7 +91,7 @@ package final class ZoneCatalog: Sendable {
                 case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"),
                     UInt8(ascii: "-"), UInt8(ascii: "_"):
                     true
-                case _: (0x41...0x5A).contains(byte & 0xDF)
+                default: (0x41...0x5A).contains(byte & 0xDF)
                 }
             }
         }

@@ -42,7 +42,7 @@ final class XcronEndpoint: Endpoint {
                 return Self.reply(["data": try await timers(caller).query(id)])
             }
             return Self.reply(["data": try await query(record)])
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
     }
 

@@ -175,7 +175,7 @@ struct ParsedCommand {
             case "systemd-cat": ["-t", "-p"]
             case "timeout": ["-s", "-k"]
             case "flock": ["-w", "-E"]
-            case _: ["-n", "-c"]
+            default: ["-n", "-c"]
             }
         while let word = rest.first {
             if word.hasPrefix("-") {

@@ -64,7 +64,7 @@ struct CrontabSchedule {
         case "@every":
             text = "@every \(rest.takeWord())"
             notes.append("@every is not cron's own")
-        case _:
+        default:
             guard let seconds = Int(macro.dropFirst()), (1...31_622_400).contains(seconds) else {
                 throw CrontabError(
                     "there is no \(macro.escapingInvisibles); known are "

@@ -80,7 +80,7 @@ package struct CrontabSettings: Equatable, Sendable {
         case "LOGNAME": return "cron does not let it be set"
         case "RANDOM_DELAY": return try setJitter(value)
         case "START_HOURS_RANGE": return "only concerns anacron"
-        case _: return try setVariable(name, to: value)
+        default: return try setVariable(name, to: value)
         }
     }
 

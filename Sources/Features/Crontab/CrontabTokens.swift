@@ -55,7 +55,7 @@ extension Unicode.Scalar {
         switch properties.generalCategory {
         case .spaceSeparator: self != " "
         case .format: [0xFEFF, 0x200B, 0x2060].contains(value)
-        case _: false
+        default: false
         }
     }
 }

@@ -74,7 +74,7 @@ package struct JobSnapshot: Sendable {
         due = first(free)
         overdue = first(free.filter { !$0.cause.isExpectedToQueue })
         isMissed =
-            !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
+            !isPaused && unclaimed.map { $0 + job.spec.startDeadline < now } == true
     }
 
     /// The times at which the job must be checked again.

@@ -130,7 +130,7 @@ package struct NotifierMachine {
         case .readFailed(let error):
             isAwaitingStore = false
             election.resetTimeout()
-            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
+            pausedUntil = now.monotonic + Self.retryPause
             actions.append(.log(.readFailed(error)))
         case .committed(let result): apply(result, at: now)
         case .responded(.alarm, let channel, let attempt):
@@ -154,7 +154,7 @@ package struct NotifierMachine {
         self.members = members
         self.rules = rules ?? self.rules
         guard now.monotonic >= nextTick else { return }
-        nextTick = now.monotonic.advanced(by: Self.tickInterval)
+        nextTick = now.monotonic + Self.tickInterval
         isTickDue = true
         election.rank(members)
         origin = AlertOrigin(members) ?? origin
@@ -166,7 +166,7 @@ package struct NotifierMachine {
 
     private mutating func updateStoreAlarm(at now: Moment) {
         let failure = health.failure(of: me)
-        if failure != nil { storeOutageUntil = now.wall.advanced(by: .seconds(60)) }
+        if failure != nil { storeOutageUntil = now.wall + .seconds(60) }
         guard failure != nil || alarm.isActive else { return }
         // Keep refreshing, or Alertmanager would consider every incident resolved.
         if failure != nil, election.isOnlyCandidate {
@@ -195,7 +195,7 @@ package struct NotifierMachine {
         health.record(leadership)
         guard !isStopping, election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall) else {
             isTickDue = election.isVacant
-            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
+            pausedUntil = now.monotonic + Self.retryPause
             return
         }
         leaderTerm = NotifierTerm(on: me, after: leadership.record, timings: timings, at: now.wall)
@@ -218,14 +218,14 @@ package struct NotifierMachine {
         if case .stuck(let error) = progress {
             if !exchange(&isStuck, with: true) { actions.append(.log(.notRecorded(error))) }
             if case .full = error { health.recordRefusal("\(error)") }
-            pausedUntil = now.monotonic.advanced(by: Self.retryPause)
+            pausedUntil = now.monotonic + Self.retryPause
             return
         }
         isStuck = false
         health.finishWrite()
         guard progress != .more else { return }
         isCommitting = false
-        nextHeartbeat = now.monotonic.advanced(by: Self.heartbeat)
+        nextHeartbeat = now.monotonic + Self.heartbeat
         if progress == .deposed || phase == .leaving {
             leaderTerm = nil
             isTickDue = true
@@ -241,7 +241,7 @@ package struct NotifierMachine {
     private mutating func sendCommitted() {
         guard let rules = leaderTerm?.alerts.rules else { return }
         for var delivery in leaderTerm?.deliveries ?? [] {
-            delivery.deadline = lastCommit.advanced(by: Outbox.deliveryTimeout)
+            delivery.deadline = lastCommit + Outbox.deliveryTimeout
             actions.append(.send(delivery, rules, by: .leaderTerm(termNumber)))
         }
         leaderTerm?.deliveries = []
@@ -306,7 +306,7 @@ package struct NotifierMachine {
         guard let readRound = leaderTerm?.nextRequest(withScan: isTickDue) else { return }
         isTickDue = false
         isSignalled = false
-        nextRound = now.monotonic.advanced(by: Self.minInterval)
+        nextRound = now.monotonic + Self.minInterval
         startRead(.readRound(readRound))
     }
 
@@ -332,7 +332,7 @@ package struct NotifierMachine {
         guard now.monotonic >= pausedUntil else { return min(pausedUntil, nextTick) }
         guard !isLeaving(at: now) else { return nextTick }
         let step = leaderTerm.outbox.nextStep(leaderTerm.alerts.rules, after: now.wall).map {
-            now.monotonic.advanced(by: max(Self.minInterval, now.wall.duration(to: $0)))
+            now.monotonic + max(Self.minInterval, now.wall.duration(to: $0))
         }
         return min(nextTick, step ?? nextTick, wantsRound(at: now) ? nextRound : nextTick)
     }

@@ -96,7 +96,7 @@ struct ScanReader: Sendable {
             + timers.keys.shuffled().prefix(HealthScan.pageSize)
         let page = try await nextJobs()
         snapshot.isRoundOver = lastJob == nil
-        let cutoff = SystemClock.wall.advanced(by: .zero - host.timings.obligationDelay)
+        let cutoff = SystemClock.wall - host.timings.obligationDelay
         var records = page
         try await markEditedJobs()
         for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
@@ -181,7 +181,7 @@ struct ScanReader: Sendable {
     /// The oldest open timer runs of a sample of jobs, newest first; short runs cost no read.
     private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord]
     {
-        let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.tickInterval)
+        let cutoff = summary.clock - NotifierMachine.tickInterval
         var runs: [RunRecord] = []
         let busy = summary.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
         for uid in busy.shuffled().prefix(20) {

@@ -94,7 +94,7 @@ extension TimerIncident {
         guard !jobs.isEmpty else { return [:] }
         let full = try await host.store.fullTimerQuotas(in: summary, of: tenant)
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
-        let cutoff = summary.clock.advanced(by: .zero - lateness)
+        let cutoff = summary.clock - lateness
         let explained = explainedJobs(among: jobs)
         var blockers = BlockerFinder(
             store: host.store,
@@ -147,7 +147,7 @@ extension LeaseStore {
         guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
             return nil
         }
-        let position = TimerPosition(at: now.advanced(by: .seconds(-60)), keyHash: oldest.id.keyHash)
+        let position = TimerPosition(at: now - .seconds(60), keyHash: oldest.id.keyHash)
         let recent = try await timers(.page(job, .failed, after: position, limit: 20))
         return (recent.last ?? oldest).attempts.last
     }

@@ -90,7 +90,7 @@ package struct OfferMachine: Sendable {
         worker.seen = now
         worker.capacity = poll.capacity
         worker.handlers = poll.slots.handlers
-        worker.poll = (number, poll.slots, now.advanced(by: poll.wait))
+        worker.poll = (number, poll.slots, now + poll.wait)
         workers[poll.worker] = worker
     }
 
@@ -106,7 +106,7 @@ package struct OfferMachine: Sendable {
         let unsent = offers.filter { $1.holder != nil && $1.poll == number }.keys.sorted()
         for run in unsent {
             offers[run]?.holder = nil
-            offers[run]?.until = now.advanced(by: Self.pollWait)
+            offers[run]?.until = now + Self.pollWait
         }
         waiting.insert(contentsOf: unsent, at: 0)
     }
@@ -134,7 +134,7 @@ package struct OfferMachine: Sendable {
         _ document: Value,
         at now: MonotonicInstant
     ) {
-        offers[run] = Offer(need: need, document: document, until: now.advanced(by: Self.pollWait))
+        offers[run] = Offer(need: need, document: document, until: now + Self.pollWait)
         waiting.append(run)
     }
 
@@ -159,7 +159,7 @@ package struct OfferMachine: Sendable {
                 continue
             }
             offer.expiredFor.insert(holder)
-            offer.until = now.advanced(by: Self.pollWait)
+            offer.until = now + Self.pollWait
             offers[run] = offer
             waiting.append(run)
         }
@@ -186,7 +186,7 @@ package struct OfferMachine: Sendable {
             bytesLeft[best] -= offer.document["payload_text"]?.string?.utf8.count ?? 0
             offers[run]?.holder = polls[best].id
             offers[run]?.poll = workers[polls[best].id]?.poll?.number
-            offers[run]?.until = now.advanced(by: Self.offerTimeout)
+            offers[run]?.until = now + Self.offerTimeout
         }
         for poll in polls where !poll.given.isEmpty { respond(poll.id, with: poll.given) }
         return exchange(&actions, with: [])
@@ -276,7 +276,7 @@ package struct OfferMachine: Sendable {
                 "kind": "worker", "app": .string(id.app.name), "name": .string(id.name),
                 "build": .of(id.build), "state": .string(state),
                 "handlers": .of(worker.handlers.sorted()), "runs": .of(worker.runs.map(\.text)),
-                "seen": .of(wall.advanced(by: .zero - silence)),
+                "seen": .of(wall - silence),
             ]
             return worker.capacity.map { view.with(["slots": .of($0)]) } ?? view
         }

@@ -48,7 +48,7 @@ package struct WorkerLease: Sendable {
         self.app = app
         self.fence = fence
         grantedUntil = now
-        deadline = now.advanced(by: Self.startTimeout)
+        deadline = now + Self.startTimeout
     }
 
     /// Creates the lease of a run whose runner had died by `death`, losing track of its owner.
@@ -57,8 +57,8 @@ package struct WorkerLease: Sendable {
     package init(app: AppName, fence: FencingToken, inheritedAt death: MonotonicInstant) {
         self.init(app: app, fence: fence, at: death)
         isInherited = true
-        grantedUntil = death.advanced(by: Self.maxLength)
-        deadline = grantedUntil.advanced(by: Self.cancelMargin)
+        grantedUntil = death + Self.maxLength
+        deadline = grantedUntil + Self.cancelMargin
     }
 
     /// Whether it is certain that no handler has begun.
@@ -78,7 +78,7 @@ package struct WorkerLease: Sendable {
     /// Stops renewals, and moves ``deadline`` to when the handler has certainly been cancelled.
     package mutating func revoke() {
         isRevoked = true
-        deadline = min(deadline, grantedUntil.advanced(by: Self.cancelMargin))
+        deadline = min(deadline, grantedUntil + Self.cancelMargin)
     }
 
     /// Makes every later response ask the worker to stop.
@@ -107,8 +107,8 @@ package struct WorkerLease: Sendable {
         if outcome.end != nil {
             outcome.response = ["go": false, "taken": true]
         } else if !isRevoked {
-            deadline = now.advanced(by: Self.reportTimeout)
-            grantedUntil = max(grantedUntil, now.advanced(by: length))
+            deadline = now + Self.reportTimeout
+            grantedUntil = max(grantedUntil, now + length)
             outcome.response = Value.object(cancellation).with(["go": true])
         }
         return outcome

@@ -264,7 +264,7 @@ extension StoreModel {
         _ time: Instant,
         _ snapshot: ClaimContext?
     ) {
-        let due = time.advanced(by: .zero - (snapshot?.jitter[time] ?? .zero))
+        let due = time - (snapshot?.jitter[time] ?? .zero)
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Manual starts are in no schedule, and a time that just came due may have no step yet.

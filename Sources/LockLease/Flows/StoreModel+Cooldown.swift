@@ -31,7 +31,7 @@ package struct Cooldown {
     package func end(of length: Duration, at now: Instant) -> Instant {
         // A time written by a clock that was far ahead must not block the job until then.
         let isImplausible = now.duration(to: lastEnd) > length + .seconds(60)
-        return isImplausible || lastEnd == .epoch ? .epoch : lastEnd.advanced(by: length)
+        return isImplausible || lastEnd == .epoch ? .epoch : lastEnd + length
     }
 }
 
@@ -72,7 +72,7 @@ extension StoreModel {
         }
         // Never move backfills or catch-ups: there may be thousands, ordered by their times.
         guard trigger.notBefore < end, !trigger.cause.isBackfill, trigger.cause != .catchUp else {
-            return .early(clock: trigger.notBefore.advanced(by: end.duration(to: now)))
+            return .early(clock: trigger.notBefore + end.duration(to: now))
         }
         move(trigger, to: hold(job, at: now) ?? end)
         return .won([])

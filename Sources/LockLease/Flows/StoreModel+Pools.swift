@@ -172,7 +172,7 @@ extension StoreModel {
             guard pace.available > 0 else {
                 // The claimant retries when the reported clock would reach the trigger's time.
                 let wait = now.duration(to: pace.halfFullAt)
-                return .early(clock: trigger.notBefore.advanced(by: .zero - wait))
+                return .early(clock: trigger.notBefore - wait)
             }
             pace.consume(1)
             save(pace, of: pool)

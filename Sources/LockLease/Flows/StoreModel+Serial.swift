@@ -33,8 +33,8 @@ private struct ParallelRanges {
 
     /// Marks `range` parallel or serial; ranges evicted by `limit` become serial, which is safe.
     mutating func set(_ range: ClosedRange<Instant>, isParallel: Bool) {
-        let before = range.lowerBound.advanced(by: .milliseconds(-1))
-        let after = range.upperBound.advanced(by: .milliseconds(1))
+        let before = range.lowerBound - .milliseconds(1)
+        let after = range.upperBound + .milliseconds(1)
         var kept: [ClosedRange<Instant>] = []
         for old in all {
             if old.lowerBound <= before {

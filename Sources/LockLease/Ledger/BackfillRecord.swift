@@ -58,7 +58,7 @@ package struct BackfillRecord: Equatable, Sendable {
         }
         return [
             .put(keyPrefix + "\(starts[0].scheduledTime.unixMilliseconds)", writer.bytes),
-            .expire(keyPrefix, at: created.advanced(by: Self.retention)),
+            .expire(keyPrefix, at: created + Self.retention),
         ]
     }
 

@@ -169,7 +169,7 @@ extension LeaseStore {
     /// Removes the sums of days beyond ``RunTotals/retentionDays``.
     package func pruneTotals(at now: Instant) async throws(StoreError) {
         var range = LedgerRange(under: "totals/")
-        let oldest = now.advanced(by: .seconds(-86_400 * RunTotals.retentionDays))
+        let oldest = now + .seconds(-86_400 * RunTotals.retentionDays)
         range.before = RunTotals.key(on: RunTotals.day(of: oldest), tenant: "")
         try await clear(range)
     }

@@ -67,7 +67,7 @@ extension PackedReader {
         case 4: return number().map { .other(.early(clock: Instant(unixMilliseconds: $0))) }
         case 5: return .other(.gone)
         case 6: return .other(.overQuota)
-        case _: return nil
+        default: return nil
         }
     }
 }

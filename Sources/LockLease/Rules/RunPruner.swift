@@ -15,7 +15,7 @@ package struct RunPruner {
 
     package init(keeping runs: Int, for age: Duration, at now: Instant) {
         keptRuns = runs
-        oldest = now.advanced(by: .zero - age)
+        oldest = now - age
     }
 
     /// Counts the next run, and returns whether to prune it.

@@ -10,7 +10,7 @@ private struct Claim {
     let tolerance: Duration
 
     func isEarly(_ time: Instant) -> Bool {
-        time > now.advanced(by: tolerance)
+        time > now + tolerance
     }
 }
 
@@ -204,7 +204,7 @@ extension StoreModel {
             node: node,
             session: claim.session,
             state: .open,
-            claimedAt: claim.now.advanced(by: .zero - length)
+            claimedAt: claim.now - length
         )
         if let step { record.values = step.values(for: key) }
         record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
@@ -299,7 +299,7 @@ extension StoreModel {
         )
         var time = now
         while time.unixMilliseconds % 1_000 == 0 || taken.contains(time) {
-            time = time.advanced(by: .milliseconds(1))
+            time = time + .milliseconds(1)
         }
         return time
     }

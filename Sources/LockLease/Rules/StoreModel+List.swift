@@ -101,19 +101,19 @@ extension StoreModel {
     mutating func prune(_ retention: StoreRetention, at now: Instant) -> Int {
         var removed = pruneRuns(at: now)
         for uid in jobs.keys {
-            let oldest = now.advanced(by: .zero - retention.skips)
+            let oldest = now - retention.skips
             let kept = jobs[uid]?.skips.filter { $1.at >= oldest } ?? [:]
             removed += (jobs[uid]?.skips.count ?? 0) - kept.count
             jobs[uid]?.skips = kept
         }
-        let oldestSession = now.advanced(by: .zero - deadSessionRetention)
+        let oldestSession = now - deadSessionRetention
         for view in views() where !view.isLive && view.openRuns == 0 {
             guard let ended = sessions[view.id]?.endedAt, ended < oldestSession else { continue }
             sessions[view.id] = nil
             removed += 1
         }
-        pruneEvents(before: now.advanced(by: .zero - retention.events))
-        removed += pruneTombstones(now.advanced(by: .zero - retention.tombstones))
+        pruneEvents(before: now - retention.events)
+        removed += pruneTombstones(now - retention.tombstones)
         let first = Int64(clamping: head.revision.sequence) - Int64(max(1, retention.batches))
         if first > 0 {
             compactedThrough = max(compactedThrough, UInt64(first))

@@ -212,7 +212,7 @@ extension StoreModel {
                     run.record.cause.isKept(after: completion.state)
                         ? run.record.cause : next.cause,
                     next.lineage,
-                    notBefore: now.advanced(by: max(.zero, completion.retryDelay))
+                    notBefore: now + max(.zero, completion.retryDelay)
                 ).id
         }
         record(completion, of: run, now)

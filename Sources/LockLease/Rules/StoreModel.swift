@@ -103,7 +103,7 @@ package struct StoreModel {
     }
 
     mutating func remember(_ id: RequestID, _ outcome: RequestOutcome, at now: Instant) {
-        let oldest = now.advanced(by: .zero - requestMemory)
+        let oldest = now - requestMemory
         for old in requestAges.prefix(2).prefix(while: { $0.at < oldest }) {
             requests[old.id] = nil
             requestAges.removeFirst()

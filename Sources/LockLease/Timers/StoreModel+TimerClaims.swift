@@ -44,7 +44,7 @@ extension StoreModel {
         let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
         call.outcome.next =
             admission.retry
-            ?? next.flatMap { $0 <= now.advanced(by: TimerClaim.horizon) ? max($0, now) : nil }
+            ?? next.flatMap { $0 <= now + TimerClaim.horizon ? max($0, now) : nil }
     }
 
     /// Ends the `due` timers that must not start; returns as many of the rest as fit one commit.

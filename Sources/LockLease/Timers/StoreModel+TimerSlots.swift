@@ -74,7 +74,7 @@ extension StoreModel {
             admission.limit(
                 to: min(available, own),
                 by: .quota,
-                until: now.advanced(by: Self.quotaPollInterval)
+                until: now + Self.quotaPollInterval
             )
         }
         if let pool = job.pool {
@@ -86,7 +86,7 @@ extension StoreModel {
                 starts: pace?.available ?? .max,
                 &call
             )
-            let nextPoll = now.advanced(by: Self.poolPollInterval)
+            let nextPoll = now + Self.poolPollInterval
             admission.limit(to: free - kept, by: .pool, until: nextPoll)
             if var pace {
                 let available = max(0, pace.available - kept)

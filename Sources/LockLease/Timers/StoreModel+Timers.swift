@@ -91,7 +91,7 @@ extension StoreModel {
     }
 
     mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
-        if timer.state == .waiting, timer.at <= call.now.advanced(by: TimerClaim.horizon) {
+        if timer.state == .waiting, timer.at <= call.now + TimerClaim.horizon {
             call.outcome.dueSoon.append(timer.position)
         }
         let old = timers[timer.id]

@@ -102,7 +102,7 @@ package struct TimerSetting: Equatable, Sendable {
         func resolved(from now: Instant) -> Instant {
             switch self {
             case .at(let instant): instant
-            case .after(let duration): now.advanced(by: duration)
+            case .after(let duration): now + duration
             }
         }
     }
@@ -175,13 +175,13 @@ package struct TimerClaim: Equatable, Sendable {
     /// Returns where to find the first timer not yet claimable, in the node's lanes and in the
     /// rest.
     package func probes(at now: Instant) -> [(lanes: TimerLanes, after: Instant)] {
-        [(lanes, now), (TimerLanes.all.subtracting(lanes), now.advanced(by: .zero - takeoverDelay))]
+        [(lanes, now), (TimerLanes.all.subtracting(lanes), now - takeoverDelay)]
             .filter { !$0.0.isEmpty }
     }
 
     /// Returns when the node may claim the timer that waits at `position`.
     package func claimableTime(at position: TimerPosition) -> Instant {
-        lanes.has(position.keyHash) ? position.at : position.at.advanced(by: takeoverDelay)
+        lanes.has(position.keyHash) ? position.at : position.at + takeoverDelay
     }
 }
 

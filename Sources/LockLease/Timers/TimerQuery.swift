@@ -166,7 +166,7 @@ extension LeaseStore {
                 var through = Instant.endOfTime
                 if job.name != nil {
                     guard state.isSettled, let keep = keep(uid, state) else { continue }
-                    through = summary.clock.advanced(by: .zero - keep)
+                    through = summary.clock - keep
                 }
                 guard oldest <= through else { continue }
                 // Small commits let other work proceed in between.

@@ -23,7 +23,7 @@ extension TimerRecord {
 
     /// Applies `setting` to a timer whose key already exists.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerResponse.Result {
-        if state == .expired, let keep = setting.keep, at.advanced(by: keep) <= now {
+        if state == .expired, let keep = setting.keep, at + keep <= now {
             self = Self(id, setting, at: now)
             return .created
         }
@@ -130,7 +130,7 @@ extension TimerRecord {
         else { return enter(.failed, at: now) }
         retries = further.lineage.retries
         losses = further.lineage.losses
-        enter(.waiting, at: now.advanced(by: max(.zero, completion.retryDelay)))
+        enter(.waiting, at: now + max(.zero, completion.retryDelay))
     }
 
     /// Records the `report` of an attempt that other nodes have closed as lost.

@@ -25,7 +25,7 @@ extension OverlapPolicy {
         case "queue": self = .queue
         case "allow": self = .allow(limit: limit)
         case "replace": self = .replace
-        case _: return nil
+        default: return nil
         }
     }
 }
@@ -36,7 +36,7 @@ extension ExitStatus {
         case "code": self = .code(Int32(clamping: number))
         case "signal": self = .signal(Int32(clamping: number))
         case "http": self = .httpStatus(Int(number))
-        case _: return nil
+        default: return nil
         }
     }
 }

@@ -112,7 +112,7 @@ package struct CompactReader {
         switch try next() {
         case 0: false
         case 1: true
-        case _: throw UnreadableValue()
+        default: throw UnreadableValue()
         }
     }
 

@@ -38,7 +38,7 @@ extension [RunEvent] {
                 let (uid, job) = (UID(try body.text()), try body.jobName())
                 let skip = try StoredSkip(through: try body.instant(), try body.data())
                 append(.skipped(uid, job, skip.range))
-            case _: break
+            default: break
             }
         }
     }

@@ -155,7 +155,7 @@ extension CompactReader {
         case 0: return .code(Int32(clamping: number))
         case 1: return .signal(Int32(clamping: number))
         case 2: return .httpStatus(Int(number))
-        case _: throw UnreadableValue()
+        default: throw UnreadableValue()
         }
     }
 }

@@ -48,7 +48,7 @@ final class PostgresLogClient {
 
     /// Runs `steps` atomically, without retrying.
     func runOnce(_ steps: [Step]) throws(LogQueryFailure) -> [Rows] {
-        let deadline = ContinuousClock.now.advanced(by: Self.callTimeout)
+        let deadline = ContinuousClock.now + Self.callTimeout
         let entry = try pool.borrow(.normal, until: deadline) { () throws(LogQueryFailure) in
             try connect(until: deadline)
         }
@@ -76,7 +76,7 @@ final class PostgresLogClient {
             failure = nil
             return opened
         } catch {
-            failure = (error, ContinuousClock.now.advanced(by: Self.failureCacheTime))
+            failure = (error, ContinuousClock.now + Self.failureCacheTime)
             throw .refused(error)
         }
     }
@@ -136,7 +136,7 @@ extension LogError {
                 """
             )
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")
-        case _: self = .unavailable(detail)
+        default: self = .unavailable(detail)
         }
     }
 }

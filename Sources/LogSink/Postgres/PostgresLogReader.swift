@@ -79,7 +79,7 @@ package actor PostgresLogReader: LogReader {
         else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
-            loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+            loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
             schedulePoll()
@@ -98,7 +98,7 @@ package actor PostgresLogReader: LogReader {
     private func schedulePoll() {
         guard !isPolling, !waiters.isEmpty else { return }
         isPolling = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.interval)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.interval) { [weak self] in
             self?.assumeIsolated { $0.poll() }
         }
     }

@@ -192,7 +192,7 @@ package actor PostgresLogSink: LogSink {
         guard !isFlushArmed else { return }
         isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
-        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.flushDelay)) {
+        loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }
         }
     }

@@ -21,7 +21,7 @@ actor PostgresLogUpkeep {
     private struct Round {
         let policy: LogRetention
         /// The deadline; remaining work is left to the next round, a minute after this one began.
-        let end = ContinuousClock.now.advanced(by: .seconds(50))
+        let end = ContinuousClock.now + .seconds(50)
 
         var hasTime: Bool { ContinuousClock.now < end && !Task.isCancelled }
         var now: Parameter { .integer(policy.now.unixMilliseconds) }

@@ -111,7 +111,7 @@ package actor SQLiteLogReader: LogReader {
         else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
-            loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+            loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
             schedulePoll()
@@ -135,7 +135,7 @@ package actor SQLiteLogReader: LogReader {
     private func schedulePoll() {
         guard !isPolling, !waiters.isEmpty else { return }
         isPolling = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.interval)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.interval) { [weak self] in
             self?.assumeIsolated { $0.poll() }
         }
     }

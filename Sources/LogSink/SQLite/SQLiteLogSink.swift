@@ -186,7 +186,7 @@ package actor SQLiteLogSink: LogSink {
         guard max(log.end, open[run]?.layout.end ?? 0) <= offset else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
-            loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+            loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
                 self?.assumeIsolated { $0.waiters.expire(number, of: run) }
             }
         }
@@ -343,7 +343,7 @@ package actor SQLiteLogSink: LogSink {
         guard !isFlushArmed else { return }
         isFlushArmed = true
         // Captures the sink strongly, so that buffered lines are stored even if it is released.
-        loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.flushDelay)) {
+        loop.call(at: SystemClock.monotonic + LogBuffer.flushDelay) {
             self.assumeIsolated { $0.flushAll() }
         }
     }

@@ -91,7 +91,7 @@ package struct DocumentError: Error, Equatable, Sendable {
             "\(quoted(number)) is no number that can be stored; write a finite one, or put it in"
                 + " quotes"
         case .syntax(let detail, let advice): advice.isEmpty ? detail : "\(detail); \(advice)"
-        case _: ""
+        default: ""
         }
     }
 

@@ -44,7 +44,7 @@ struct JSONReader {
         case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number(context)
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"):
             return try literal(context)
-        case _: throw unexpected(expected: "a value")
+        default: throw unexpected(expected: "a value")
         }
     }
 
@@ -124,7 +124,7 @@ struct JSONReader {
         switch literal {
         case "true", "false": return context.isText ? .string(literal) : .bool(literal == "true")
         case "null": return .null
-        case _: throw makeError(.unknownLiteral(literal), at: start)
+        default: throw makeError(.unknownLiteral(literal), at: start)
         }
     }
 
@@ -225,7 +225,7 @@ struct JSONReader {
         case UInt8(ascii: "u"):
             if let scalar = unicodeEscape() { return scalar }
             if isLenient, codeUnit(at: start + 2) != nil { return "\u{FFFD}" }
-        case _: break
+        default: break
         }
         let isUnicode = bytes[start...].starts(with: "\\u".utf8)
         let escape = String(decoding: bytes[start...].prefix(isUnicode ? 6 : 2), as: UTF8.self)
@@ -278,7 +278,7 @@ struct JSONReader {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
             UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
             true
-        case _: false
+        default: false
         }
     }
 
@@ -291,7 +291,7 @@ struct JSONReader {
             switch byte {
             case UInt8(ascii: "'"): "\(expected) (JSON quotes with \")"
             case UInt8(ascii: "/"), UInt8(ascii: "#"): "\(expected) (JSON has no comments)"
-            case _: expected
+            default: expected
             }
         return makeError(.unexpected(found, expected: advice))
     }

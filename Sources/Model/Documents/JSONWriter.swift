@@ -105,7 +105,7 @@ struct JSONWriter {
         case UInt8(ascii: "\n"): write("\\n")
         case UInt8(ascii: "\r"): write("\\r")
         case UInt8(ascii: "\t"): write("\\t")
-        case _:
+        default:
             write("\\u00")
             bytes.append(contentsOf: [byte >> 4, byte & 15].map(Self.hexDigit))
         }

@@ -16,14 +16,14 @@ enum PlainScalar: Equatable {
         case _ where Self.isNull(text): self = .value(.null)
         case "true", "True", "TRUE": self = .value(.bool(true))
         case "false", "False", "FALSE": self = .value(.bool(false))
-        case _: self = Self.number(text) ?? .value(.string(text))
+        default: self = Self.number(text) ?? .value(.string(text))
         }
     }
 
     static func isNull(_ text: String) -> Bool {
         switch text {
         case "", "~", "null", "Null", "NULL": true
-        case _: false
+        default: false
         }
     }
 
@@ -35,7 +35,7 @@ enum PlainScalar: Equatable {
         case _ where [".nan", ".NaN", ".NAN"].contains(text): return .notFinite
         case _ where text.hasPrefix("0x"): return whole(text.dropFirst(2), radix: 16)
         case _ where text.hasPrefix("0o"): return whole(text.dropFirst(2), radix: 8)
-        case _: return decimal(unsigned, in: text)
+        default: return decimal(unsigned, in: text)
         }
     }
 

@@ -36,7 +36,7 @@ struct YAMLAdvice {
             (_?, "did not find expected alphabetic or numeric character"):
             return .reservedStart(value)
         case (_, let message) where indentHasTab(line: failure.line) && !message.isEmpty: return .tab
-        case _: return .syntax(sentence(for: failure), advice: advice(for: failure))
+        default: return .syntax(sentence(for: failure), advice: advice(for: failure))
         }
     }
 
@@ -85,7 +85,7 @@ struct YAMLAdvice {
             "write each `- ` on a line of its own"
         case "found incompatible YAML document": "remove the line, or write `%YAML 1.2`"
         case "did not find expected comment or line break": "start it on the next line, indented"
-        case _: ""
+        default: ""
         }
     }
 

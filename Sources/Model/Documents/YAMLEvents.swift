@@ -111,7 +111,7 @@ struct YAMLEvents: ~Copyable {
                 scalar(event.data.scalar.value, length: event.data.scalar.length),
                 isPlain: event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
             )
-        case _: nil
+        default: nil
         }
     }
 

@@ -12,7 +12,7 @@ struct YAMLWriter {
         switch value {
         case .array(let items) where !items.isEmpty: write(items, order, indent: 0)
         case .object(let fields) where !fields.isEmpty: write(fields, order, indent: 0)
-        case _: text += "\(scalar(value))\n"
+        default: text += "\(scalar(value))\n"
         }
         return text
     }
@@ -28,7 +28,7 @@ struct YAMLWriter {
             case .object(let fields) where !fields.isEmpty:
                 text += " "
                 write(fields, order, indent: indent + 2)
-            case _: writeLeaf(item, indent: indent + 2)
+            default: writeLeaf(item, indent: indent + 2)
             }
         }
     }
@@ -46,7 +46,7 @@ struct YAMLWriter {
             case .object(let fields) where !fields.isEmpty:
                 text += "\n" + spaces(indent + 2)
                 write(fields, order, indent: indent + 2)
-            case _: writeLeaf(value, indent: indent + 2)
+            default: writeLeaf(value, indent: indent + 2)
             }
         }
     }
@@ -116,7 +116,7 @@ struct YAMLWriter {
         case 0xA1...0xD7FF: !(0x2028...0x2029).contains(scalar.value) && !scalar.isControl
         case 0xE000...0xFFFD: scalar.value != 0xFEFF
         case 0x1_0000...0x10_FFFF: true
-        case _: false
+        default: false
         }
     }
 
@@ -146,7 +146,7 @@ struct YAMLWriter {
             case "\t": result += "\\t"
             case _ where scalar == " " || Self.isVisible(scalar):
                 result.unicodeScalars.append(scalar)
-            case _:
+            default:
                 let digits = String(scalar.value, radix: 16, uppercase: true)
                 result += "\\U" + String(repeating: "0", count: 8 - digits.count) + digits
             }

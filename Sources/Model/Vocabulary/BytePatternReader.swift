@@ -98,7 +98,7 @@ struct BytePatternReader {
         case "*", "+", "?", "{":
             position -= 1
             throw validationError("nothing to repeat here; write a \\ before the sign")
-        case _: return .bytes(cased(ByteSet([byte])))
+        default: return .bytes(cased(ByteSet([byte])))
         }
     }
 
@@ -160,7 +160,7 @@ struct BytePatternReader {
         case "n": return ByteSet([0x0A])
         case "r": return ByteSet([0x0D])
         case "t": return ByteSet([0x09])
-        case _:
+        default:
             guard !ByteSet.wordBytes.contains(byte), byte < 0x80 else {
                 position -= 1
                 throw validationError(

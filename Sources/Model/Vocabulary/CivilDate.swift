@@ -55,7 +55,7 @@ package struct CivilDate: Hashable, Sendable {
         switch month {
         case 2: isLeap(year) ? 29 : 28
         case 4, 6, 9, 11: 30
-        case _: 31
+        default: 31
         }
     }
 }

@@ -67,7 +67,7 @@ package struct JobParameter: Hashable, Sendable {
         case .boolean where Bool(value) == nil: return "true or false"
         case .date where Instant(rfc3339: value + "T00:00:00Z") == nil:
             return "a date such as 2026-12-01"
-        case _: break
+        default: break
         }
         if let minimum, number ?? -.infinity < Double(minimum) { return "\(minimum) or more" }
         if let maximum, number ?? .infinity > Double(maximum) { return "\(maximum) or less" }

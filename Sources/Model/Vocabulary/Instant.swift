@@ -4,7 +4,7 @@
 ///
 /// A run's scheduled time is an `Instant`, as is every time shown to users. Liveness decisions must
 /// use ``MonotonicInstant`` instead.
-package struct Instant: Hashable, Comparable, Sendable {
+package struct Instant: InstantProtocol {
     package let unixMilliseconds: Int64
 
     package init(unixMilliseconds: Int64) {

@@ -16,11 +16,11 @@ package struct JitterChange: Hashable, Sendable {
     package let newJitter: Duration
 
     /// The last scheduled time that has the former jitter.
-    package var through: Instant { former.until.advanced(by: Self.activationDelay) }
+    package var through: Instant { former.until + Self.activationDelay }
 
     /// Whether forgetting this change at `now` could move a run that is still to start.
     package func isPending(at now: Instant) -> Bool {
-        former.keepsDelay && now <= through.advanced(by: max(former.rules.jitter, newJitter))
+        former.keepsDelay && now <= through + max(former.rules.jitter, newJitter)
     }
 }
 

@@ -96,7 +96,7 @@ extension Cause {
         case "queued": self = .queued
         case "replacement": self = .replacement
         case "backfill": self = .backfill(by: detail)
-        case _: return nil
+        default: return nil
         }
     }
 }

@@ -50,7 +50,7 @@ extension TaskTemplate {
             case "\t": text += #"\t"#
             case ..<" ":
                 text += (scalar.value < 16 ? #"\u000"# : #"\u00"#) + String(scalar.value, radix: 16)
-            case _: text.unicodeScalars.append(scalar)
+            default: text.unicodeScalars.append(scalar)
             }
         }
         return text

@@ -197,7 +197,7 @@ extension Unicode.Scalar {
     package var isInvisible: Bool {
         switch properties.generalCategory {
         case .control, .format, .spaceSeparator, .lineSeparator, .paragraphSeparator: true
-        case _: false
+        default: false
         }
     }
 }

@@ -21,7 +21,7 @@ package struct UIDBits: Hashable, Comparable, Sendable {
             switch byte {
             case 0x30...0x39: digit = byte - 0x30
             case 0x61...0x66: digit = byte - 0x61 + 10
-            case _: return nil
+            default: return nil
             }
             high = high << 4 | low >> 60
             low = low << 4 | UInt64(digit)

@@ -66,7 +66,7 @@ struct LogCopies: Sendable {
         totalBytes: Int64 = .max,
         tenants: ([UID]) async throws -> [UID: String] = { _ in [:] }
     ) async throws -> Int {
-        try await sink.close(openedBefore: now.advanced(by: .zero - Self.openAge))
+        try await sink.close(openedBefore: now - Self.openAge)
         var policy = LogRetention(age: Self.age, runsPerJob: .max, totalBytes: totalBytes, now: now)
         policy.tenants = try await tenants(sink.jobsWithoutTenant())
         return try await sink.prune(policy).count

@@ -61,7 +61,7 @@ struct RestoredLogs: Sendable {
         let age = Retention().age
         guard FileStore.exists(path) else { return }
         let sink = try file.sink(at: path)
-        try await sink.close(openedBefore: now.advanced(by: .zero - age))
+        try await sink.close(openedBefore: now - age)
         try await sink.extendRetention(at: now, ages: ages)
         var policy = NodeRetention().policy(at: now)
         policy.totalBytes = .max

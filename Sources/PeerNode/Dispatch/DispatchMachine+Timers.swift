@@ -103,7 +103,7 @@ extension DispatchMachine {
         var actions: [Action] = []
         if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true {
             timers.summaryRequestedAt = now.monotonic
-            timers.nextSummary = now.monotonic.advanced(by: TimerQueues.summaryInterval)
+            timers.nextSummary = now.monotonic + TimerQueues.summaryInterval
             actions.append(.timers(.readSummary))
         }
         let clock = timers.queues.clock(at: now)
@@ -111,7 +111,7 @@ extension DispatchMachine {
         let times = [
             timers.summaryRequestedAt == nil ? timers.nextSummary : nil,
             timers.queues.wake(after: clock).map {
-                now.monotonic.advanced(by: clock.duration(to: $0))
+                now.monotonic + clock.duration(to: $0)
             },
         ]
         if let time = times.compactMap(\.self).min(),
@@ -164,7 +164,7 @@ extension DispatchMachine {
         let hasUnconfirmedClaims = hasUnconfirmedClaims(at: now)
         let through =
             hasUnconfirmedClaims
-            ? summary.clock : summary.clock.advanced(by: .zero - TimerQueues.summaryInterval)
+            ? summary.clock : summary.clock - TimerQueues.summaryInterval
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {

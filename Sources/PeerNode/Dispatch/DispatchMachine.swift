@@ -540,7 +540,7 @@ private struct StickyJobFinder {
         switch event {
         case .put(let entries): Self.jobs(among: entries)
         case .load(let page): jobs(on: page)
-        case _: []
+        default: []
         }
     }
 

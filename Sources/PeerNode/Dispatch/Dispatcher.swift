@@ -189,7 +189,7 @@ package actor Dispatcher: JobListConsumer {
                 slots: machine.slots
             )
         else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: wait)) { [weak self, round = ends.round] in
+        loop.call(at: SystemClock.monotonic + wait) { [weak self, round = ends.round] in
             self?.assumeIsolated { dispatcher in
                 if let reports = dispatcher.ends.take(round) { dispatcher.handle(.ended(reports)) }
             }
@@ -205,7 +205,7 @@ package actor Dispatcher: JobListConsumer {
         within limit: Duration
     ) async -> [RunRecord]? {
         let inFlight = machine.sent
-        let deadline = SystemClock.monotonic.advanced(by: limit)
+        let deadline = SystemClock.monotonic + limit
         while !inFlight.isDisjoint(with: machine.sent) {
             guard SystemClock.monotonic < deadline, !Task.isCancelled else { return nil }
             await Task.pause(for: .milliseconds(20))

@@ -14,7 +14,7 @@ struct OutageRecovery: Sendable {
     /// Whether claims must wait for a later renewal than the one that completed at `now`.
     mutating func delaysClaims(isRenewal: Bool, hadLapsed: Bool, at now: MonotonicInstant) -> Bool {
         // A further lapse does not prolong the wait, or a slow store would get no claims at all.
-        if hadLapsed, claimsFrom == nil { claimsFrom = now.advanced(by: Self.delay) }
+        if hadLapsed, claimsFrom == nil { claimsFrom = now + Self.delay }
         if !isRenewal || claimsFrom ?? now <= now { claimsFrom = nil }
         return claimsFrom != nil
     }

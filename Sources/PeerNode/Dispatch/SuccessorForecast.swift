@@ -157,7 +157,7 @@ struct SuccessorForecast: Sendable {
             }
             return hasChanged ? revise(&scheduler, now) : []
         case .claimed: return survey(of: exchange(&unsurveyed, with: []), scheduler, now)
-        case _: return []
+        default: return []
         }
     }
 

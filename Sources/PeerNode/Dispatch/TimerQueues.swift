@@ -56,7 +56,7 @@ struct TimerQueues: Sendable {
     ///
     /// The estimate errs ahead, since the response to an early claim corrects it.
     func clock(at now: Moment) -> Instant {
-        clockSample.map { $0.clock.advanced(by: $0.at.duration(to: now.monotonic)) } ?? now.wall
+        clockSample.map { $0.clock + $0.at.duration(to: now.monotonic) } ?? now.wall
     }
 
     mutating func recordClock(_ clock: Instant, requestedAt time: MonotonicInstant) { clockSample = (clock, time) }
@@ -69,13 +69,13 @@ struct TimerQueues: Sendable {
         guard oldest <= limit else { return }
         expect(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
-        queues[job]?.lowerBound = min(oldest, clock.advanced(by: .zero - Self.summaryInterval))
+        queues[job]?.lowerBound = min(oldest, clock - Self.summaryInterval)
     }
 
     mutating func recordHint(_ hint: TimerHint, _ assignment: TimerAssignment) {
         guard !assignment.lanes.isEmpty else { return }
         let isOthers = assignment.lanes.isDisjoint(with: hint.lanes)
-        expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.stealDelay) : hint.at)
+        expect(hint.job, at: isOthers ? hint.at + Self.stealDelay : hint.at)
     }
 
     /// Wakes all jobs that wait for the pool or quota in which this node has freed capacity of
@@ -107,7 +107,7 @@ struct TimerQueues: Sendable {
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
         claim.takeoverDelay = claim.lanes.isEmpty ? Self.lanelessStealDelay : Self.stealDelay
-        claim.earliest = queue.lowerBound ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
+        claim.earliest = queue.lowerBound ?? clock(at: now) - Self.summaryInterval * 2
         queue.next = nil
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
@@ -124,7 +124,7 @@ struct TimerQueues: Sendable {
         queue.hold = nil
         queue.limit = Self.batchLimit
         var next = outcome.next
-        if outcome.blocker == .stale { next = outcome.clock.advanced(by: Self.pauseAfterFailure) }
+        if outcome.blocker == .stale { next = outcome.clock + Self.pauseAfterFailure }
         if outcome.blocker != nil, let next {
             queue.hold = (outcome.blocker, next)
             queue.limit = min(Self.batchLimit, 4 * outcome.grants.count + 16)
@@ -134,7 +134,7 @@ struct TimerQueues: Sendable {
     }
 
     mutating func recordFailure(_ job: UID, at now: Moment) {
-        let again = clock(at: now).advanced(by: Self.pauseAfterFailure)
+        let again = clock(at: now) + Self.pauseAfterFailure
         queues[job]?.sent = nil
         queues[job]?.hold = (nil, again)
         queues[job]?.next = again

@@ -60,11 +60,11 @@ package struct TriggerMachine: Sendable {
         case (.fetching(let since, isOutdated: false), .fetched(let outlook)):
             // Measure from the request, since the response may have been delayed.
             let alarm = pause(after: outlook).map {
-                max(since.advanced(by: $0), now.advanced(by: .milliseconds(1)))
+                max(since + $0, now + .milliseconds(1))
             }
             return [.publish(outlook.due, waiting: outlook.waiting)] + becomeIdle(until: alarm)
         case (.fetching(_, isOutdated: false), .failed):
-            return becomeIdle(until: now.advanced(by: Self.pauseAfterFailure))
+            return becomeIdle(until: now + Self.pauseAfterFailure)
         case (.idle(nil), .deadlineReached), (.fetching, .deadlineReached), (.idle, .fetched),
             (.idle, .failed):
             return []

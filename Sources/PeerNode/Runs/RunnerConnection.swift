@@ -193,7 +193,7 @@ package actor RunnerConnection {
         callbackCount += 1
         let number = callbackCount
         send(.callback(number, run, token: token, outcome), after: [run])
-        let limit = SystemClock.monotonic.advanced(by: timeout)
+        let limit = SystemClock.monotonic + timeout
         loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.completeCallback(number, nil) } }
         return await withCheckedContinuation { callbacks[number] = $0 }
     }
@@ -217,10 +217,10 @@ package actor RunnerConnection {
         let number = callbackCount
         var delivery = delivery
         // A runner that recovers from a presumed hang must not send what is retried elsewhere.
-        delivery.deadline = delivery.deadline.map { min($0, now.advanced(by: timeout * 3)) }
+        delivery.deadline = delivery.deadline.map { min($0, now + timeout * 3) }
         send(.deliver(number, delivery))
         watchRunner(during: number)
-        loop.call(at: now.advanced(by: .seconds(40))) { [weak self] in
+        loop.call(at: now + .seconds(40)) { [weak self] in
             self?.assumeIsolated { $0.completeDelivery(number) }
         }
         return await withCheckedContinuation { deliveries[number] = $0 }
@@ -228,7 +228,7 @@ package actor RunnerConnection {
 
     /// Abandons a delivery if the runner hangs; one waiting for a provider still answers probes.
     private func watchRunner(during delivery: Int64) {
-        loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
             self?.assumeIsolated { $0.probeRunner(during: delivery) }
         }
     }
@@ -237,7 +237,7 @@ package actor RunnerConnection {
         guard deliveries[delivery] != nil else { return }
         let ping = sendPing()
         probes[ping] = delivery
-        loop.call(at: SystemClock.monotonic.advanced(by: timeout * 2)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + timeout * 2) { [weak self] in
             self?.assumeIsolated { connection in
                 if connection.probes.removeValue(forKey: ping) != nil { connection.completeDelivery(delivery) }
             }
@@ -271,7 +271,7 @@ package actor RunnerConnection {
         callbackCount += 1
         let number = callbackCount
         send(.work(number, report), after: runs)
-        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .seconds(2)) { [weak self] in
             self?.assumeIsolated { $0.completeReport(number, nil) }
         }
         return await withCheckedContinuation { reports[number] = $0 }
@@ -404,7 +404,7 @@ package actor RunnerConnection {
         isReady = false
         isReplacing = true
         awaitsSuccessor = true
-        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(30))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .seconds(30)) { [weak self] in
             self?.assumeIsolated { $0.giveUpSuccessor() }
         }
     }
@@ -439,7 +439,7 @@ package actor RunnerConnection {
             )
         }
         let pause = Duration.milliseconds(min(500, 5 * failures))
-        loop.call(at: SystemClock.monotonic.advanced(by: pause)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + pause) { [weak self] in
             self?.assumeIsolated { $0.connect() }
         }
     }
@@ -576,9 +576,9 @@ package actor RunnerConnection {
         guard let trust = trust ?? nil, let grace = graces.max() else { return stopped() }
         let end = max(
             trust.until,
-            SystemClock.monotonic.advanced(by: min(grace, WorkerLease.maxLength))
+            SystemClock.monotonic + min(grace, WorkerLease.maxLength)
         )
-        loop.call(at: end.advanced(by: WorkerLease.cancelMargin)) { [weak self] in
+        loop.call(at: end + WorkerLease.cancelMargin) { [weak self] in
             self?.assumeIsolated { $0.stopped() }
         }
     }

@@ -155,13 +155,13 @@ package struct SessionMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         if isLost { return abandonSession() }
-        let retry = now.advanced(by: settings.reopenInterval)
+        let retry = now + settings.reopenInterval
         phase = .resuming(session, until: retry)
         return wake(at: retry, now)
     }
 
     private mutating func openRefused(at now: MonotonicInstant) -> [Action] {
-        let retry = now.advanced(by: settings.reopenInterval)
+        let retry = now + settings.reopenInterval
         phase = .waiting(until: retry)
         // The conflicting session may be that of this node's previous process, with no other node
         // left to expire it.
@@ -175,14 +175,14 @@ package struct SessionMachine: Equatable, Sendable {
     ) -> [Action] {
         phase = .live(session)
         wroteAt = now
-        nextRenewal = now.advanced(by: settings.renewalInterval)
+        nextRenewal = now + settings.renewalInterval
         nextObservation = now
         return [trust(session, sentAt: sentAt)] + proceed(at: now)
     }
 
     /// Extends trust from the time the request was sent, not from when the response arrived.
     private func trust(_ session: SessionID, sentAt: MonotonicInstant) -> Action {
-        .trust(session, until: sentAt.advanced(by: settings.term * 0.6))
+        .trust(session, until: sentAt + settings.term * 0.6)
     }
 
     /// Abandons a dead session for good, and immediately opens a new one.
@@ -210,7 +210,7 @@ package struct SessionMachine: Equatable, Sendable {
         case .live(let session):
             var actions: [Action] = []
             if let due = nextRenewal, due <= now {
-                nextRenewal = now.advanced(by: settings.renewalInterval)
+                nextRenewal = now + settings.renewalInterval
                 // Keep at most two renewals in flight to an unresponsive store.
                 if renewalsInFlight < 2 {
                     renewalsInFlight += 1
@@ -218,7 +218,7 @@ package struct SessionMachine: Equatable, Sendable {
                 }
             }
             if let due = nextObservation, due <= now {
-                nextObservation = now.advanced(by: settings.observationInterval)
+                nextObservation = now + settings.observationInterval
                 actions.append(.observe)
             }
             if let next = [nextRenewal, nextObservation].compactMap(\.self).min() {

@@ -152,7 +152,7 @@ actor WorkerBroker {
 
     private func tickLater(_ count: Int) {
         ticks = count
-        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(250))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .milliseconds(250)) { [weak self] in
             self?.assumeIsolated { $0.tick(count + 1) }
         }
     }

@@ -30,7 +30,7 @@ extension EtcdSettings {
                     throw Self.invalid("quota is \"\(value)\"; write etcd's quota in bytes")
                 }
                 quotaBytes = bytes
-            case _:
+            default:
                 let known = "tls, ca, cert, key, quota, compact"
                 throw Self.invalid("no option is called \(name); there are \(known)")
             }
@@ -51,7 +51,7 @@ extension EtcdSettings {
         switch value {
         case "true": return true
         case "false": return false
-        case _: throw invalid("\(name) is \"\(value)\"; write true or false")
+        default: throw invalid("\(name) is \"\(value)\"; write true or false")
         }
     }
 
@@ -78,7 +78,7 @@ extension EtcdSettings {
                     UInt8(ascii: "_"):
                     true
                 case UInt8(ascii: ":"), UInt8(ascii: "["), UInt8(ascii: "]"): isAddress
-                case _: false
+                default: false
                 }
             }
             guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
@@ -106,7 +106,7 @@ extension EtcdSettings {
                         UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "."),
                         UInt8(ascii: "-"), UInt8(ascii: "_"):
                         true
-                    case _: false
+                    default: false
                     }
                 }
         }

@@ -96,7 +96,7 @@ struct ClaimCache {
     private var now: Instant? {
         guard let clock else { return nil }
         let since = clock.at.duration(to: .now)
-        return since < Self.clockLimit ? clock.reading.advanced(by: since) : nil
+        return since < Self.clockLimit ? clock.reading + since : nil
     }
 }
 

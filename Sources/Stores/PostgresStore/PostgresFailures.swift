@@ -11,7 +11,7 @@ extension PostgresError {
         case .deadlock, .serializationFailure, .uniqueViolation: return true
         // We raise these two on purpose: see ``DeltaWriter`` and the recheck of calendars.
         case .notNullViolation, .divisionByZero: return true
-        case _: return false
+        default: return false
         }
     }
 
@@ -19,7 +19,7 @@ extension PostgresError {
     var indicatesServerChange: Bool {
         switch code {
         case .readOnlyTransaction, .undefinedTable, .undefinedColumn: true
-        case _: false
+        default: false
         }
     }
 }
@@ -79,7 +79,7 @@ extension StoreError {
         case .readOnlyTransaction:
             self = .unavailable("\(address) takes no writes: \(detail)")
         case _ where error.kind == .misconfigured: self = .incompatible("store: \(detail)")
-        case _: self = .unavailable("\(address): \(detail)")
+        default: self = .unavailable("\(address): \(detail)")
         }
     }
 }

@@ -8,7 +8,7 @@ extension PostgresLeaseStore {
     package func prune(_ retention: StoreRetention) throws(StoreError) -> Int {
         let reading = try client.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
         let now = Instant(unixMilliseconds: reading ?? 0)
-        func ago(_ age: Duration) -> Instant { now.advanced(by: .zero - age) }
+        func ago(_ age: Duration) -> Instant { now - age }
         var failure: (any Error)?
         // A step that keeps failing must not stop the others from pruning.
         @discardableResult func attempt(_ step: @autoclosure () throws -> Int) -> Int {

@@ -157,7 +157,7 @@ extension PostgresLeaseStore {
             types: client.types
         )
         if cache.isSweepDue(requests: decision.delta.requests.count) {
-            let oldest = slice.now.advanced(by: .zero - settings.requestRetention)
+            let oldest = slice.now - settings.requestRetention
             steps.insert(Self.deleteRequests(before: oldest, limit: 1_000), at: 0)
         }
         cache.forget(slice)

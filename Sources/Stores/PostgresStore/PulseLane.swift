@@ -65,7 +65,7 @@ actor PulseLane {
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {
-        let end = SystemClock.monotonic.advanced(by: limit)
+        let end = SystemClock.monotonic + limit
         while true {
             do throws(LinkFailure) {
                 try client.listen(to: channel, with: Listener(loop: loop, lane: self))
@@ -84,7 +84,7 @@ actor PulseLane {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 waiters.append(Waiter(number: number, continuation: continuation))
-                loop.call(at: SystemClock.monotonic.advanced(by: limit)) { [weak self] in
+                loop.call(at: SystemClock.monotonic + limit) { [weak self] in
                     self?.assumeIsolated { $0.wake(number) }
                 }
             }
@@ -128,7 +128,7 @@ actor PulseLane {
     private func scheduleHint() {
         guard !isHintDue else { return }
         isHintDue = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.hintInterval)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.hintInterval) { [weak self] in
             self?.assumeIsolated { $0.sendHint() }
         }
     }

@@ -201,7 +201,7 @@ extension StoreFile {
             SELECT id FROM session WHERE live=0 AND ended_at<? AND NOT EXISTS(
                 SELECT 1 FROM run WHERE run.session=session.id AND state='open')
             """,
-            [.instant(now.advanced(by: .zero - deadSessionRetention))]
+            [.instant(now - deadSessionRetention)]
         ) { SessionID($0.integer(0)) }
     }
 
@@ -214,7 +214,7 @@ extension StoreFile {
         var count = 0
         count += try run(
             "DELETE FROM skip WHERE at<?",
-            [.instant(now.advanced(by: .zero - retention.skips))]
+            [.instant(now - retention.skips)]
         )
         for session in sessions {
             let id: [SQLValue] = [.integer(session.rawValue)]
@@ -225,8 +225,8 @@ extension StoreFile {
             )
             count += try run("DELETE FROM session WHERE id=?", id)
         }
-        try pruneEvents(before: now.advanced(by: .zero - retention.events))
-        count += try pruneTombstones(now.advanced(by: .zero - retention.tombstones))
+        try pruneEvents(before: now - retention.events)
+        count += try pruneTombstones(now - retention.tombstones)
         count += try pruneBatches(keeping: retention.batches)
         return count
     }

@@ -105,7 +105,7 @@ extension StoreFile {
             [
                 .text(job.text), .integer(TimerState.waiting.code), .instant(claim.earliest),
                 .instant(now),
-                .instant(now.advanced(by: .zero - claim.takeoverDelay)),
+                .instant(now - claim.takeoverDelay),
                 .integer(Int64(claim.lanes.rawValue)), .integer(max(0, claim.limit)),
             ]
         )
@@ -124,7 +124,7 @@ extension StoreFile {
         for probe in claim.probes(at: now) {
             let values: [SQLValue] = [
                 .text(job.text), .integer(TimerState.waiting.code), .instant(probe.after),
-                .instant(now.advanced(by: TimerClaim.horizon)),
+                .instant(now + TimerClaim.horizon),
                 .integer(Int64(probe.lanes.rawValue)),
             ]
             positions += try rows(sql, values) {

@@ -87,7 +87,7 @@ extension StoreFile {
                 SELECT number FROM (SELECT number, at FROM request ORDER BY number LIMIT 1000)
                 WHERE at < ?)
             """,
-            [.instant(now.advanced(by: .zero - retention))]
+            [.instant(now - retention)]
         )
     }
 

@@ -130,7 +130,7 @@ extension StoreFile {
         case SQLiteError.corrupt: .corrupt("\(path): \(error.message)")
         case SQLiteError.busy:
             .unavailable("\(path) is locked by another program, such as rota-master store move")
-        case _: .unavailable("cannot open \(path): \(error.message)")
+        default: .unavailable("cannot open \(path): \(error.message)")
         }
     }
 

@@ -261,7 +261,7 @@ extension StoreError {
         switch error.primaryCode {
         case SQLiteError.full: self = .full("\(error)")
         case SQLiteError.corrupt, SQLiteError.notADatabase: self = .corrupt("\(error)")
-        case _: self = .unavailable("\(error)")
+        default: self = .unavailable("\(error)")
         }
     }
 }

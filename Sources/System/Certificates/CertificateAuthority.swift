@@ -34,7 +34,7 @@ package struct CertificateAuthority: Sendable {
             name,
             key.publicPEM,
             from: now,
-            until: now.advanced(by: Self.lifetime)
+            until: now + Self.lifetime
         )
         try unsafe GnuTLS.check(
             "make an authority",
@@ -54,7 +54,7 @@ package struct CertificateAuthority: Sendable {
         at now: Instant,
         lifetime: Duration
     ) throws(CertificateError) -> Certificate {
-        let draft = try Self.draft(name, publicKey, from: now, until: now.advanced(by: lifetime))
+        let draft = try Self.draft(name, publicKey, from: now, until: now + lifetime)
         let issuer = try Certificate.open(certificate.pem)
         let issuerID = try unsafe Self.identifier {
             unsafe gnutls_x509_crt_get_subject_key_id(issuer.pointer, $0, $1, nil)

@@ -23,7 +23,7 @@ enum NumericAddress {
         case AF_INET6:
             let whole = unsafe raw.loadUnaligned(as: sockaddr_in6.self)
             return unsafe withUnsafeBytes(of: whole.sin6_addr) { unsafe Array($0) }
-        case _: return nil
+        default: return nil
         }
     }
 

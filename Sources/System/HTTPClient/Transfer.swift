@@ -226,7 +226,7 @@ final class Transfer {
             return .cannotConnect(reason)
         case CURLE_TOO_MANY_REDIRECTS: return .tooManyRedirects(limit: order.call.redirectLimit)
         case CURLE_UNSUPPORTED_PROTOCOL, CURLE_URL_MALFORMAT: return .malformedURL
-        case _: return .broken(reason)
+        default: return .broken(reason)
         }
     }
 }

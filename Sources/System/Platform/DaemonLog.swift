@@ -74,7 +74,7 @@ package struct DaemonLog: Sendable {
             case "\\": text += "\\\\"
             case "\n": text += "\\n"
             case _ where scalar.value < 0x20: text += " "
-            case _: text.unicodeScalars.append(scalar)
+            default: text.unicodeScalars.append(scalar)
             }
         }
         return text + "\""

@@ -16,7 +16,7 @@ extension EventLoop {
     /// For a task on this loop it wakes no other thread; `Task.sleep` wakes three or more.
     package func sleep(for duration: Duration) async {
         let alarm = Mailbox<Never>()
-        call(at: SystemClock.monotonic.advanced(by: duration)) { alarm.close() }
+        call(at: SystemClock.monotonic + duration) { alarm.close() }
         _ = await alarm.makeAsyncIterator().next(isolation: #isolation)
     }
 }

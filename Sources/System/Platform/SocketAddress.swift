@@ -139,7 +139,7 @@ package struct SocketAddress: Hashable, Sendable {
                 )
             }
             self.init(high: high, low: low, isIPv4: false, port: UInt16(bigEndian: form.sin6_port))
-        case _: return nil
+        default: return nil
         }
     }
 }

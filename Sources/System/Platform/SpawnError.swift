@@ -92,7 +92,7 @@ extension SpawnError {
             self = Self(program: command, code: code)
         case CLINUX_STEP_DESCRIPTORS where code == EMFILE:
             self = .outOfDescriptors
-        case _:
+        default:
             self = .system(failure("start \(command.program), step \(result.step)"))
         }
     }
@@ -101,7 +101,7 @@ extension SpawnError {
         switch code {
         case EAGAIN: self = .outOfProcesses
         case EMFILE, ENFILE: self = .outOfDescriptors
-        case _: self = .system(SystemError(code: code, while: "start \(command.program)"))
+        default: self = .system(SystemError(code: code, while: "start \(command.program)"))
         }
     }
 
@@ -109,7 +109,7 @@ extension SpawnError {
         switch code {
         case ENOENT, ENOTDIR: self = .noSuchDirectory(directory)
         case EACCES, EPERM: self = .directoryRefused(directory)
-        case _: self = .system(SystemError(code: code, while: "enter the folder \(directory)"))
+        default: self = .system(SystemError(code: code, while: "enter the folder \(directory)"))
         }
     }
 
@@ -120,7 +120,7 @@ extension SpawnError {
         case EACCES, EPERM, ENOEXEC: self = .notExecutable(program)
         case E2BIG: self = .tooLarge(bytes: command.sizeInBytes)
         case EAGAIN: self = .outOfProcesses
-        case _: self = .system(SystemError(code: code, while: "start \(program)"))
+        default: self = .system(SystemError(code: code, while: "start \(program)"))
         }
     }
 }

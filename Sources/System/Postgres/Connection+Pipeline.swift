@@ -147,7 +147,7 @@ extension Connection {
         case PGRES_PIPELINE_ABORTED:
             unsafe PQclear(result)
             if let sql = one.prepares { prepared[sql] = nil }
-        case _:
+        default:
             defer { unsafe PQclear(result) }
             if let sql = one.prepares { prepared[sql] = nil }
             let refused = try unsafe serverError(result, one.work)

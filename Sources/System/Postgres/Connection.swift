@@ -54,7 +54,7 @@ package final class Connection {
             }
             // Divide the remaining time among the remaining candidates.
             let share = now.duration(to: deadline) / (candidates.count + 1)
-            let limit = now.advanced(by: min(hostTimeout, max(share, Self.minAttemptTime)))
+            let limit = now + min(hostTimeout, max(share, Self.minAttemptTime))
             do throws(PostgresError) {
                 let opened = unsafe try Self.open(
                     host,
@@ -149,7 +149,7 @@ package final class Connection {
         switch unsafe PQflush(open) {
         case 0: break
         case 1: events |= Int16(POLLOUT)
-        case _: throw closeWithError(work)
+        default: throw closeWithError(work)
         }
         guard unsafe Self.wait(on: PQsocket(open), for: events, until: deadline) else {
             close()

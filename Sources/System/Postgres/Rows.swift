@@ -61,7 +61,7 @@ package final class Rows {
             switch bytes.count {
             case 8: unsafe Int64(bigEndian: bytes.loadUnaligned(as: Int64.self))
             case 4: unsafe Int64(Int32(bigEndian: bytes.loadUnaligned(as: Int32.self)))
-            case _: nil
+            default: nil
             }
         }
     }

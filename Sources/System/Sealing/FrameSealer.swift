@@ -103,7 +103,7 @@ extension FrameEnd {
         switch Int32(tag) {
         case Int32(crypto_secretstream_xchacha20poly1305_TAG_MESSAGE): self = .more
         case Int32(crypto_secretstream_xchacha20poly1305_TAG_PUSH): self = .message
-        case _: return nil
+        default: return nil
         }
     }
 }

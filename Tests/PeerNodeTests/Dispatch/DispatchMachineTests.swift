@@ -359,7 +359,7 @@ import Vocabulary
             case .start(let order): told.append("start \(order.grant.run.text)")
             case .refuse(let grant, let why): told.append("refuse \(grant.run.text): \(why)")
             case .finish(let run): told.append("finish \(run.report.run.text) \(run.report.state)")
-            case _: break
+            default: break
             }
         }
         #expect(

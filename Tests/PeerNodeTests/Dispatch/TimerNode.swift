@@ -146,7 +146,7 @@ struct TimerNode {
                     TimerEnd(run.completion(chance: 0), of: try #require(run.timer))
                 )
             case .timers(let action): events += try perform(action)
-            case _: break
+            default: break
             }
         }
         for event in events { try handle(.timers(event)) }

@@ -51,7 +51,7 @@ actor DevMembers {
     {
         for member in members where children[member.name] == nil { try spawn(member) }
         dead.removeAll(where: members.contains)
-        let deadline = SystemClock.monotonic.advanced(by: limit)
+        let deadline = SystemClock.monotonic + limit
         for member in members {
             while await !isReady(member) {
                 guard children[member.name] != nil, SystemClock.monotonic < deadline,
@@ -68,7 +68,7 @@ actor DevMembers {
         stopping.formUnion(names)
         // Signal only the member: a task that is not stopped by its runner counts as failed.
         for name in names { children[name]?.end(.terminate) }
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         while !names.isDisjoint(with: children.keys) {
             if SystemClock.monotonic > deadline {
                 for name in names { children[name]?.endTree(.kill) }

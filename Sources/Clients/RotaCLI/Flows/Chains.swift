@@ -124,7 +124,7 @@ enum Chains {
         switch session.invocation.text(GlobalOption.output) {
         case "dot": session.print(picture.dot)
         case "svg": session.print(picture.svg)
-        case _:
+        default:
             let text = session.settings.format.text(of: graph.value, as: titles)
             session.print(text ?? session.times.localized(picture.text))
         }

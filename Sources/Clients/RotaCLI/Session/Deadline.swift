@@ -10,7 +10,7 @@ package struct Deadline: Sendable {
     /// Creates a deadline `limit` from now, or no deadline if `limit` is `nil`.
     package init(_ limit: Duration?, _ clock: any CommandClock) {
         self.clock = clock
-        end = limit.map { clock.monotonic.advanced(by: $0) }
+        end = limit.map { clock.monotonic + $0 }
     }
 
     /// The time left, at least one millisecond; `nil` if there is no deadline.

@@ -188,7 +188,7 @@ package struct Failure: Error, Equatable, Sendable {
         case 404: .notFound
         case 409, 412: .conflict
         case 502, 503, 504: .unreachable
-        case _: .failed
+        default: .failed
         }
     }
 

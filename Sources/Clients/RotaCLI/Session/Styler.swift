@@ -25,7 +25,7 @@ package struct Styler: Equatable, Sendable {
         switch option {
         case "always": isOn = true
         case "never": isOn = false
-        case _:
+        default:
             if world.variable("NO_COLOR") != nil {
                 isOn = false
             } else if let forced = world.variable("CLICOLOR_FORCE")

@@ -156,7 +156,7 @@ extension Unicode.Scalar {
             0xFF00...0xFF60, 0xFFE0...0xFFE6, 0x1F300...0x1F64F, 0x1F900...0x1F9FF,
             0x20000...0x3FFFD:
             true
-        case _: false
+        default: false
         }
     }
 }

@@ -142,6 +142,6 @@ extension Session {
             }
             return end
         }
-        return (start ?? times.now).advanced(by: length)
+        return (start ?? times.now) + length
     }
 }

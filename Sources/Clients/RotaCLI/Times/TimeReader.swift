@@ -118,7 +118,7 @@ package struct TimeReader: Sendable {
         guard let time = words.count == 1 ? .zero : Self.timeOfDay(String(clock)) else {
             return nil
         }
-        let civil = midnight.advanced(by: time)
+        let civil = midnight + time
         let offset = rest[clock.endIndex...].trimmed
         guard !offset.isEmpty else { return zones.firstInstant(showing: civil, in: zone) }
         return Instant(rfc3339: "\(civil.description.dropLast())\(offset)")
@@ -151,7 +151,7 @@ package struct TimeReader: Sendable {
         let today = date(at: origin).daysSinceEpoch
         let instants = (today - 8...today + 8).filter { weekday == nil || weekday == Int($0 % 7) }
             .flatMap { day in
-                self.instants(showing: Instant(unixSeconds: day * 86_400).advanced(by: time))
+                self.instants(showing: Instant(unixSeconds: day * 86_400) + time)
             }
         return switch way {
         case .forward: instants.filter { $0 > origin }.min()
@@ -162,8 +162,8 @@ package struct TimeReader: Sendable {
     /// Returns the instants with the local time `civil`: two if a clock change repeats it.
     private func instants(showing civil: Instant) -> [Instant] {
         let first = zones.firstInstant(showing: civil, in: zone)
-        let later = zones.offset(at: first.advanced(by: Self.day), in: zone) ?? 0
-        let second = civil.advanced(by: .seconds(-later))
+        let later = zones.offset(at: first + Self.day, in: zone) ?? 0
+        let second = civil + .seconds(-later)
         return second > first && zones.offset(at: second, in: zone) == later
             ? [first, second] : [first]
     }

@@ -87,7 +87,7 @@ package struct TimeText: Sendable {
         guard let other, !other.isEmpty, other != zone else { return description }
         // Two names may stand for one zone, as UTC and Etc/UTC do.
         let isAlike = (0...52).allSatisfy { week in
-            let instant = now.advanced(by: .seconds(week * 7 * 86_400))
+            let instant = now + .seconds(week * 7 * 86_400)
             return catalog.offset(at: instant, in: other) == offset(at: instant)
         }
         return isAlike ? description : "\(description) (\(other))"
@@ -100,7 +100,7 @@ package struct TimeText: Sendable {
         case ..<120: "\(max(0, seconds))s"
         case ..<7_200: "\(seconds / 60)m"
         case ..<172_800: "\(seconds / 3_600)h"
-        case _: "\(seconds / 86_400)d"
+        default: "\(seconds / 86_400)d"
         }
     }
 
@@ -118,7 +118,7 @@ package struct TimeText: Sendable {
     }
 
     private func local(_ instant: Instant, _ offset: Int) -> Instant {
-        instant.advanced(by: .seconds(offset))
+        instant + .seconds(offset)
     }
 
     /// Formats a UTC offset as in `+08:00`, or as `Z` if it is zero.

@@ -34,11 +34,11 @@ package struct EditClock: EditTime {
     package var correction: Duration { ClockWatch.correction(among: peerOffsets().compactMap(\.self)) }
 
     /// The current time according to the majority of clocks.
-    package var now: Instant { wall().advanced(by: correction) }
+    package var now: Instant { wall() + correction }
 
     /// Returns the timestamp for an edit, waiting briefly after startup for clock comparisons.
     package func timestamp() async -> Instant {
-        let deadline = openedAt.advanced(by: Self.startupTimeout)
+        let deadline = openedAt + Self.startupTimeout
         while peerOffsets().contains(nil), SystemClock.monotonic < deadline {
             await Task.pause(for: .milliseconds(20))
         }

@@ -56,7 +56,7 @@ struct BodyMembers {
         case UInt8(ascii: "t"): return literal("true")
         case UInt8(ascii: "f"): return literal("false")
         case UInt8(ascii: "n"): return literal("null")
-        case _: return number()
+        default: return number()
         }
     }
 

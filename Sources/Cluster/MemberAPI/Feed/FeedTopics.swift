@@ -21,7 +21,7 @@ struct FeedTopics: Equatable, Sendable {
             case "runs": hasRuns = true
             case "skips": hasSkips = true
             case "nodes": hasNodes = true
-            case _:
+            default:
                 guard let kind = ManifestKind.allCases.first(where: { $0.plural == name }) else {
                     throw Problems.feeds.noSuchTopic(
                         name,

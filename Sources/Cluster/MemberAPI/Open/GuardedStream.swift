@@ -50,6 +50,6 @@ final class GuardedStream: HTTPBodyStream {
         response.review(by: authState)
         let pause =
             if case .unknown = authState { Self.pauseAfterUnknown } else { AccessWatch.interval }
-        nextReview.withLock { $0 = SystemClock.monotonic.advanced(by: pause) }
+        nextReview.withLock { $0 = SystemClock.monotonic + pause }
     }
 }

@@ -125,7 +125,7 @@ extension GossipDriver {
         let theirs: Sender
         switch reply {
         case .roster(let roster), .difference(let roster, wanted: _): theirs = roster.sender
-        case _: return false
+        default: return false
         }
         return theirs.name == settings.name && theirs.bootEpoch == sender.bootEpoch
     }
@@ -135,7 +135,7 @@ extension GossipDriver {
         case .roster(let roster): .roster(sanitized(roster, from: address))
         case .difference(let roster, let wanted):
             .difference(sanitized(roster, from: address), wanted: wanted)
-        case _: reply
+        default: reply
         }
     }
 

@@ -33,7 +33,7 @@ extension GossipDriver {
     func scheduleUpkeep() {
         let interval = settings.upkeep.scrubInterval
         guard interval > .zero else { return }
-        loop.call(at: SystemClock.monotonic.advanced(by: interval)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + interval) { [weak self] in
             self?.assumeIsolated { $0.startUpkeep() }
         }
     }
@@ -62,11 +62,11 @@ extension GossipDriver {
         if upkeep.nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
         guard let due = upkeep.nextAudit else {
             // Add jitter, so that members that start together do not audit together.
-            upkeep.nextAudit = now.advanced(by: settings.upkeep.auditInterval * jitter)
+            upkeep.nextAudit = now + settings.upkeep.auditInterval * jitter
             return
         }
         guard due <= now else { return }
-        upkeep.nextAudit = now.advanced(by: settings.upkeep.auditInterval)
+        upkeep.nextAudit = now + settings.upkeep.auditInterval
         await updateRetention(of: list)
         let peers = members.filter { $0.isPresent && $0.name != settings.name }
         if let peer = peers.randomElement() { _ = await audit(with: peer.name) }
@@ -92,7 +92,7 @@ extension GossipDriver {
             guard let report = try await list.scrub(limit: settings.upkeep.rowsPerScrub) else {
                 return
             }
-            upkeep.nextScrub = SystemClock.monotonic.advanced(by: settings.upkeep.scrubPause)
+            upkeep.nextScrub = SystemClock.monotonic + settings.upkeep.scrubPause
             guard !report.isClean else { return }
             log.error(
                 "gossip.list-damaged",

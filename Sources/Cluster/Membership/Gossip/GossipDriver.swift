@@ -405,7 +405,7 @@ package actor GossipDriver {
     private func scheduleSave() {
         guard !isSaveScheduled else { return }
         isSaveScheduled = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.savePeriod)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + Self.savePeriod) { [weak self] in
             self?.assumeIsolated { $0.save() }
         }
     }

@@ -95,7 +95,7 @@ extension StreamService {
                 throw .list(error)
             }
         case .compacted(let floor): throw .gone("its history begins at \(floor)")
-        case _: throw .stream(.malformed)
+        default: throw .stream(.malformed)
         }
     }
 
@@ -112,7 +112,7 @@ extension StreamService {
         case .busy: throw .busy
         case .compacted(let floor): throw .gone("its history begins at \(floor)")
         case .refused(let why): throw .gone(why)
-        case _: throw .stream(.malformed)
+        default: throw .stream(.malformed)
         }
     }
 

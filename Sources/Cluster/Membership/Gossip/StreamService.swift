@@ -245,7 +245,7 @@ actor StreamService {
 
     /// Creates a `Readiness` that times out after `limit`.
     func makeReadiness(_ limit: Duration) -> Readiness {
-        Readiness(on: loop, until: SystemClock.monotonic.advanced(by: limit))
+        Readiness(on: loop, until: SystemClock.monotonic + limit)
     }
 
     // Small files are also written on this thread, since syncing them may be slow.

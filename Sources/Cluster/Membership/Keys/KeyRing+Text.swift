@@ -52,7 +52,7 @@ extension KeyRing {
             case "version" where line.count == 2: version = Int64(line[1])
             case "use" where line.count == 2: used = UInt8(line[1]).map { KeyID($0) }
             case "key" where (3...5).contains(line.count): entries.append(try Self.entry(line))
-            case _: throw .unreadable("entry \(number + 1) is no cluster, version, use or key")
+            default: throw .unreadable("entry \(number + 1) is no cluster, version, use or key")
             }
         }
         guard let cluster, let version, let used,

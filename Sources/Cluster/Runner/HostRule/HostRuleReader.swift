@@ -259,7 +259,7 @@ package struct HostRuleReader {
                 throw error("limit cpu is \"\(value)\"; write a duration such as 90s or 1h")
             }
             rule.limits.cpuTime = time
-        case _:
+        default:
             throw error("there is no limit \"\(name)\"; \(Keyword.limit.usage)")
         }
     }
@@ -289,7 +289,7 @@ package struct HostRuleReader {
         switch values {
         case ["yes"]: return true
         case ["no"]: return false
-        case _:
+        default:
             let text = values.joined(separator: " ")
             throw error("\(word.rawValue) is \"\(text)\"; write yes or no")
         }

@@ -52,7 +52,7 @@ struct CalendarDayRoutes: Sendable {
             switch (request.body.text, request.body.url) {
             case (let text?, nil): ("text", Array(text.utf8))
             case (nil, let url?): ("url", try await fetch(url, for: request.call.principal))
-            case _: throw .field("text", Problems.routes.textOrURL())
+            default: throw .field("text", Problems.routes.textOrURL())
             }
         let file: ICalendar
         do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {

@@ -107,7 +107,7 @@ struct IdempotencyKeys {
     /// While a master handles it, the response's key holds the time at which it began.
     private func awaitTurn(under keys: [String], isFirst: Bool) async throws(Problem) -> Value? {
         let ledger = Ledger(master.store)
-        let deadline = SystemClock.monotonic.advanced(by: Self.longestWait)
+        let deadline = SystemClock.monotonic + Self.longestWait
         return try await Ledger.retrying { () async throws(Problem) in
             var seen = try await ledger.values(keys)
             while seen.values.contains(where: isInProgress), SystemClock.monotonic < deadline {
@@ -118,7 +118,7 @@ struct IdempotencyKeys {
             }
             if let saved = seen.values.first(where: { $0.integer == nil }) { return saved }
             let now = master.clock.now
-            let end = now.advanced(by: .seconds(2 * Self.periodSeconds))
+            let end = now + .seconds(2 * Self.periodSeconds)
             // A first request has already set the expiry of its period.
             try await ledger.post(
                 LedgerWrite.replace(keys[0], seen[keys[0]], by: .integer(now.unixMilliseconds))

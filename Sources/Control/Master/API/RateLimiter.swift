@@ -18,7 +18,7 @@ struct RateBuckets {
     mutating func consume(from name: String, rate: Int, at now: MonotonicInstant) -> Duration? {
         guard rate > 0 else { return nil }
         if fullAt.count > 100_000 { fullAt = fullAt.filter { $1 > now } }
-        let next = max(fullAt[name] ?? now, now).advanced(by: .seconds(1) / rate)
+        let next = max(fullAt[name] ?? now, now) + .seconds(1) / rate
         guard now.duration(to: next) <= Self.burst else {
             return now.duration(to: next) - Self.burst
         }

@@ -86,7 +86,7 @@ struct StatsRoutes: Sendable {
     ) async throws(Problem) -> [(day: CivilDate, totals: RunTotals)] {
         let now = master.clock.now
         let days = (0..<count).map {
-            RunTotals.day(of: now.advanced(by: .seconds(-86_400 * $0)))
+            RunTotals.day(of: now + .seconds(-86_400 * $0))
         }
         let keys = days.map { day in
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }

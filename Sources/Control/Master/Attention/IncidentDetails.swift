@@ -37,7 +37,7 @@ struct IncidentDetails {
         from incidents: CurrentIncidents
     ) async throws(Problem) {
         let entries = Dictionary(incidents.entries.map { ($0.incident.id, $0) }) { $1 }
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         for index in items.indices {
             guard let entry = items[index].incident.flatMap({ entries[$0] }) else { continue }
             let incident = entry.incident

@@ -52,7 +52,7 @@ struct TenantSnapshot {
     }
 
     private mutating func findUnreadable() async {
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         _ = await master.upcoming.order(of: tenant, after: master.clock.now, until: deadline)
         for name in await master.upcoming.unreadable(of: tenant) {
             let reason = Reasons.incidents.jobUnreadable()

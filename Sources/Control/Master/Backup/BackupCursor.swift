@@ -63,7 +63,7 @@ enum BackupCursor: Equatable {
                 return nil
             }
             self = .log(run, rest: from..<end)
-        case _: return nil
+        default: return nil
         }
     }
 

@@ -47,7 +47,7 @@ struct GraphViewer {
                 row.states = grid.scheduledTimes.map { _ in nil }
             }
         }
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         for (column, scheduledTime) in grid.scheduledTimes.enumerated().reversed()
         where SystemClock.monotonic < deadline {
             let (steps, isInProgress) = try await steps(of: jobs, at: scheduledTime)

@@ -63,7 +63,7 @@ struct InvitationRoutes: Sendable {
             }
         let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
         if role != nil { _ = try authority() }
-        let end = master.clock.now.advanced(by: lifetime)
+        let end = master.clock.now + lifetime
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.activeKey) }
         let invitation = Invitation(
             address: master.address,

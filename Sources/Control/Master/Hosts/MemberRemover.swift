@@ -142,7 +142,7 @@ struct MemberRemover: Sendable {
     }
 
     private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws(Problem) {
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         while case let holders = await KeyHolders.fetch(master), !late(holders).isEmpty {
             guard SystemClock.monotonic < deadline else {
                 throw Problems.hosts.removedKeyStillValid(name, holders.describe(late(holders)))

@@ -103,7 +103,7 @@ struct JobViewer {
         guard let length = job.spec.flow.cooldown,
             case .cooldown(let end)? = try await BlockerFinder(master).cooldown(of: uid, job.spec)
         else { return job.next(after: now, by: schedule) }
-        return job.next(after: end.advanced(by: .zero - length), by: schedule).map { max($0, end) }
+        return job.next(after: end - length, by: schedule).map { max($0, end) }
     }
 
     /// Builds a job's status from its `runs`, which must be newest first.

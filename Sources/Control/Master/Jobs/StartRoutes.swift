@@ -74,7 +74,7 @@ extension MasterContext {
         filter.job = trigger.key.job
         filter.from = trigger.key.scheduledTime
         filter.through = trigger.key.scheduledTime
-        let deadline = SystemClock.monotonic.advanced(by: wait)
+        let deadline = SystemClock.monotonic + wait
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,
             await Task.pause(for: pause)

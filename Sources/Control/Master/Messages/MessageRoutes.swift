@@ -36,7 +36,7 @@ struct MessageRoutes: Sendable {
         var start: Instant?
         if let id, let run = try await master.operations.editor.tenancy.run(id, of: request.call.tenant) {
             // An earlier attempt may have written its message, and clocks differ.
-            start = min(run.key.scheduledTime, run.claimedAt).advanced(by: .seconds(-3_600))
+            start = min(run.key.scheduledTime, run.claimedAt) - .seconds(3_600)
         }
         return Listing(
             try await log.page(

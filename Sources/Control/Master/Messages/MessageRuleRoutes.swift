@@ -103,7 +103,7 @@ struct MessageRuleRoutes: Sendable {
         over age: Duration,
         _ caller: Caller
     ) async throws(Problem) -> SimulationView {
-        let start = master.clock.now.advanced(by: .zero - age)
+        let start = master.clock.now - age
         var view = SimulationView(
             try await master.operations.messages.simulatePolicies(of: simulated, since: start, as: caller)
         )

@@ -20,7 +20,7 @@ struct AgendaRoutes: Sendable {
 
     var routes: [Route] { [Route(Endpoints.agenda, .role(.reader), agenda)] }
 
-    private static var deadline: MonotonicInstant { SystemClock.monotonic.advanced(by: timeout) }
+    private static var deadline: MonotonicInstant { SystemClock.monotonic + timeout }
 
     private func agenda(
         _ request: APIRequest<Nothing, AgendaQuery, Nothing>
@@ -64,7 +64,7 @@ struct AgendaRoutes: Sendable {
         at now: Instant
     ) throws(Problem) -> Range<Instant> {
         let start = query.from ?? now
-        let end = query.to ?? start.advanced(by: .seconds(86_400))
+        let end = query.to ?? start + .seconds(86_400)
         guard start <= end else {
             throw Problem(
                 .badRequest,

@@ -30,7 +30,7 @@ struct LoadRoutes: Sendable {
             step: .seconds(60) * request.query.minutes,
             count: request.query.count
         )
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         var (order, _, isComplete) = await master.upcoming.order(
             of: call.tenant,
             after: now,

@@ -68,7 +68,7 @@ struct NextRoutes: Sendable {
         try await ReadYourWrites.wait(for: call, feed: master.feed)
         let filter = try Filter(request.query)
         let now = master.clock.now
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
         let (items, isAll) = try await items(found.order, filter, tenant: call.tenant)
         return UpcomingView { view in

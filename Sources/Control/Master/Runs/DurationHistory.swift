@@ -69,7 +69,7 @@ struct DurationHistory {
         // Among equally good splits the first wins, which is the version that the runs really had.
         let splitPoints: [(version: Int64?, time: Instant)] =
             edits.reversed().map { ($0.version, $0.at) } + [
-                (nil, now.advanced(by: .seconds(-7 * 86_400)))
+                (nil, now + .seconds(-7 * 86_400))
             ]
         let splits = splitPoints.map { point in
             let before = samples.prefix { $0.time < point.time }

@@ -29,7 +29,7 @@ struct RunSearchRoutes: Sendable {
         let finder = try await RunFinder(query.runs, request.call, master)
         let (runs, next) = try await finder.runs(limit: Self.runLimit)
         var tally = SearchTally(limit: query.runs.filter.page.limit ?? 50)
-        let deadline = SystemClock.monotonic.advanced(by: Self.timeout)
+        let deadline = SystemClock.monotonic + Self.timeout
         repeat {
             let batch = runs.dropFirst(tally.searched).prefix(Self.logsAtOnce)
             let hits = await hits(of: logSearch, in: batch)

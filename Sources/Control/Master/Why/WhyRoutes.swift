@@ -264,7 +264,7 @@ struct WhyRoutes: Sendable {
     ) async throws(Problem) -> Int? {
         var filter = RunFilter()
         filter.job = job
-        filter.from = time.advanced(by: .milliseconds(1))
+        filter.from = time + .milliseconds(1)
         filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
@@ -278,13 +278,13 @@ struct WhyRoutes: Sendable {
         _ time: Instant,
         isPooled: Bool
     ) async throws(Problem) -> RunRecord? {
-        let day = time.advanced(by: .seconds(-86_400))
+        let day = time - .seconds(86_400)
         let unfinished = try await runs(job, in: day...time).filter { run in
             run.key.scheduledTime < time && run.finishedAt.map { $0 > time } ?? true
         }
         return unfinished.first { $0.claimedAt <= time }
             ?? unfinished.first {
-                $0.claimedAt <= time.advanced(by: .seconds(60))
+                $0.claimedAt <= time + .seconds(60)
                     || isPooled && $0.cause.isOfSchedule
             }
     }

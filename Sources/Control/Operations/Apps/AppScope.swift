@@ -39,7 +39,7 @@ struct AppScope {
             case JobSpec.name(of: \.secrets): .ownSecrets
             case TaskKind.worker.rawValue, TaskKind.executor.rawValue:
                 .ownTask(members: Set(listed(field.shape.fields).map(\.name)))
-            case _: .anything
+            default: .anything
             }
         }
         let fields = listed(JobSpec.table.descriptions)

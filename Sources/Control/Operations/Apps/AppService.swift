@@ -94,7 +94,7 @@ package struct AppService: OperationService {
             let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
             return DeclarationView(results, supersededBy: greatest)
         }
-        let cutoff = now.advanced(by: .zero - timings.contestedJob)
+        let cutoff = now - timings.contestedJob
         let wasContested = !sets.contested(since: cutoff).isEmpty
         sets.declare(Set(specs.keys), of: build, at: now)
         let present = build == formerBuild ? undropped.compactMapValues { $0["spec"] } : [:]

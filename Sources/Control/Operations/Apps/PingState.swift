@@ -98,10 +98,10 @@ package struct PingState: Equatable, Sendable {
             ifValid { try Schedule(parsing: text, zone: job.spec.timeZone, in: zones, seed: "0") }
         }
         func next(after last: Instant) -> Instant? {
-            schedule.map { $0?.next(after: last) } ?? last.advanced(by: task.period)
+            schedule.map { $0?.next(after: last) } ?? last + task.period
         }
         for pause in job.plannedPauses.map(\.activated) where last < pause.end {
-            guard let due = next(after: last), pause.since < due.advanced(by: task.grace) else {
+            guard let due = next(after: last), pause.since < due + task.grace else {
                 break
             }
             last = pause.end
@@ -113,10 +113,10 @@ package struct PingState: Equatable, Sendable {
     func downReason(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
         guard job.pause(at: now) == nil else { return nil }
         let resumed = max(job.resumedAt, job.pauseEnd(by: now) ?? .startOfTime)
-        if let started, max(started, resumed).advanced(by: task.grace) < now {
+        if let started, max(started, resumed) + task.grace < now {
             return "down: it started at \(started), and has not ended"
         }
-        guard let due = due(task, of: job, zones: zones), due.advanced(by: task.grace) < now else {
+        guard let due = due(task, of: job, zones: zones), due + task.grace < now else {
             return nil
         }
         return "down: a ping was due at \(due), and none has come"

@@ -41,7 +41,7 @@ struct SpecConflict: Equatable {
     mutating func resume(after gap: Duration, at now: Instant) {
         guard gap > Self.declarationInterval, min(earlierSeen, rivalSeen) >= resumed else { return }
         resumed = now
-        since = min(now, since.advanced(by: gap))
+        since = min(now, since + gap)
     }
 
     /// Records a declaration of `spec`, and returns whether it may replace `present`.

@@ -132,7 +132,7 @@ package struct Backup: Sendable {
             }
             let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
             var found: [RunEvent] = []
-            let deadline = service.clock.now.advanced(by: Self.timeLimit)
+            let deadline = service.clock.now + Self.timeLimit
             let isAnyWaiting = try await !store.waitingTriggers(in: nil, limit: 1).isEmpty
             for job in page where job.key.kind == .job {
                 if isAnyWaiting {

@@ -161,7 +161,7 @@ package struct Restore: Sendable {
 
     /// When `job` was restored: the end of the skip that its commit has recorded.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
-        let first = job.cursor.advanced(by: .milliseconds(1))
+        let first = job.cursor + .milliseconds(1)
         let skips = try await service.withStore { store async throws(StoreError) in
             try await store.skips(of: job.record.uid, from: first, through: first, limit: 10)
         }

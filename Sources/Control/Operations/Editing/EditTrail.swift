@@ -117,7 +117,7 @@ package struct EditTrail {
             writes.append(.remove(prefix + (version - Self.keptVersions).ledgerKey))
         }
         if isDeleted {
-            writes.append(.expire(prefix, at: now.advanced(by: StoreRetention().tombstones)))
+            writes.append(.expire(prefix, at: now + StoreRetention().tombstones))
         }
         return writes
     }

@@ -29,10 +29,10 @@ extension Editor {
                     ).anchored(by: job.spec.rules.bounds)
                 }
             }
-            guard let time = times?.next(after: now.advanced(by: .zero - longest)),
-                time <= now.advanced(by: JitterChange.activationDelay)
+            guard let time = times?.next(after: now - longest),
+                time <= now + JitterChange.activationDelay
             else { continue }
-            let end = pending[0].through.advanced(by: longest)
+            let end = pending[0].through + longest
             throw Problems.edits.jitterEditedTooOften(edit.key.name, end)
         }
     }

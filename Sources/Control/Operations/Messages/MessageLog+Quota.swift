@@ -36,7 +36,7 @@ extension MessageLog {
             counts["\(Self.minute(of: first.created))", default: 0] += more
             var writes = LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
             writes += LedgerWrite.replace(receipt, nil, by: ["count": .of(more)])
-            writes.append(.expire(receipt, at: first.created.advanced(by: Self.receiptLifetime)))
+            writes.append(.expire(receipt, at: first.created + Self.receiptLifetime))
             try await ledger.post(writes)
         }
         return receipt

@@ -210,7 +210,7 @@ package struct MessageService: OperationService {
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
         silence.since = clock.now
-        silence.until = (silence.start ?? clock.now).advanced(by: time)
+        silence.until = (silence.start ?? clock.now) + time
         silence.author = caller.name
         silence.reason = reason.truncated(to: 500)
         try await Ledger(store).post(entry + silence.writes)

@@ -181,7 +181,7 @@ package struct PauseService: OperationService {
 
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
     func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
-        guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
+        guard start <= clock.now + .seconds(366 * 86_400) else {
             throw .field("from", Problems.starts.plannedTooFar(start))
         }
         let outdated = fleet.lacking(.scheduledPauses)

@@ -34,11 +34,11 @@ struct BackfilledRange {
         let key =
             Self.prefix(of: job)
             + "\(requestedAt.unixMilliseconds)/\(scheduledTimes.lowerBound.unixMilliseconds)/"
-        return [.put(key, writer.bytes), .expire(key, at: requestedAt.advanced(by: Self.lifetime))]
+        return [.put(key, writer.bytes), .expire(key, at: requestedAt + Self.lifetime)]
     }
 
     /// A lower bound on the claim time of the backfill's runs, by the store's clock.
-    private var start: Instant { requestedAt.advanced(by: .zero - Self.slack) }
+    private var start: Instant { requestedAt - Self.slack }
 
     /// The run count at which a backfilled run may be pruned, given the `least` retention since.
     func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }

@@ -124,7 +124,7 @@ package struct JobTimeline: Sendable {
     /// Times before the job was created come from its current schedule.
     package func scheduledTimes(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
         var found: [Instant] = []
-        var position = start.advanced(by: .milliseconds(-1))
+        var position = start - .milliseconds(1)
         func collect(_ schedule: Schedule?, through bound: Instant) {
             while found.count < limit, let due = schedule?.next(after: position),
                 due <= min(bound, end)
@@ -146,7 +146,7 @@ package struct JobTimeline: Sendable {
     /// A time in `range` that matches the current schedule but predates the job.
     package func timeBeforeCreation(in range: ClosedRange<Instant>) -> Instant? {
         guard let createdAt = spans.first?.after, range.lowerBound <= createdAt else { return nil }
-        let before = range.lowerBound.advanced(by: .milliseconds(-1))
+        let before = range.lowerBound - .milliseconds(1)
         guard let due = scheduleBeforeCreation?.next(after: before) else { return nil }
         return due <= min(range.upperBound, createdAt) ? due : nil
     }
@@ -172,7 +172,7 @@ package struct JobTimeline: Sendable {
                 start > span.through, timeIgnoringCalendars(atOrBefore: start) != start,
                 instant(atOrBefore: start) != start
             else { continue }
-            let time = start.advanced(by: .zero - schedule.delay(at: start))
+            let time = start - schedule.delay(at: start)
             return WithdrawnStart(scheduledAt: time, start: start, editedAt: span.through)
         }
         return nil
@@ -184,7 +184,7 @@ package struct JobTimeline: Sendable {
             guard let schedule = span.schedule,
                 let start = schedule.newest(through: span.through, scheduledBy: times.upperBound),
                 start > span.after,
-                times.contains(start.advanced(by: .zero - schedule.delay(at: start)))
+                times.contains(start - schedule.delay(at: start))
             else { continue }
             return start
         }

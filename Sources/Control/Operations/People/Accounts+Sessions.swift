@@ -112,7 +112,7 @@ extension Accounts {
                 Login.Credential(
                     id: secret.id,
                     created: now(),
-                    expires: now().advanced(by: lifetime),
+                    expires: now() + lifetime,
                     issuer: issuer,
                     address: source.address,
                     browser: String(browser.unicodeScalars.prefix(200))

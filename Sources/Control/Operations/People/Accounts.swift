@@ -132,7 +132,7 @@ package struct Accounts: Sendable {
         state.login.link = Login.Credential(
             id: code.id,
             created: now(),
-            expires: now().advanced(by: lifetime),
+            expires: now() + lifetime,
             issuer: issuer
         )
         return code

@@ -25,7 +25,7 @@ package struct NameHistory: Sendable {
         // Without a rename, a job that was deleted and made again keeps its statistics.
         guard spans.count > 1 else { return Set(spans.map(\.name)) }
         let start = Instant(unixSeconds: day.daysSinceEpoch * 86_400)
-        let earliest = start.advanced(by: .zero - Self.margin)
+        let earliest = start - Self.margin
         let latest = start.advanced(by: .seconds(86_400) + Self.margin)
         let ends = spans.dropFirst().map(\.since) + [.endOfTime]
         return Set(zip(spans, ends).filter { $0.since < latest && $1 >= earliest }.map(\.0.name))

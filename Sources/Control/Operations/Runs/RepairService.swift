@@ -49,7 +49,7 @@ package struct RepairService: OperationService {
             audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
             + [
                 .put(requestKey, JSON.bytes(.of(plan.attempt))),
-                .expire(requestKey, at: clock.now.advanced(by: .seconds(900))),
+                .expire(requestKey, at: clock.now + .seconds(900)),
             ]
         guard
             let attempt = try await runService.submit(

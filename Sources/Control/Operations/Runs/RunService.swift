@@ -106,7 +106,7 @@ package struct RunService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> (cancelled: [Trigger], left: Int) {
         let waiting = try await startsToCancel(of: name, expectation, caller)
-        let deadline = SystemClock.monotonic.advanced(by: time)
+        let deadline = SystemClock.monotonic + time
         var cancelled: [Trigger] = []
         var left = waiting.count
         for trigger in waiting.prefix(limit) {

@@ -50,7 +50,7 @@ package struct AuditService: OperationService {
         try caller.require(filter.isForAllTenants ? .governAccess : .readAudit)
         // Allow for skew: numbers use the store's clock, and entries their master's.
         let oldest = filter.from.map {
-            AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
+            AuditEntry.firstNumber(at: $0 - .seconds(3_600))
         }
         // Only cluster admins may see the entries of a removed tenant with the same name.
         let removal = caller.may(.governAccess) ? nil : try await editor.tenancy.removal(of: caller.tenant)

@@ -144,7 +144,7 @@ final class TimerBatcher: Sendable {
         }
         capacities.withLock { capacities in
             capacities = capacities.filter { now < $1.until }
-            capacities[tenant] = (count, SystemClock.monotonic.advanced(by: Self.quotaCacheLifetime))
+            capacities[tenant] = (count, SystemClock.monotonic + Self.quotaCacheLifetime)
         }
         return count
     }

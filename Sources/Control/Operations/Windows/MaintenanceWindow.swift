@@ -63,8 +63,8 @@ package struct MaintenanceWindow: Equatable, Sendable {
     func countStarts(in timeline: JobTimeline) -> Int {
         let tick = Duration.milliseconds(1)
         return timeline.spans.reduce(0) { sum, part in
-            let start = max(span.lowerBound, part.after.advanced(by: tick))
-            let end = part.through < plan.until ? part.through.advanced(by: tick) : plan.until
+            let start = max(span.lowerBound, part.after + tick)
+            let end = part.through < plan.until ? part.through + tick : plan.until
             guard !part.period.isPaused, start < end else { return sum }
             return sum + (part.schedule?.count(in: start..<end) ?? 0)
         }

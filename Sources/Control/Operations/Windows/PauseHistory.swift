@@ -34,7 +34,7 @@ struct PauseHistory {
             holds += pause.parts.map { part in
                 Hold(
                     part: part,
-                    from: max(start, pause.since.advanced(by: tick)),
+                    from: max(start, pause.since + tick),
                     until: part.until?.advanced(by: tick) ?? .endOfTime
                 )
             }
@@ -83,7 +83,7 @@ extension JobTimeline {
         // If truncated, cover the whole span, so that the backfill reports that it omits some
         // times.
         let isTruncated = due.count > BackfillOptions.maximumLimit && due.last == last
-        let end = isTruncated ? span.upperBound.advanced(by: .milliseconds(-1)) : last
+        let end = isTruncated ? span.upperBound - .milliseconds(1) : last
         return BackfillOptions(from: first, to: end, limit: BackfillOptions.maximumLimit)
     }
 }

@@ -144,7 +144,7 @@ package struct WindowService: OperationService {
     }
 
     private func beginning(of plan: WindowRequest, at moment: Instant) throws(Problem) -> Instant {
-        let start = max(plan.from ?? moment, moment.advanced(by: .milliseconds(1)))
+        let start = max(plan.from ?? moment, moment + .milliseconds(1))
         guard start < plan.until else {
             throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
         }

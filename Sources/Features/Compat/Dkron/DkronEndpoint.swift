@@ -56,7 +56,7 @@ struct DkronEndpoint: Endpoint {
             return try await respond(call, ["executions"], about: path[1], caller)
         case _ where path.count >= 2 && path[0] == "jobs":
             return try await respond(call, Array(path[2...]), about: path[1], caller)
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
     }
 
@@ -100,7 +100,7 @@ struct DkronEndpoint: Endpoint {
             }
             guard let only = views.first else { throw Problems.compat.noSuchExecution() }
             return .json(only)
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
         return .json(try await views([entry])[0])
     }

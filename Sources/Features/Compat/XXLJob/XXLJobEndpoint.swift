@@ -37,7 +37,7 @@ struct XXLJobEndpoint: Endpoint {
         case ("POST", ["registryRemove"]):
             try await register(try call.document(), token: nil, caller)
         case ("POST", ["callback"]): try await handleCallbacks(try call.document(), caller)
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
         let body = try call.document()
         for item in body.array ?? body["callbackList"]?.array ?? [body] {

@@ -66,7 +66,7 @@ extension XXLJobForms {
                 throw Problems.compat.groupHasJobs(used)
             }
             for app in apps { try await member.operations.apps.registry.save(nil, of: app, as: caller) }
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
         let known =
             ["id", "ids[]", "appname", "title", "addressType"]

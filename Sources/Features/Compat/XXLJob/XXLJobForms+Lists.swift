@@ -112,7 +112,7 @@ extension XXLJobForms {
         }
         let times = sequence(first: SystemClock.wall) { schedule?.next(after: $0) }.dropFirst()
             .prefix(5).map { time in
-                let wall = time.advanced(by: .seconds(zones.offset(at: time, in: zone) ?? 0))
+                let wall = time + .seconds(zones.offset(at: time, in: zone) ?? 0)
                 return String(wall.description.prefix(19).replacing("T", with: " "))
             }
         return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.ignoredFields)
@@ -171,6 +171,6 @@ extension XXLJobForms {
         guard ends.count == 2 else {
             throw .field("filterTime", Problems.compat.filterTimeInvalid())
         }
-        return (ends[0], ends[1].advanced(by: .milliseconds(999)))
+        return (ends[0], ends[1] + .milliseconds(999))
     }
 }

@@ -54,7 +54,7 @@ struct XXLJobForms: Sendable {
                 ["id", "ids[]"]
                 + (path == "jobinfo/trigger" ? ["executorParam", "addressList"] : [])
             return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
     }
 
@@ -84,7 +84,7 @@ struct XXLJobForms: Sendable {
                 throw Problems.compat.executorFieldsTooLarge()
             }
             _ = try await operations.runs.start(name, inputs: inputs, as: caller)
-        case _: throw call.unknownCall
+        default: throw call.unknownCall
         }
     }
 

@@ -64,7 +64,7 @@ struct UnitName {
         case "a"..."z", "A"..."Z", "0"..."9":
             if !isUserUnit, let value = Self.systemSpecifiers[letter] { return value }
             throw Untranslatable("only systemd knows %\(letter); write it out, or %% for the sign")
-        case _: return "%\(letter)"
+        default: return "%\(letter)"
         }
     }
 

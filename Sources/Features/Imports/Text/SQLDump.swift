@@ -64,7 +64,7 @@ struct SQLDump {
             case "update", "delete", "truncate", "drop":
                 guard lastIDs[table] != nil else { continue }
                 throw Untranslatable("this SQL changes rows of \(table.prefix(80)); \(Self.advice)")
-            case _: continue
+            default: continue
             }
         }
         for table in tables where ids.keys.count(where: { $0.hasSuffix(table) }) > 1 {
@@ -128,7 +128,7 @@ struct SQLDump {
         case (1, .word(let digits), _) where Int(digits) != nil: return digits
         case (2, .symbol("-"), .word(let digits)): return "-" + digits
         case (_, .word(let function), _) where clocks.contains(function): return function
-        case _: throw Untranslatable("this SQL computes a value of a row; \(advice)")
+        default: throw Untranslatable("this SQL computes a value of a row; \(advice)")
         }
     }
 

@@ -84,7 +84,7 @@ struct SQLTokens {
             case "'", "\"": return .text(try quoted(by: byte, hasEscapes: hasEscapes))
             case "`": return .word(try quoted(by: byte, hasEscapes: false).lowercased())
             case let symbol where !Self.isWordByte(byte): return .symbol(symbol)
-            case _:
+            default:
                 let more = rest.prefix(while: Self.isWordByte)
                 rest = rest[more.endIndex...]
                 return .word(String(decoding: [byte] + more, as: UTF8.self).lowercased())

@@ -63,11 +63,11 @@ extension AlertMachine {
     private func awaitsCause(_ incident: Incident, _ policy: Policy, at now: Instant) -> Bool {
         if let last = inhibitedAt[incident.id]?[policy.name] {
             return incident.closed != nil || incident.healthySince != nil
-                || now < last.advanced(by: Self.causeGrace)
+                || now < last + Self.causeGrace
         }
         guard incident.closed == nil, let cause = incident.cause, policy.kinds.contains(cause.kind)
         else { return false }
-        return now < (causeAwaited[incident.id] ?? incident.since).advanced(by: cause.kind.detectionDelay)
+        return now < (causeAwaited[incident.id] ?? incident.since) + cause.kind.detectionDelay
     }
 
     /// Returns the due messages, oldest incident first, up to ``tenantByteBudget`` per tenant.
@@ -274,7 +274,7 @@ extension AlertMachine {
         message.job = topic.job?.name ?? ""
         message.run = incident[.run] ?? ""
         if [.chat, .mail].contains(channel?.type.medium) {
-            message.due = message.created.advanced(by: policy.grouping)
+            message.due = message.created + policy.grouping
             message.showsOutput = purpose != .end && !message.run.isEmpty && policy.showsOutput
         }
         return message

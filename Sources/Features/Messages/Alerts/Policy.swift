@@ -39,7 +39,7 @@ package struct Policy: Sendable {
         }
         guard topic.kind.isOfJob else { return true }
         let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
-        if let threshold, now < incident.since.advanced(by: threshold) { return false }
+        if let threshold, now < incident.since + threshold { return false }
         return covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
     }
 
@@ -62,7 +62,7 @@ package struct Policy: Sendable {
             let isReminder = progress.levels >= levels.count
             guard incident.closed == nil, incident.healthySince == nil, !incident.isPaused,
                 let wait = isReminder ? spec.reminder : levels[progress.levels].wait,
-                now >= progress.notifiedAt.advanced(by: wait) || progress.isExpedited && !isReminder
+                now >= progress.notifiedAt + wait || progress.isExpedited && !isReminder
             else { return nil }
             due = isReminder ? levels.indices : progress.levels..<progress.levels + 1
         } else {

@@ -38,13 +38,13 @@ package struct PolicySimulation {
             if open != alerts.open.count || alerts.noticeCount > 0 || now >= nextCheck {
                 queueMessages(at: now, offset)
             }
-            if now >= nextCheck { nextCheck = now.advanced(by: stride) }
+            if now >= nextCheck { nextCheck = now + stride }
             let next = min(nextCheck, rest.first?.end ?? nextCheck)
             send(from: now, until: next)
             now = next
         }
         queueMessages(at: end, offset)
-        send(from: now, until: now.advanced(by: .seconds(86_400)))
+        send(from: now, until: now + .seconds(86_400))
     }
 
     private mutating func queueMessages(at now: Instant, _ offset: Policy.ZoneOffset) {
@@ -64,7 +64,7 @@ package struct PolicySimulation {
             var now = start
             while now < end, queues[key]?.messages.isEmpty == false {
                 guard queues[key]?.start(channel, at: now) != nil else {
-                    now = now.advanced(by: .seconds(1))
+                    now = now + .seconds(1)
                     continue
                 }
                 _ = queues[key]?.finish(Attempt(.sent, ""), of: channel.type, at: now)

@@ -59,7 +59,7 @@ extension Channel {
         let end = message.alert.map { alert in
             let term = alert.since == nil ? Self.legacyAlertLifetime : Self.alertLifetime
             // An end time in the future by Alertmanager's clock would not shorten the alert.
-            return alert.isRecovery ? written : now.advanced(by: term)
+            return alert.isRecovery ? written : now + term
         }
         let link = message.document.webLinks.first.map(\.value)
         let alerts = message.labelSets.map { labels in

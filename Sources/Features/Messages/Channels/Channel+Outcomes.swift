@@ -66,7 +66,7 @@ extension Channel {
         // With any other message, this code means that Feishu cannot parse the body.
         case 9_499 where body.text("msg").lowercased().contains("too many request"):
             return (.later, 60)
-        case _: return nil
+        default: return nil
         }
     }
 

@@ -38,7 +38,7 @@ package enum ChannelType: String, CaseIterable, Sendable {
         case .aliyunSMS: "https://dysmsapi.aliyuncs.com"
         case .aliyunCall: "https://dyvmsapi.aliyuncs.com"
         case .twilioSMS, .twilioCall: "https://api.twilio.com"
-        case _: ""
+        default: ""
         }
     }
 

@@ -52,16 +52,16 @@ package struct ChannelQueue: Sendable {
     /// Whether the rate limiter's state has expired, so that it delays no message.
     package func isLimiterIdle(at now: Instant) -> Bool {
         !Self.isPending(until: pausedUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
-            && !lastPhoneAlerts.values.contains { Self.isPending(until: $0.advanced(by: Self.phoneBatchWindow), at: now) }
+            && !lastPhoneAlerts.values.contains { Self.isPending(until: $0 + Self.phoneBatchWindow, at: now) }
     }
 
     private static func isPending(until end: Instant, at now: Instant) -> Bool {
-        now < end && end <= now.advanced(by: longestWait)
+        now < end && end <= now + longestWait
     }
 
     /// Whether a request that began at `start` counts towards the rate.
     private static func counts(_ start: Instant, at now: Instant) -> Bool {
-        now < start.advanced(by: rateWindow) && start <= now.advanced(by: rateWindow)
+        now < start + rateWindow && start <= now + rateWindow
     }
 
     /// The messages in the request that is in flight.
@@ -106,10 +106,10 @@ package struct ChannelQueue: Sendable {
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
         starts.removeAll { !Self.counts($0, at: now) }
         if !Self.isPending(until: pausedUntil, at: now) { pausedUntil = .epoch }
-        lastPhoneAlerts = lastPhoneAlerts.filter { Self.isPending(until: $1.advanced(by: Self.phoneBatchWindow), at: now) }
+        lastPhoneAlerts = lastPhoneAlerts.filter { Self.isPending(until: $1 + Self.phoneBatchWindow, at: now) }
         let isTooSoon =
             Self.limitsPerSecond(channel)
-            && starts.last.map { now < $0.advanced(by: .seconds(1)) } == true
+            && starts.last.map { now < $0 + .seconds(1) } == true
         guard now >= pausedUntil, starts.count < channel.rate, !isTooSoon,
             !messages.contains(where: { $0.state == .sending }), let first = firstDue(at: now)
         else { return nil }
@@ -178,7 +178,7 @@ package struct ChannelQueue: Sendable {
         of type: ChannelType?,
         at now: Instant
     ) -> [Message] {
-        if let pause = attempt.pause { pausedUntil = now.advanced(by: pause) }
+        if let pause = attempt.pause { pausedUntil = now + pause }
         let isPhone = type?.medium.isPhone == true
         if isPhone, attempt.outcome == .sent, let alert = sending.first(where: \.isFiringAlert) {
             lastPhoneAlerts[alert.address.recipient] = now
@@ -260,7 +260,7 @@ package struct ChannelQueue: Sendable {
 
     /// Drops and returns the messages that are stale or whose channel does not exist.
     package mutating func expire(_ type: ChannelType?, at now: Instant) -> [Message] {
-        let oldest = type.map { now.advanced(by: .zero - $0.staleAfter) }
+        let oldest = type.map { now - $0.staleAfter }
         return change(where: { message in
             message.state == .waiting && oldest.map { message.created < $0 } != false
         }) {

@@ -146,7 +146,7 @@ package struct Mailing {
             switch documents.updateValue(message.document, forKey: message.id) {
             case nil: kept.append(message)
             case message.document: break
-            case _:
+            default:
                 throw .init(
                     detail: "two texts for one recipient have the same key; add a column to key"
                 )

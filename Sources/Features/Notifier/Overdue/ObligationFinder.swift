@@ -39,7 +39,7 @@ struct ObligationFinder {
         formerByJob = Dictionary(grouping: former, by: \.uid)
         self.listed = listed
         self.now = now
-        cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
+        cutoff = now - host.timings.obligationDelay
         blockers = BlockerFinder(
             store: host.store,
             replica: host.replica,

@@ -34,7 +34,7 @@ struct UpcomingTimes: Sendable {
 
     /// Adds `entry`, unless it was due by `cutoff` and so has already been checked.
     mutating func add(_ entry: Entry, after cutoff: Instant) {
-        guard cutoff < entry.time, entry.time <= cutoff.advanced(by: Self.horizon) else { return }
+        guard cutoff < entry.time, entry.time <= cutoff + Self.horizon else { return }
         if !entry.isScheduled {
             guard entry.time < rechecks[entry.uid] ?? .endOfTime else { return }
             rechecks[entry.uid] = entry.time

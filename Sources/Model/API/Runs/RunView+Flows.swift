@@ -37,7 +37,7 @@ extension RunView {
             guard run.state.isOpen, case .approval(let task) = job.task else { return nil }
             question = job.description
             approvers = task.approvers
-            deadline = run.claimedAt.advanced(by: task.deadline)
+            deadline = run.claimedAt + task.deadline
             otherwise = OpenEnum(task.otherwise)
         }
 

@@ -176,7 +176,7 @@ struct FieldScanner {
             case UInt8(ascii: " "), UInt8(ascii: "\n"), UInt8(ascii: "\t"), UInt8(ascii: "\r"):
                 // Rota's canonical JSON has no white space.
                 return nil
-            case _:
+            default:
                 position += 1
             }
         }
@@ -202,7 +202,7 @@ struct FieldScanner {
                 position += 1
                 return true
             case UInt8(ascii: "\\"): position += 2
-            case _: position += 1
+            default: position += 1
             }
         }
         return false

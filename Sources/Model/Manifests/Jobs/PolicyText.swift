@@ -44,7 +44,7 @@ extension OverlapPolicy {
         case ("allow", nil): self = .allow(limit: nil)
         case ("allow", let limit?) where Limits.overlappingRuns.contains(limit):
             self = .allow(limit: limit)
-        case _: return nil
+        default: return nil
         }
     }
 }
@@ -65,7 +65,7 @@ extension MisfirePolicy {
         case ("latest", nil): self = .latest
         case ("skip", nil): self = .skip
         case ("all", let limit?) where Limits.catchUpRuns.contains(limit): self = .all(limit: limit)
-        case _: return nil
+        default: return nil
         }
     }
 }
@@ -84,7 +84,7 @@ extension NodeLossPolicy {
         case ("lost", nil): self = .lost
         case ("retry", let limit?) where Limits.nodeLossRetries.contains(limit):
             self = .retry(limit: limit)
-        case _: return nil
+        default: return nil
         }
     }
 }
@@ -108,7 +108,7 @@ extension RoutePolicy {
         case "least-loaded": self = .leastLoaded
         case "sticky": self = .sticky
         case "round-robin": self = .roundRobin
-        case _:
+        default:
             guard text.hasPrefix(Self.nodePrefix) else { return nil }
             let name = text.dropFirst(Self.nodePrefix.count)
             guard !name.isEmpty, name.utf8.count <= Limits.tagBytes,

@@ -61,7 +61,7 @@ package struct Pause: Hashable, Sendable {
     package var activated: Self {
         let step = Duration.milliseconds(-1)
         var pause = self
-        pause.since = since.advanced(by: step)
+        pause.since = since + step
         pause.until = until?.advanced(by: step)
         for (index, part) in storedParts.enumerated() {
             pause.storedParts[index].until = part.until?.advanced(by: step)

@@ -54,7 +54,7 @@ struct EndpointSelector: Equatable, Sendable {
         let backoff = Double(bound.milliseconds) * min(max(jitter, 0), 1)
         endpoints[index].failures += 1
         endpoints[index].isVerified = false
-        endpoints[index].backoffUntil = now.advanced(by: .milliseconds(Int64(backoff) + 1))
+        endpoints[index].backoffUntil = now + .milliseconds(Int64(backoff) + 1)
         if current == index { current = (index + 1) % count }
     }
 

@@ -121,7 +121,7 @@ final class EtcdGateway: Sendable {
             case .unauthenticated where !hasToken && settings.user != nil:
                 hasToken = true
                 state.withLock { $0.token = nil }
-            case _: throw failure
+            default: throw failure
             }
         }
         throw failure

@@ -70,7 +70,7 @@ extension GatewayScanner {
             switch name {
             case "cluster_id": header.cluster = try scanner.unsigned()
             case "revision": header.revision = try scanner.integer()
-            case _: break
+            default: break
             }
         }
         return header
@@ -87,7 +87,7 @@ extension GatewayScanner {
                 try scanner.list { scanner throws(GatewayParseError) in
                     if let step = try scanner.operationResponse() { response.responses.append(step) }
                 }
-            case _: break
+            default: break
             }
         }
         return response
@@ -103,7 +103,7 @@ extension GatewayScanner {
             case "response_txn":
                 let nested = try scanner.transactionResponse()
                 response = .nested(isSuccess: nested.isSuccess, nested.responses)
-            case _: break
+            default: break
             }
         }
         return response
@@ -130,7 +130,7 @@ extension GatewayScanner {
                 }
             case "more": response.hasMore = try scanner.flag()
             case "count": response.count = try scanner.integer()
-            case _: break
+            default: break
             }
         }
         return (header, response)
@@ -149,7 +149,7 @@ extension GatewayScanner {
                             if name == "kv" { response.entries.append(try scanner.entry()) }
                         }
                     }
-                case _: break
+                default: break
                 }
             }
         }
@@ -166,7 +166,7 @@ extension GatewayScanner {
             case "mod_revision": entry.modified = try scanner.integer()
             case "version": entry.version = try scanner.integer()
             case "lease": entry.lease = try scanner.integer()
-            case _: break
+            default: break
             }
         }
         return entry

@@ -121,7 +121,7 @@ struct GatewayScanner {
                 defer { position += 1 }
                 return bytes[start..<position]
             case UInt8(ascii: "\\"): position += 2
-            case _: position += 1
+            default: position += 1
             }
         }
         position = bytes.count
@@ -137,7 +137,7 @@ struct GatewayScanner {
         case UInt8(ascii: "{"): try object { _, _ in }
         case UInt8(ascii: "["): try list { scanner throws(GatewayParseError) in try scanner.skipValue() }
         case UInt8(ascii: "\""): _ = try rawText()
-        case _:
+        default:
             let start = position
             while position < bytes.count, !Self.endsWord(bytes[position]) { position += 1 }
             guard position > start else { throw parseError("a value") }
@@ -149,7 +149,7 @@ struct GatewayScanner {
         case UInt8(ascii: ","), UInt8(ascii: "}"), UInt8(ascii: "]"), UInt8(ascii: " "),
             UInt8(ascii: "\n"), UInt8(ascii: "\r"), UInt8(ascii: "\t"):
             true
-        case _: false
+        default: false
         }
     }
 
@@ -183,7 +183,7 @@ struct GatewayScanner {
         while position < bytes.count {
             switch bytes[position] {
             case 0x20, 0x0A, 0x0D, 0x09: position += 1
-            case _: return
+            default: return
             }
         }
     }

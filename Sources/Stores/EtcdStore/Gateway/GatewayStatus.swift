@@ -26,7 +26,7 @@ extension EtcdGateway {
                 case "dbSize": status.size = try scanner.integer()
                 case "dbSizeInUse": status.sizeInUse = try scanner.integer()
                 case "dbSizeQuota": status.quota = try scanner.integer()
-                case _: break
+                default: break
                 }
             }
             // This member's own state may be behind the cluster's, which is no loss of history.

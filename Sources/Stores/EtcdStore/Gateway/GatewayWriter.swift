@@ -45,7 +45,7 @@ struct GatewayWriter {
                 let digits = Array("0123456789abcdef".utf8)
                 bytes.append(digits[Int(byte >> 4)])
                 bytes.append(digits[Int(byte & 15)])
-            case _: bytes.append(byte)
+            default: bytes.append(byte)
             }
         }
         bytes.append(UInt8(ascii: "\""))

@@ -12,14 +12,14 @@ struct ServerClockBound: Equatable, Sendable {
     private var sentAt = MonotonicInstant(sinceBoot: .zero)
 
     mutating func record(_ date: Instant, ofRequestSentAt sent: MonotonicInstant) {
-        secondEnd = date.advanced(by: .seconds(1))
+        secondEnd = date + .seconds(1)
         sentAt = sent
     }
 
     /// `wall`, but no later than the gateway's clock can be.
     func bounded(_ wall: Instant, at now: MonotonicInstant) -> Instant {
         guard let secondEnd else { return wall }
-        return min(wall, secondEnd.advanced(by: sentAt.duration(to: now)))
+        return min(wall, secondEnd + sentAt.duration(to: now))
     }
 }
 

@@ -22,7 +22,7 @@ enum ClaimLayout {
         switch jobs {
         case 1: self = .flat
         case ...Self.guardedJobs: self = .guarded
-        case _: self = .beating
+        default: self = .beating
         }
     }
 

@@ -10,9 +10,9 @@ extension EtcdLeaseStore {
         let now = gateway.clock
         let jobs = try await allJobs()
         var count = try await pruneRuns(jobs, at: now)
-        count += try await pruneSkips(before: now.advanced(by: .zero - retention.skips))
+        count += try await pruneSkips(before: now - retention.skips)
         count += try await pruneSessions(at: now)
-        let oldest = now.advanced(by: .zero - retention.tombstones)
+        let oldest = now - retention.tombstones
         count += try await pruneTombstones(jobs, before: oldest)
         count += try await pruneBatches(keeping: retention.batches)
         try await pruneRequests()
@@ -102,7 +102,7 @@ extension EtcdLeaseStore {
 
     /// Deletes sessions that ended long ago and have no open runs, a state that cannot change.
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
-        let oldest = now.advanced(by: .zero - deadSessionRetention)
+        let oldest = now - deadSessionRetention
         var old: [KeyEntry] = []
         let revision = try await pages(under: keys.deadSession) { entries throws(StoreError) in
             for entry in entries {

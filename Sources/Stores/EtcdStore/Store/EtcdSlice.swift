@@ -90,7 +90,7 @@ extension EtcdSlice {
             case UInt8(ascii: "g"):
                 stored.gate = try GateValue(entry.value)
                 stored.gateRevision = entry.modified
-            case _: throw UnreadableValue()
+            default: throw UnreadableValue()
             }
         }
         add(stored, of: uid)

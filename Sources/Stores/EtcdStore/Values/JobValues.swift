@@ -137,7 +137,7 @@ extension GateValue {
             case 2: .replace
             case 3: .allow(limit: nil)
             case 4: .allow(limit: Int(try reader.number()))
-            case _: throw UnreadableValue()
+            default: throw UnreadableValue()
             }
         var retries = RetryPolicy()
         retries.limit = Int(try reader.number())

@@ -71,7 +71,7 @@ extension RequestOutcomeValue {
         case 4:
             self = .moved(Array(bytes.dropFirst()))
             return
-        case _: throw UnreadableValue()
+        default: throw UnreadableValue()
         }
     }
 }
@@ -138,7 +138,7 @@ extension CompactReader {
         case 4: .other(.early(clock: try instant()))
         case 5: .other(.gone)
         case 6: .other(.overQuota)
-        case _: throw UnreadableValue()
+        default: throw UnreadableValue()
         }
     }
 }

@@ -40,7 +40,7 @@ package struct ActivityHealth: Sendable {
     package mutating func begin(_ activity: Activity, isSlow: Bool, at now: MonotonicInstant) -> Int
     {
         tickets += 1
-        running[tickets] = (activity, now.advanced(by: threshold * (isSlow ? 60 : 2)))
+        running[tickets] = (activity, now + threshold * (isSlow ? 60 : 2))
         return tickets
     }
 

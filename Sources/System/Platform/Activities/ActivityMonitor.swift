@@ -79,7 +79,7 @@ package final class ActivityMonitor: Sendable {
             end(ticket, error: "\(error)")
             let now = SystemClock.monotonic
             if !Task.isCancelled, nextLogs.withLock({ $0[name] }) ?? now <= now {
-                nextLogs.withLock { $0[name] = now.advanced(by: Self.logInterval) }
+                nextLogs.withLock { $0[name] = now + Self.logInterval }
                 log.warning("\(name).failed", ["error": "\(error)"])
             }
             return false

@@ -115,7 +115,7 @@ final class ContainerEngine: Sendable {
                 return remove(name, of: user, tries: tries - 1, then: done)
             case .failed(let why):
                 log.warning("run.container-left", ["name": name, "error": why])
-                loop.call(at: SystemClock.monotonic.advanced(by: .seconds(60))) { [weak self] in
+                loop.call(at: SystemClock.monotonic + .seconds(60)) { [weak self] in
                     self?.remove(name, of: user) {}
                 }
             }
@@ -173,7 +173,7 @@ final class ContainerEngine: Sendable {
     }
 
     private func limit(_ number: Int, to timeout: Duration) {
-        loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in
+        loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
             self?.calls.withLock { calls in
                 calls[number]?.overrun = timeout
                 calls[number]?.child.end(.kill)

@@ -88,7 +88,7 @@ struct Mailer: Sendable {
         }.child
         running.withLock { $0 = child }
         watch(child.processID, true)
-        loop.call(at: SystemClock.monotonic.advanced(by: Sender.timeout)) {
+        loop.call(at: SystemClock.monotonic + Sender.timeout) {
             running.withLock(\.self)?.endTree(.kill)
         }
     }

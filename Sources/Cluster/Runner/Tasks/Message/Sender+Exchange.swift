@@ -17,7 +17,7 @@ extension Sender {
         /// The delivery, with its channel's secrets already resolved.
         let delivery: Delivery
         let identity: HTTPIdentity
-        let end = SystemClock.monotonic.advanced(by: Sender.timeout)
+        let end = SystemClock.monotonic + Sender.timeout
 
         private var channel: Channel { delivery.channel }
 

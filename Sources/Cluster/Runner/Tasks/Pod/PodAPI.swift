@@ -26,7 +26,7 @@ enum PodResponse: Equatable, Sendable {
             case 409 where body["reason"] == "AlreadyExists": .exists
             case 403 where message.contains("exceeded quota"): .unanswered(message)
             case 400, 403, 404, 413, 422: .refused(message)
-            case _: .unanswered(message)
+            default: .unanswered(message)
             }
     }
 }

@@ -44,7 +44,7 @@ enum RowText {
             case 0x0A: bytes += Array(#"\n"#.utf8)
             case 0x0D: bytes += Array(#"\r"#.utf8)
             case 0x5C: bytes += Array(#"\\"#.utf8)
-            case _: bytes.append(byte)
+            default: bytes.append(byte)
             }
         }
         return bytes

@@ -126,7 +126,7 @@ final class SQLChildren: Sendable {
             child = try start(command, at: host)
         }
         // Delay the spare, so that it does not compete with the statement for CPU.
-        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(50))) { [weak self] in
+        loop.call(at: SystemClock.monotonic + .milliseconds(50)) { [weak self] in
             self?.addSpare(command, at: host)
         }
         return child
@@ -188,7 +188,7 @@ final class SQLChildren: Sendable {
             return state.spares.count > Self.spareLimit ? state.spares.removeFirst() : nil
         }
         if let surplus { dismiss(surplus.child) }
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.spareLifetime)) {
+        loop.call(at: SystemClock.monotonic + Self.spareLifetime) {
             [weak self, weak child] in
             if let self, let child, withdraw(child) { dismiss(child) }
         }

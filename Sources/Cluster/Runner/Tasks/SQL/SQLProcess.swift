@@ -90,7 +90,7 @@ package enum SQLProcess {
             let isDue = state.withLock { state in
                 state.output += bytes
                 return state.output.count >= Self.batch
-                    || state.flushedAt.advanced(by: Self.flushDelay) <= now
+                    || state.flushedAt + Self.flushDelay <= now
             }
             if isDue { flush() }
         }
