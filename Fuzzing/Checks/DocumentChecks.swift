@@ -23,7 +23,10 @@ enum DocumentChecks {
     static func refusal(_ error: DocumentError, of bytes: [UInt8]) {
         check(!error.message.isEmpty, "a refusal without words: \(error.kind)")
         check(error.message.utf8.count < 800, "a long refusal: \(error)")
-        check(error.message == error.message.sanitized, "a refusal with control characters: \(error)")
+        check(
+            error.message == error.message.sanitized,
+            "a refusal with control characters: \(error)"
+        )
         // libyaml puts the end of a text on a line of its own.
         check((0...bytes.count + 2).contains(error.line), "a line beyond the end: \(error)")
         check((0...bytes.count + 1).contains(error.column), "a column beyond the end: \(error)")

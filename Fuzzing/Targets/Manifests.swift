@@ -65,7 +65,9 @@ private func readJob(_ value: Value) {
         return check(false, "nodes cannot read the job: \(export)")
     }
     check(JobDocument.encodeBody(stored) == body, "nodes read another job: \(export)")
-    let outline = OutlineCodec.bytes(of: body[...], in: "shop").flatMap { try? OutlineCodec.read($0) }
+    let outline = OutlineCodec.bytes(of: body[...], in: "shop").flatMap {
+        try? OutlineCodec.read($0)
+    }
     check(outline == JobOutline(of: stored, in: "shop"), "schedulers read another job: \(export)")
 }
 

@@ -65,7 +65,10 @@ private func checkRequest(for document: MessageDocument, to type: ChannelType) {
     let message = Message(key: [], tenant: "shop", to: address, document, at: .epoch)
     let request = channel.request(message, at: .epoch)
     check(request.url.utf8.allSatisfy { (0x21...0x7E).contains($0) }, "\(type): \(request.url)")
-    check(request.headers.allSatisfy { $0.value == $0.value.sanitized }, "\(type): \(request.headers)")
+    check(
+        request.headers.allSatisfy { $0.value == $0.value.sanitized },
+        "\(type): \(request.headers)"
+    )
     if type.medium == .mail { return checkMail(request.body) }
     guard request.headers.contains(where: { $0.value.hasPrefix("application/json") }) else {
         return

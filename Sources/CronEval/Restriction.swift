@@ -42,7 +42,8 @@ final class Restriction: Sendable {
         delay: Duration
     ) throws(ScheduleError) {
         if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
-        let blackouts = calendar.map { ExcludedPeriods($0.blackouts, in: zone) } ?? ExcludedPeriods()
+        let blackouts =
+            calendar.map { ExcludedPeriods($0.blackouts, in: zone) } ?? ExcludedPeriods()
         self.init(calendar: calendar, blackouts: blackouts, delay: delay)
     }
 
@@ -84,7 +85,9 @@ final class Restriction: Sendable {
     func next(after instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
         var start = removingDelay(instant)
         while let fire = ruledNext(after: start, of: timing, by: clock) {
-            guard let period = blackouts.period(at: fire.unixSeconds) else { return addingDelay(fire) }
+            guard let period = blackouts.period(at: fire.unixSeconds) else {
+                return addingDelay(fire)
+            }
             start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)
         }
         return nil
@@ -93,7 +96,9 @@ final class Restriction: Sendable {
     func previous(before instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
         var start = removingDelay(instant)
         while let fire = ruledPrevious(before: start, of: timing, by: clock) {
-            guard let period = blackouts.period(at: fire.unixSeconds) else { return addingDelay(fire) }
+            guard let period = blackouts.period(at: fire.unixSeconds) else {
+                return addingDelay(fire)
+            }
             start = Instant(unixSeconds: period.lowerBound)
         }
         return nil
@@ -102,7 +107,8 @@ final class Restriction: Sendable {
     func count(in instants: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int {
         let range = removingDelay(instants.lowerBound)..<removingDelay(instants.upperBound)
         let seconds = range.lowerBound.unixSeconds..<range.upperBound.secondsRoundedUp
-        return blackouts.overlaps(in: seconds).reduce(ruledCount(in: range, of: timing, by: clock)) {
+        return blackouts.overlaps(in: seconds).reduce(ruledCount(in: range, of: timing, by: clock))
+        {
             sum,
             part in
             let closed =

@@ -61,7 +61,9 @@ extension Timing {
         case .fields(let pattern):
             calendar.wallTimes(of: pattern).next(after: instant, by: clock)
         case .every(let grid):
-            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).first(after: instant)
+            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).first(
+                after: instant
+            )
         case .at(let only):
             calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 > instant ? $0 : nil }
         }
@@ -92,7 +94,9 @@ extension Timing {
         case .fields(let pattern):
             calendar.wallTimes(of: pattern).count(in: instants, by: clock)
         case .every(let grid):
-            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).count(in: instants)
+            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).count(
+                in: instants
+            )
         case .at(let only):
             calendar.adjustedTime(of: only, in: clock.zone).map(instants.contains) == true ? 1 : 0
         }

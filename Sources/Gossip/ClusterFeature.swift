@@ -83,7 +83,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames, .extendedQuotas, .attachedFiles, .recreatedTenants, .applySets, .storedSecrets,
+        case .jsonNames, .extendedQuotas, .attachedFiles, .recreatedTenants, .applySets,
+            .storedSecrets,
             .channelFields, .incidentKinds, .serialChains, .scheduledPauses, .timers, .fallbacks,
             .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
@@ -100,8 +101,10 @@ package enum ClusterFeature: CaseIterable, Sendable {
         switch self {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
-            .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains, .scheduledPauses,
-            .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers,
+            .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains,
+            .scheduledPauses,
+            .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors,
+            .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
             .shebangs:
             false

@@ -92,7 +92,8 @@ extension Frame {
         case .ping(_, target: _, from: let sender), .ack(_, from: let sender), .have(let sender),
             .endOfBatches(let sender):
             sender.name
-        case .pingRequest, .nack, .statement, .batch, .want, .requestedBatch, .signal, .signalAck: nil
+        case .pingRequest, .nack, .statement, .batch, .want, .requestedBatch, .signal, .signalAck:
+            nil
         }
     }
 }

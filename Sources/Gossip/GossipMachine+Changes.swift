@@ -249,7 +249,11 @@ extension GossipMachine {
             changes.repair = .waiting(until: now + tuning.repairRetry, prefer: nil)
             return
         }
-        if canRequestChanges(from: source) { requestChanges(from: source, at: now) } else { fetch(from: source) }
+        if canRequestChanges(from: source) {
+            requestChanges(from: source, at: now)
+        } else {
+            fetch(from: source)
+        }
     }
 
     mutating func fetch(from source: PeerAddress) {
@@ -339,7 +343,8 @@ extension GossipMachine {
         outbox.append(.install(number, from: source, above: changes.applied.revision))
     }
 
-    mutating func handleInstalled(_ number: UInt64, _ position: Position, at now: MonotonicInstant) {
+    mutating func handleInstalled(_ number: UInt64, _ position: Position, at now: MonotonicInstant)
+    {
         guard case .install(let source)? = purposes.removeValue(forKey: number) else { return }
         let before = changes.applied.revision
         recordProgress(position)

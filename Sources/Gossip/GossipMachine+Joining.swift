@@ -66,7 +66,8 @@ extension GossipMachine {
         if let compared = deadlines.compared {
             let hasChanged = deadlines.comparedDigest != rosterDigest
             let pause =
-                hasChanged && broadcasts.isEmpty ? tuning.minCompareInterval : tuning.pushPullInterval
+                hasChanged && broadcasts.isEmpty
+                ? tuning.minCompareInterval : tuning.pushPullInterval
             guard compared.duration(to: now) >= pause else { return }
         }
         deadlines.compared = now
@@ -90,7 +91,8 @@ extension GossipMachine {
         let known = Set(theirs.hashes)
         // A peer that knows no members yet also receives the failed and departed ones.
         let isNew = known.count <= 1
-        var statements: [Statement] = known.contains(me.rosterHash) ? [] : [Statement(me, by: me.name)]
+        var statements: [Statement] =
+            known.contains(me.rosterHash) ? [] : [Statement(me, by: me.name)]
         var own: Set<UInt64> = [me.rosterHash]
         for record in roster.records {
             own.insert(record.rosterHash)

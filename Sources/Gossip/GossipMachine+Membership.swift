@@ -33,7 +33,8 @@ extension GossipMachine {
                 guard let correction = merge(statement, at: now) else { continue }
                 if corrections.count < Self.correctionLimit { corrections.append(correction) }
             case .batch(let batch): receive(batch, from: address, at: now)
-            case .have(let haver): recordContact(haver, from: address, at: now, isAnnouncement: true)
+            case .have(let haver):
+                recordContact(haver, from: address, at: now, isAnnouncement: true)
             case .want(let revision): queueChangeRequest(after: revision, from: address)
             case .requestedBatch(let batch): receive(requested: batch, from: address, at: now)
             case .endOfBatches(let giver):

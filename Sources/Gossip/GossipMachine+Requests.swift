@@ -70,7 +70,11 @@ extension GossipMachine {
 
     mutating func requestChanges(from source: PeerAddress, at now: MonotonicInstant) {
         let revision = changes.applied.revision
-        changes.repair = .requesting(from: source, before: revision, until: now + Self.responseTimeout)
+        changes.repair = .requesting(
+            from: source,
+            before: revision,
+            until: now + Self.responseTimeout
+        )
         send([.want(after: revision)], to: source)
     }
 
@@ -91,7 +95,11 @@ extension GossipMachine {
             return
         }
         // Wait for the rest of the response, so that all of it is applied together.
-        changes.repair = .requesting(from: address, before: before, until: now + Self.responseTimeout)
+        changes.repair = .requesting(
+            from: address,
+            before: before,
+            until: now + Self.responseTimeout
+        )
     }
 
     /// Applies a completed response, and continues with any peer that has more.

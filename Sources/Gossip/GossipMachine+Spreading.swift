@@ -73,7 +73,8 @@ extension GossipMachine {
     mutating func announceIfDue(at now: MonotonicInstant) {
         guard let due = changes.announceDue, due <= now else { return }
         // Batches that are being pushed need no announcement.
-        let needsAnnouncement = changes.mustAnnounce || changes.pushedThrough < changes.applied.revision
+        let needsAnnouncement =
+            changes.mustAnnounce || changes.pushedThrough < changes.applied.revision
         let hasAdvanced = changes.applied.revision > changes.announcedThrough
         if needsAnnouncement, hasAdvanced { announce(at: now) }
         changes.lastSentAt = now

@@ -53,7 +53,8 @@ extension ClusterFeature {
         case .attachedFiles: !job.attached.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
-            .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames, .exactPayloads,
+            .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames,
+            .exactPayloads,
             .shebangs:
             false
         }

@@ -67,7 +67,9 @@ extension GossipMachine {
         if !newcomer.hasRepliedByDatagram {
             send([.ping(newcomer.number, target: name, from: sender)], to: address)
         }
-        guard !newcomer.hasRepliedByStream, !purposes.values.contains(.verifyNewcomer(newcomer.number)) else {
+        guard !newcomer.hasRepliedByStream,
+            !purposes.values.contains(.verifyNewcomer(newcomer.number))
+        else {
             return
         }
         exchange(.ping(target: name), with: address, for: .verifyNewcomer(newcomer.number))
@@ -103,7 +105,9 @@ extension GossipMachine {
         } else {
             newcomers.pending[index].hasRepliedByDatagram = true
         }
-        guard newcomers.pending[index].hasRepliedByDatagram, newcomers.pending[index].hasRepliedByStream else {
+        guard newcomers.pending[index].hasRepliedByDatagram,
+            newcomers.pending[index].hasRepliedByStream
+        else {
             return
         }
         newcomers.pending.remove(at: index)

@@ -63,7 +63,9 @@ package enum PacketCodec {
                 guard code & 0x80 == 0 else { throw reader.makeError(.unknownFrame(code)) }
                 continue
             }
-            if type == .batch || type == .requestedBatch, !isNew(try inner.batchRevision()) { continue }
+            if type == .batch || type == .requestedBatch, !isNew(try inner.batchRevision()) {
+                continue
+            }
             if let frame = try read(type, from: &inner) { frames.append(frame) }
         }
         return frames

@@ -99,7 +99,9 @@ struct Prober: Sendable {
     /// Decays `healthScore` over time even without responses, so that a sole survivor can still
     /// declare the others failed.
     mutating func recover(at now: MonotonicInstant) {
-        guard healthScore > 0, scoreChangedAt.duration(to: now) >= Self.scoreDecayInterval else { return }
+        guard healthScore > 0, scoreChangedAt.duration(to: now) >= Self.scoreDecayInterval else {
+            return
+        }
         healthScore -= 1
         scoreChangedAt = now
     }
@@ -149,7 +151,9 @@ struct Prober: Sendable {
 
 extension GossipMachine {
     mutating func probeIfDue(at now: MonotonicInstant) {
-        if let indirectProbeDue = prober.indirectProbeDue(tuning), indirectProbeDue <= now { probeIndirectly() }
+        if let indirectProbeDue = prober.indirectProbeDue(tuning), indirectProbeDue <= now {
+            probeIndirectly()
+        }
         nackIfDue(at: now)
         guard let due = prober.due, due <= now, !isLeaving else { return }
         prober.recover(at: now)
@@ -175,7 +179,9 @@ extension GossipMachine {
         prober.probe = nil
         // Missing nacks suggest that the fault is ours, unless any datagram arrived meanwhile.
         // Without that exception, a crash of most members would make the rest doubt themselves.
-        if silent.helpers > 0, 2 * silent.nacks < silent.helpers, prober.lastReceivedAt < silent.sent {
+        if silent.helpers > 0, 2 * silent.nacks < silent.helpers,
+            prober.lastReceivedAt < silent.sent
+        {
             prober.degradeHealth(by: 1, at: now)
         }
         guard prober.healthScore < Prober.unhealthyScore else { return }

@@ -84,7 +84,8 @@ extension Roster {
     /// The maximum number of failed or departed members to keep.
     var goneLimit: Int { max(tuning.goneLimit, 2 * presentCount) }
 
-    private mutating func addMember(_ statement: Statement, at now: MonotonicInstant) -> MergeResult {
+    private mutating func addMember(_ statement: Statement, at now: MonotonicInstant) -> MergeResult
+    {
         guard records.count < RosterSnapshot.limit, !isExpired(statement) else { return .known }
         // A peer that reports many departed members must not fill our memory before the next reap.
         guard statement.member.isPresent || goneSlots.count < 2 * goneLimit else {

@@ -123,7 +123,9 @@ package enum StreamCodec {
     package static func decodeReply(_ bytes: [UInt8]) throws(GossipCodecError) -> StreamReply {
         var reader = try makeReader(bytes)
         let code = try reader.byte()
-        guard let type = ReplyType(rawValue: code) else { throw reader.makeError(.unknownFrame(code)) }
+        guard let type = ReplyType(rawValue: code) else {
+            throw reader.makeError(.unknownFrame(code))
+        }
         switch type {
         case .roster: return .roster(try reader.roster())
         case .difference: return .difference(try reader.roster(), wanted: try reader.hashes())
@@ -203,7 +205,9 @@ extension ByteReader {
 
     mutating func hashes() throws(GossipCodecError) -> [UInt64] {
         var values: [UInt64] = []
-        for _ in 0..<(try count("marks", upTo: RosterSnapshot.limit)) { values.append(try uint64()) }
+        for _ in 0..<(try count("marks", upTo: RosterSnapshot.limit)) {
+            values.append(try uint64())
+        }
         return values
     }
 

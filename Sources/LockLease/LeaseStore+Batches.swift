@@ -6,7 +6,8 @@ extension LeaseStore {
     /// The run that represents the outcome of the scheduled time of `run`: itself or a failed
     /// shard.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
-        guard run.cause.isShard, run.state.isSuccessful, let step = try await dividedStep(of: run.key)
+        guard run.cause.isShard, run.state.isSuccessful,
+            let step = try await dividedStep(of: run.key)
         else { return run }
         return try await failedPart(of: step, run.key) ?? run
     }

@@ -44,7 +44,8 @@ extension TraceContext {
     /// The hashed string must not change, because past runs are looked up in collectors by these
     /// ids.
     fileprivate init(of run: RunID, _ key: RunKey, _ cause: Cause, first: UID?) {
-        let text = "\(first ?? key.job)/\(key.scheduledTime.unixMilliseconds)/\(cause.timer?.text ?? "")"
+        let text =
+            "\(first ?? key.job)/\(key.scheduledTime.unixMilliseconds)/\(cause.timer?.text ?? "")"
         self.init(of: run, in: Hashing.digest(Array(text.utf8)))
     }
 }

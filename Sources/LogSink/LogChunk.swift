@@ -64,7 +64,9 @@ extension LogChunk {
         var headers: [LogBatch.Segment] = []
         var time: Int64 = 0
         for _ in 0..<min(count, UInt64(packed.count)) {
-            guard let header = Self.readHeader(from: packed, &position, after: &time) else { return }
+            guard let header = Self.readHeader(from: packed, &position, after: &time) else {
+                return
+            }
             headers.append(header)
         }
         for header in headers {

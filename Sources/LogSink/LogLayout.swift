@@ -160,7 +160,11 @@ struct LogLayout: Equatable, Sendable {
     }
 
     /// The end of the last line that ends within the first `capacity` bytes of the range.
-    private static func lastCut(_ bytes: [UInt8], in range: Range<Int>, within capacity: Int) -> Int? {
+    private static func lastCut(
+        _ bytes: [UInt8],
+        in range: Range<Int>,
+        within capacity: Int
+    ) -> Int? {
         guard capacity > 0 else { return nil }
         guard capacity < range.count else { return range.upperBound }
         let start = range.lowerBound..<range.lowerBound + capacity

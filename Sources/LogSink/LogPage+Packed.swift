@@ -37,7 +37,8 @@ extension LogPage {
         for item in head.items("stretches") {
             guard let fields = item.array, fields.count == 4, let offset = fields[0].integer,
                 let stream = fields[1].string.flatMap(LogStream.init), let time = fields[2].integer,
-                let size = fields[3].integer.map({ Int($0) }), size > 0, size <= bytes.count - position
+                let size = fields[3].integer.map({ Int($0) }), size > 0,
+                size <= bytes.count - position
             else { return nil }
             let text = Array(bytes[position..<position + size])
             segments.append(

@@ -134,7 +134,8 @@ extension LogReader {
         repeat {
             let page = try await read(run, from: offset, limit: LogPage.readingBytes)
             let stop = end ?? page.end
-            for (offset, line) in page.lines where offset < stop && open.isNewMatch(needle, in: line) {
+            for (offset, line) in page.lines
+            where offset < stop && open.isNewMatch(needle, in: line) {
                 hits.count += 1
                 if hits.lines.count < limit { hits.lines.append((offset, line)) }
             }

@@ -127,7 +127,8 @@ extension NodeContext {
     private func checkRunnerHealth() async {
         await dispatcher.updateRunner(isOutdated: runner.refusesRuns)
         let isSilent = await runner.checkSilence()
-        guard health.change({ $0.isRunnerUnresponsive = isSilent }).isRunnerUnresponsive != isSilent else {
+        guard health.change({ $0.isRunnerUnresponsive = isSilent }).isRunnerUnresponsive != isSilent
+        else {
             return
         }
         guard isSilent else { return log.info("runner.back") }

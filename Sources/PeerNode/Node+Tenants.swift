@@ -70,7 +70,9 @@ extension NodeContext {
     /// check.
     func checkTenants(_ published: inout HostCapabilities) async {
         tenants.refresh()
-        guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else { return }
+        guard exchange(&published, with: tenants.capabilities) != tenants.capabilities else {
+            return
+        }
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
         var wanted = settings.ownTags(offering: published)
         published.writeTags(&wanted)
@@ -86,7 +88,9 @@ extension NodeContext {
     }
 
     func publishTags() async {
-        await gossip.setTags(broker.tags.gossiped(with: settings.ownTags(offering: tenants.capabilities)))
+        await gossip.setTags(
+            broker.tags.gossiped(with: settings.ownTags(offering: tenants.capabilities))
+        )
     }
 }
 

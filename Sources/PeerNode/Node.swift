@@ -93,7 +93,11 @@ package struct Node: Sendable {
             { await context.follower.run(under: context.monitor) },
             { await context.watch.run(under: context.monitor) },
             {
-                await server.renewCertificates(by: context.client, context.gossip, under: context.monitor)
+                await server.renewCertificates(
+                    by: context.client,
+                    context.gossip,
+                    under: context.monitor
+                )
             },
             { await ServiceManager.report { await context.statusLine() } },
             { await context.maintainStatus() },

@@ -150,7 +150,11 @@ package enum NodeCommand {
     private static func tags(_ arguments: [String]) throws(MemberError) -> [String: String] {
         var tags: [String: String] = [:]
         for argument in arguments {
-            let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            let parts = argument.split(
+                separator: "=",
+                maxSplits: 1,
+                omittingEmptySubsequences: false
+            )
             guard parts.count == 2, !parts[0].isEmpty, argument.utf8.count <= 256 else {
                 throw MemberError("--tag is \"\(argument)\". Write KEY=VALUE, as in disk=ssd")
             }

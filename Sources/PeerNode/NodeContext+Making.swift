@@ -50,7 +50,9 @@ extension NodeContext {
         let dispatcher = dispatcher(settings, services, operations, loop, log) { update in
             // Completions bypass the event queue, where a stopping node would miss them.
             if case .finish(let end) = update { return completions.assumeIsolated { $0.add(end) } }
-            guard case .start(let order) = update else { return eventQueue.post(.dispatcher(update)) }
+            guard case .start(let order) = update else {
+                return eventQueue.post(.dispatcher(update))
+            }
             // These actors all run on this loop, so a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }
             broker.assumeIsolated { $0.offer(order) }
@@ -264,7 +266,10 @@ extension NodeContext {
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }
                 let completed = try await operations.apps.registry.addingExecutors(jobs)
-                return try await operations.secrets.withSecrets(completed, renewKeys: services.keys.fetch)
+                return try await operations.secrets.withSecrets(
+                    completed,
+                    renewKeys: services.keys.fetch
+                )
             },
             notify: notify
         )

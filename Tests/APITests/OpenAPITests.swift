@@ -24,7 +24,11 @@ import Vocabulary
             of: [
                 OpenAPI.Operation(put.descriptor, access: "tenant editor", scope: .tenant),
                 OpenAPI.Operation(health.descriptor, access: "anybody", scope: .open),
-                OpenAPI.Operation(Endpoints.runUnsaved.descriptor, access: "editor", scope: .tenant),
+                OpenAPI.Operation(
+                    Endpoints.runUnsaved.descriptor,
+                    access: "editor",
+                    scope: .tenant
+                ),
             ],
             summary: "A post office."
         )

@@ -21,7 +21,9 @@ import Vocabulary
     @Test func `holds until its end, for its own cluster`() throws {
         try ticket.check(key: key, at: end.advanced(by: .milliseconds(-1)))
         #expect(throws: InvitationError.expired(end)) { try ticket.check(key: key, at: end) }
-        #expect(throws: InvitationError.invalidSignature) { try ticket.check(key: .random(), at: .epoch) }
+        #expect(throws: InvitationError.invalidSignature) {
+            try ticket.check(key: .random(), at: .epoch)
+        }
     }
 
     @Test(arguments: [("node", "master"), ("1800000000", "1900000000")])

@@ -45,9 +45,12 @@ extension Checker {
                 }) {
                     report("F1", name, instant, "\(run.key) began before its needs were met")
                 }
-                guard graph.chainRoots[name] == "flow-0", needs.keys.allSatisfy({ ends[$0] != nil }),
+                guard graph.chainRoots[name] == "flow-0",
+                    needs.keys.allSatisfy({ ends[$0] != nil }),
                     !runs.contains(where: \.state.isOpen),
-                    !waiting.contains(where: { $0.key.job == uid && $0.key.scheduledTime == instant })
+                    !waiting.contains(where: {
+                        $0.key.job == uid && $0.key.scheduledTime == instant
+                    })
                 else { continue }
                 // A kill that takes a retry back makes a failure a kill, which no run shows.
                 let isOwed = isMet && !(world.setup.has(.kills) && needs.values.contains(.failed))
@@ -77,7 +80,12 @@ extension Checker {
                     $0.dropLast().contains { $0.state == .succeeded }
                 })
         {
-            report("F3", run.name.name, run.key.scheduledTime, "a part is missing, or has run twice")
+            report(
+                "F3",
+                run.name.name,
+                run.key.scheduledTime,
+                "a part is missing, or has run twice"
+            )
         }
         return End(
             states: parts.values.compactMap(\.last?.state),

@@ -214,7 +214,12 @@ struct Checker {
                 guard !inspector.manual.contains(run.key) else { continue }
                 report("I11", account.name, run.key.scheduledTime, "nobody asked for \(run.key)")
             } else if !due.contains(run.key.scheduledTime), evidence.rollbacks == 0 {
-                report("I11", account.name, run.key.scheduledTime, "\(run.key.scheduledTime) was never due")
+                report(
+                    "I11",
+                    account.name,
+                    run.key.scheduledTime,
+                    "\(run.key.scheduledTime) was never due"
+                )
             }
         }
     }

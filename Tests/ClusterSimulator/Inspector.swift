@@ -268,7 +268,9 @@ struct Inspector {
     ) {
         world.evidence.finishes += 1
         for (completion, outcome) in zip(completions, outcomes) {
-            if outcome == .stale(.lost), completion.state.isSuccessful { checkLate(completion, world) }
+            if outcome == .stale(.lost), completion.state.isSuccessful {
+                checkLate(completion, world)
+            }
             guard case .recorded = outcome, let claim = claimed[completion.run] else { continue }
             let name = claim.record.name.name
             if completion.fence != claim.record.fence {
@@ -306,7 +308,8 @@ struct Inspector {
         let spec = edits[run.key.job]?.first { $0.revision == run.revision }?.job?.spec
         let wantsNoLateStart = spec?.storeLoss == .skip && run.cause == .schedule
         // Nobody else can run a shard that belongs to one node.
-        if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node), !wantsNoLateStart
+        if completion.state == .lost, !hasBegun, run.cause != .shard(on: run.node),
+            !wantsNoLateStart
         {
             report("I22", run.name.name, "\(run.key) never began, and was dropped", world)
         }
@@ -384,7 +387,11 @@ struct Inspector {
         _ claim: Claimed,
         _ world: World
     ) {
-        let whole = RunKey(job: start.key.job, scheduledTime: start.key.scheduledTime, shard: start.key.shard)
+        let whole = RunKey(
+            job: start.key.job,
+            scheduledTime: start.key.scheduledTime,
+            shard: start.key.shard
+        )
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,
@@ -409,7 +416,10 @@ struct Inspector {
             } else if claim.at > time {
                 claimed[run]?.isForgotten = !isSilent
                 if runsOfKeys[claim.record.key] == run { runsOfKeys[claim.record.key] = nil }
-                let key = RunKey(job: claim.record.key.job, scheduledTime: claim.record.key.scheduledTime)
+                let key = RunKey(
+                    job: claim.record.key.job,
+                    scheduledTime: claim.record.key.scheduledTime
+                )
                 startsOfInstants[key] = nil
             }
         }

@@ -122,7 +122,10 @@ final class Judge {
             .set(TimerSetting(.after(.seconds(2)), stamp: UInt64(orders))),
             TimerKey("timer-\(orders)")
         )
-        let order = TimerOrder(.change([change], revision: job.revision, capacity: .max), of: job.uid)
+        let order = TimerOrder(
+            .change([change], revision: job.revision, capacity: .max),
+            of: job.uid
+        )
         let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
             world.tell(
                 try world.store.model.execute(order, at: world.storeClock),

@@ -95,7 +95,8 @@ struct RepairChecker {
         guard attempts[place]?.contains(where: { $0.record.id == run.id }) != true else { return }
         let (open, waiting) = work(in: graph)
         if run.cause == .after {
-            let busy = open + waiting.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
+            let busy =
+                open + waiting.map { Place(job: $0.name.name, instant: $0.key.scheduledTime) }
             for (need, end) in job.spec.flow.after.sorted(by: { $0.key < $1.key }) {
                 check(run, at: place, after: need, end, busy: Set(busy))
             }

@@ -139,13 +139,21 @@ final class Repairing {
             return world.master?.trigger(Self.first) ?? ()
         }
         let order = FlowOrder.Rerun(run.key.job, run.key.scheduledTime, scope, by: Self.author)
-        steer(.rerun(order)) { [unowned self] _ in checker.ordered(run.name.name, order.scheduledTime) }
+        steer(.rerun(order)) { [unowned self] _ in
+            checker.ordered(run.name.name, order.scheduledTime)
+        }
     }
 
     private func mark(_ run: RunRecord) {
         let id = RunID.make(at: world.storeClock, using: &world.chance)
         let state = world.happens(80) ? RunState.succeeded : .skipped
-        var order = FlowOrder.Mark(run.key.job, run.key.scheduledTime, as: state, id, by: Self.author)
+        var order = FlowOrder.Mark(
+            run.key.job,
+            run.key.scheduledTime,
+            as: state,
+            id,
+            by: Self.author
+        )
         order.results = [Self.stamp: id.text]
         steer(.mark(order)) { [unowned self] _ in
             if let record = world.store.model.run(id) { checker.marked(record) }

@@ -45,7 +45,9 @@ extension SimulatedNode {
     private func read(_ question: @escaping () -> NotifierMachine.Event) {
         var answer: NotifierMachine.Event?
         ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
-            guard case .done = reply, let answer else { return tellNotifier(.readFailed("\(reply)")) }
+            guard case .done = reply, let answer else {
+                return tellNotifier(.readFailed("\(reply)"))
+            }
             tellNotifier(answer)
         }
     }
@@ -134,7 +136,9 @@ extension World {
     fileprivate func input(for look: RoundRequest) -> RoundInput {
         var input = RoundInput(rules: alerting?.rules ?? MessageRules())
         let events = alerting?.events ?? []
-        let first = look.checkpoint.position.flatMap { seen in events.lastIndex { $0.position <= seen } }
+        let first = look.checkpoint.position.flatMap { seen in
+            events.lastIndex { $0.position <= seen }
+        }
         input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map {
             batch in
             RoundInput.Batch(
@@ -194,7 +198,9 @@ extension World {
             return .skipped(SkippedTimes(range, of: name, uid: uid, job: spec, at: time))
         case .ended(let run, var consequence):
             if mutant == .retryGuessed, !run.cause.isShard { consequence = .unrecorded }
-            if mutant == .partForWhole, consequence == .shardsPending { consequence = .finished(run.state) }
+            if mutant == .partForWhole, consequence == .shardsPending {
+                consequence = .finished(run.state)
+            }
             return .ended(RunEnd(run, consequence, job: spec))
         }
     }

@@ -78,7 +78,9 @@ extension SimulatedNode {
         } then: { [unowned self] running, _ in
             guard let running else { return }
             for (key, attempt) in running.runs
-            where world.mutant == .lostTimerReturned && !running.liveSessions.contains(attempt.session) {
+            where world.mutant == .lostTimerReturned
+                && !running.liveSessions.contains(attempt.session)
+            {
                 finish(
                     TimerEnd(
                         Completion(

@@ -51,8 +51,10 @@ import Vocabulary
         )
         var verdicts = Verdicts()
         guard let uid = world.inspector.edits.keys.first else { return verdicts }
-        verdicts.runs = world.store.model.runs.map(\.key.scheduledTime).filter { from < $0 && $0 <= to }
-            .sorted()
+        verdicts.runs = world.store.model.runs.map(\.key.scheduledTime).filter {
+            from < $0 && $0 <= to
+        }
+        .sorted()
         for skip in world.store.model.skips(of: uid) where skip.through > from && skip.from < to {
             verdicts.skipped[skip.reason, default: 0] += skip.count
             verdicts.rows += 1
@@ -140,7 +142,9 @@ import Vocabulary
         #expect(world.store.model.runs.map(\.cause) == [.manual(by: "somebody")])
         world.run(until: .hours(4) + .minutes(1))
         let scheduled = world.store.model.runs.filter { $0.cause != .manual(by: "somebody") }
-        #expect(scheduled.map(\.key.scheduledTime).sorted() == [-1, 3, 4].map { instant(hour: $0) })
+        #expect(
+            scheduled.map(\.key.scheduledTime).sorted() == [-1, 3, 4].map { instant(hour: $0) }
+        )
         let skips = world.store.model.skips(of: uid)
         #expect(skips.allSatisfy { $0.reason == .paused } && skips.map(\.count).reduce(0, +) == 2)
     }

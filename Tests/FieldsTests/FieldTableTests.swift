@@ -118,7 +118,9 @@ private struct Car: Document, Equatable {
     }
 
     @Test func `gives no document that lacks what it cannot do without`() {
-        func read(_ value: Value) -> Car? { Car.format.read(value, Place("#", in: DecodingContext())) }
+        func read(_ value: Value) -> Car? {
+            Car.format.read(value, Place("#", in: DecodingContext()))
+        }
         #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
         #expect(read(["name": 7, "rent": 1]) == nil)
         #expect(read(["name": "a", "rent": 0]) == nil)

@@ -22,7 +22,10 @@ package struct ModelList {
     package init() {}
 
     /// Applies what follows, skips what is known, and stops at what does not fit.
-    package mutating func apply(_ batches: [ChangeBatch], asTruth: Bool = false) -> ReplicaApplyResult {
+    package mutating func apply(
+        _ batches: [ChangeBatch],
+        asTruth: Bool = false
+    ) -> ReplicaApplyResult {
         for batch in batches {
             if batch.position.revision <= position.revision { continue }
             if !asTruth, refused.contains(batch.position.revision) {

@@ -202,7 +202,8 @@ package final class Simulator {
         case .exchange(let number, let request, let address):
             ask(number, request, at: address, from: node)
         case .supply(let revision, let addresses):
-            let known = node.list.changes(after: revision, limit: GossipMachine.maxResponseBatches) ?? []
+            let known =
+                node.list.changes(after: revision, limit: GossipMachine.maxResponseBatches) ?? []
             for frames in node.machine.responsePackets(of: known) {
                 for address in addresses { send(frames, to: address, from: node) }
             }

@@ -238,7 +238,11 @@ enum Samples {
         SettledShard(shard: VirtualShard(number: 0), through: Instant(unixMilliseconds: 60_000)),
     ]
     static let lastNodes = [
-        LastNode(job: UID("01ARZ3NDEKTSV4RRFFQ69G5FAV"), node: NodeName("b"), fence: FencingToken(7))
+        LastNode(
+            job: UID("01ARZ3NDEKTSV4RRFFQ69G5FAV"),
+            node: NodeName("b"),
+            fence: FencingToken(7)
+        )
     ]
     static let frames: [Frame] = [
         .ping(1, target: NodeName("web-2"), from: sender), .ping(2, target: nil, from: sender),

@@ -28,7 +28,9 @@ import Vocabulary
             "executor": "shell", "executor_config": ["command": "id", "su": "nobody"],
         ]
         #expect(
-            DkronJob.appliedFields(of: sent, by: ["shell": "id"])["executor_config"] == ["command": "id"]
+            DkronJob.appliedFields(of: sent, by: ["shell": "id"])["executor_config"] == [
+                "command": "id"
+            ]
         )
         #expect(DkronJob.appliedFields(of: sent, by: DkronJob.translate(sent).spec) == sent)
     }

@@ -193,7 +193,9 @@ import Vocabulary
         var replica = try Replica(ReplicaSettings(path: folder.database))
         let sent = [history.batches[0], history.batches[1], poison, history.batches[3]]
         func expectQuarantined(isNew: Bool) async {
-            let error = await #expect(throws: ReplicaError.self) { try await replica.applyFromPeer(sent) }
+            let error = await #expect(throws: ReplicaError.self) {
+                try await replica.applyFromPeer(sent)
+            }
             guard case .quarantined(poison.position.revision, _, isNew) = error else {
                 Issue.record("\(error.debugDescription)")
                 return

@@ -118,7 +118,11 @@ import Vocabulary
         #expect(try await flow.skips("c") == [.paused])
         for _ in 1...2 { try await flow.end(flow.take()) }
         try await flow.put(diamond)
-        let order = BackfillOrder(job: Bench.key("a"), scheduledTimes: [Bench.at(60)], isRerun: true)
+        let order = BackfillOrder(
+            job: Bench.key("a"),
+            scheduledTimes: [Bench.at(60)],
+            isRerun: true
+        )
         _ = try await flow.bench.store.backfill(order, id: flow.bench.request(), author: "ann")
         try await flow.end(flow.take())
         #expect(try await flow.take().map(\.key.attempt) == [2, 1])

@@ -298,7 +298,12 @@ private struct Pair {
                 count: 2,
                 reason: .misfire
             )
-            let subject = ClaimItem.Subject.scheduledTimes(from: from, to: end, runs: runs, skips: [skip])
+            let subject = ClaimItem.Subject.scheduledTimes(
+                from: from,
+                to: end,
+                runs: runs,
+                skips: [skip]
+            )
             let isRuled = Int.random(in: 0..<3, using: &random) == 0
             let marks = calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
             items.append(

@@ -53,7 +53,12 @@ import Vocabulary
         return ClaimItem(
             job: job.uid,
             revision: job.revision,
-            subject: .scheduledTimes(from: Bench.at(from), to: Bench.at(seconds), runs: [run], skips: [])
+            subject: .scheduledTimes(
+                from: Bench.at(from),
+                to: Bench.at(seconds),
+                runs: [run],
+                skips: []
+            )
         )
     }
 
@@ -98,7 +103,10 @@ import Vocabulary
         let changes = (0..<90).map {
             TimerChange(.set(TimerSetting(.after(.seconds(60)), stamp: 1)), TimerKey("k\($0)"))
         }
-        let order = TimerOrder(.change(changes, revision: job.revision, capacity: .max), of: job.uid)
+        let order = TimerOrder(
+            .change(changes, revision: job.revision, capacity: .max),
+            of: job.uid
+        )
         _ = try await store.identify()
         proxy.cut("request_txn", to: .hold)
         let call = Task { try await store.timers(order, posting: []) }

@@ -44,7 +44,9 @@ import Vocabulary
 
     @Test func `takes no answer of another cluster`() {
         var choice = EndpointSelector(["a", "b"], first: 0)
-        let answers = [choice.recordSuccess("a", cluster: 7), choice.recordSuccess("b", cluster: 8)]
+        let answers = [
+            choice.recordSuccess("a", cluster: 7), choice.recordSuccess("b", cluster: 8),
+        ]
         #expect(answers == [true, false])
         #expect(choice.cluster == 7)
     }

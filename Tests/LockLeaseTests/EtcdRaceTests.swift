@@ -51,7 +51,11 @@ import Vocabulary
         from: Int64 = 0,
         by calendars: [ObjectRecord] = []
     ) -> ClaimItem {
-        let planned = PlannedRun(scheduledTime: Bench.at(from + 60), run: RunID(run), cause: .schedule)
+        let planned = PlannedRun(
+            scheduledTime: Bench.at(from + 60),
+            run: RunID(run),
+            cause: .schedule
+        )
         return ClaimItem(
             job: job.uid,
             revision: job.revision,

@@ -108,7 +108,9 @@ import Vocabulary
             modified: 3,
             version: 2
         )
-        #expect(answer.header == EtcdResponseHeader(cluster: 17_762_489_045_243_239_274, revision: 3))
+        #expect(
+            answer.header == EtcdResponseHeader(cluster: 17_762_489_045_243_239_274, revision: 3)
+        )
         #expect(answer.isSuccess)
         #expect(
             answer.responses == [
@@ -125,7 +127,9 @@ import Vocabulary
         )
         #expect(!answer.isSuccess)
         #expect(
-            answer.responses == [.range(RangeResponse()), .nested(isSuccess: false, []), .deleted(0)]
+            answer.responses == [
+                .range(RangeResponse()), .nested(isSuccess: false, []), .deleted(0),
+            ]
         )
     }
 

@@ -28,7 +28,9 @@ import Vocabulary
                 #expect(try await bench.finish(silent, grant, as: state) == .stale(.lost))
             }
             let run = try #require(try await bench.other.run(grant.run))
-            #expect(run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil)
+            #expect(
+                run.state == .lost && run.ending.details != nil && run.ending.unconfirmedEnd == nil
+            )
             #expect(run.ending.lateState == state)
             #expect(run.reason == "node a was lost; its node later reported: \(state.rawValue)")
         }

@@ -21,7 +21,9 @@ import Vocabulary
         #expect(try await flow.rerun("a").attempt == 2)
         #expect(try await flow.rerun("a").blocker == .inProgress("a"))
         let again = try await flow.take()
-        #expect(again.map(\.key) == [RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60), attempt: 2)])
+        #expect(
+            again.map(\.key) == [RunKey(job: UID("uid-a"), scheduledTime: Bench.at(60), attempt: 2)]
+        )
         try await flow.end(again)
         #expect(try await flow.rerun("a").blocker == .alreadySucceeded)
     }

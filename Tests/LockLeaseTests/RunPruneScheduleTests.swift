@@ -31,13 +31,21 @@ import Vocabulary
 
     @Test(arguments: BackEnd.allCases)
     func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
-        let (bench, job) = try await past(of: 2 * RunPruneSchedule.pageSize + 100, keeping: 600, in: backEnd)
+        let (bench, job) = try await past(
+            of: 2 * RunPruneSchedule.pageSize + 100,
+            keeping: 600,
+            in: backEnd
+        )
         _ = try await bench.store.prune(StoreRetention())
         #expect(try await seconds(of: job, in: bench) == Array((501...1_100).reversed()))
     }
 
     @Test func `other calls get on while a long past is trimmed`() async throws {
-        let (bench, job) = try await past(of: 12 * RunPruneSchedule.pageSize, keeping: 1, in: .sqlite)
+        let (bench, job) = try await past(
+            of: 12 * RunPruneSchedule.pageSize,
+            keeping: 1,
+            in: .sqlite
+        )
         async let pruned = bench.store.prune(StoreRetention())
         var counts: Set<Int> = []
         while !counts.contains(1) { counts.insert(try await seconds(of: job, in: bench).count) }

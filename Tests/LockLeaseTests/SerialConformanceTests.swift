@@ -312,7 +312,9 @@ import Vocabulary
         try await flow.backfill("a", [-180, -120])
         try await flow.backfill("a", [-60])
         let record = try #require(try await flow.bench.other.backfills(in: "default").first)
-        #expect(record.starts.map(\.scheduledTime) == [-180, -120, -60].map(Bench.at) && record.isSerial)
+        #expect(
+            record.starts.map(\.scheduledTime) == [-180, -120, -60].map(Bench.at) && record.isSerial
+        )
         try await flow.end(flow.take())
         let outcome = try await flow.bench.other.steer(.cancelStarts(record.starts), posting: [])
         #expect(outcome.cancelledCount == 2)

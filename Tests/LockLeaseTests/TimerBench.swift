@@ -50,8 +50,11 @@ struct TimerBench {
         room: Int = .max
     ) async throws -> [TimerResponse.Result] {
         let changes = keys.map { TimerChange(options, TimerKey($0)) }
-        return try await order(.change(changes, revision: revision, capacity: room), by: bench.other)
-            .responses.map(\.result)
+        return try await order(
+            .change(changes, revision: revision, capacity: room),
+            by: bench.other
+        )
+        .responses.map(\.result)
     }
 
     @discardableResult

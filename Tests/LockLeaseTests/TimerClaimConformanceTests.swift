@@ -264,7 +264,10 @@ import Vocabulary
         let keys = (0..<200).map { "k\($0)" }
         try await timers.change(.cancel, Array(keys.dropLast()))
         let changes = keys.map { TimerChange(.cancel, TimerKey($0)) }
-        let order = TimerOrder(.change(changes, revision: timers.revision, capacity: 1), of: timers.uid)
+        let order = TimerOrder(
+            .change(changes, revision: timers.revision, capacity: 1),
+            of: timers.uid
+        )
         let writes: [LedgerWrite] = [.expect("note", nil), .put("note", [1])]
         _ = try await timers.bench.store.timers(order, posting: writes)
         #expect(try await timers.bench.store.ledger("note") == [1])

@@ -115,7 +115,9 @@ import Vocabulary
         #expect(try await timers.counts() == [.failed: 1])
         #expect(try await timers.change(.retry) == .retried)
         let third = try await timers.take()
-        #expect(third.map(\.key) == [RunKey(job: timers.uid, scheduledTime: Bench.at(0), attempt: 3)])
+        #expect(
+            third.map(\.key) == [RunKey(job: timers.uid, scheduledTime: Bench.at(0), attempt: 3)]
+        )
         try await timers.end(third, as: .failed)
         #expect(try await timers.timer().state == .waiting)
     }

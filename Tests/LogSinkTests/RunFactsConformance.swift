@@ -27,7 +27,9 @@ import Vocabulary
     func `facts are what was noted last, also of a closed log`(_ backEnd: BackEnd) async throws {
         let sink = try backEnd.make(in: folder)
         await #expect(throws: LogError.noSuchLog(run)) { try await sink.facts(of: run) }
-        await #expect(throws: LogError.noSuchLog(run)) { try await sink.record(RunFacts(), of: run) }
+        await #expect(throws: LogError.noSuchLog(run)) {
+            try await sink.record(RunFacts(), of: run)
+        }
         try await sink.open(run, job: UID("a1"), keep: .of(bytes: 1_000))
         #expect(try await sink.facts(of: run) == RunFacts())
         try await sink.record(Self.facts(10, "reading", rows: "1"), of: run)

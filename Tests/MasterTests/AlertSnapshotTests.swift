@@ -40,10 +40,13 @@ extension Desk {
         let parts = yard.master.context
         let caller = Caller(name: "li", tenant: "default", role: .admin)
         let run = RunID(try await runs(1, of: "a", ending: .failed)[0])
-        var machine = AlertMachine([try await parts.operations.messages.incident(about: run, caller)])
+        var machine = AlertMachine([
+            try await parts.operations.messages.incident(about: run, caller)
+        ])
         machine.rules = try await parts.operations.messages.messageRules(caller)
         var alerts = minutes.flatMap {
-            machine.takeMessages(at: parts.clock.now.advanced(by: .seconds(60 * $0)), silences: []) {
+            machine.takeMessages(at: parts.clock.now.advanced(by: .seconds(60 * $0)), silences: [])
+            {
                 _,
                 _ in 0
             }

@@ -46,11 +46,18 @@ final class Browser {
         try await submit("/sign-in", ["name": name, "password": password])
     }
 
-    func send(_ method: String, _ path: String, _ body: Value? = nil) async throws -> HTTPClientResponse {
+    func send(
+        _ method: String,
+        _ path: String,
+        _ body: Value? = nil
+    ) async throws -> HTTPClientResponse {
         try await send(method, path, body.map { JSON.bytes($0) } ?? [], type: "application/json")
     }
 
-    private func submit(_ path: String, _ fields: [String: String]) async throws -> HTTPClientResponse {
+    private func submit(
+        _ path: String,
+        _ fields: [String: String]
+    ) async throws -> HTTPClientResponse {
         let form = fields.map { "\($0)=\(PercentCoding.encode($1).replacing("%20", with: "+"))" }
             .joined(separator: "&")
         return try await send(

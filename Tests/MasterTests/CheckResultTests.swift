@@ -51,7 +51,9 @@ import Vocabulary
 
     @Test func `compares the members that are there`() {
         #expect(
-            troubles(FleetChecks.of([node("a"), node("b", .left, release: "0.1.0")], liveNodes: []))
+            troubles(
+                FleetChecks.of([node("a"), node("b", .left, release: "0.1.0")], liveNodes: [])
+            )
                 == []
         )
         #expect(
@@ -81,9 +83,10 @@ import Vocabulary
         )
         let in2027 = Instant(unixSeconds: 1_800_000_000)
         #expect(
-            ["2026a", "2025c"].map { CheckResult.zoneData($0, lacking: nil, at: in2027).status } == [
-                .ok, .warn,
-            ]
+            ["2026a", "2025c"].map { CheckResult.zoneData($0, lacking: nil, at: in2027).status }
+                == [
+                    .ok, .warn,
+                ]
         )
         #expect(CheckResult.zoneData("2027a", lacking: "Asia/Shanghai", at: in2027).status == .fail)
     }

@@ -57,7 +57,9 @@ struct `Members as a master tells of them` {
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
         let snapshot = await MemberSnapshot(yard.master.context)
-        var unheard = try #require(yard.master.context.gossip.members.first { $0.name.text == "n1" })
+        var unheard = try #require(
+            yard.master.context.gossip.members.first { $0.name.text == "n1" }
+        )
         unheard.position = .start
         unheard.isKnownIndirectly = true
         #expect(snapshot.incidents(of: unheard).isEmpty)

@@ -11,8 +11,10 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `Every endpoint` {
     /// Those that no master serves.
     private static let ofNodes = [
-        Endpoints.nodeStatus.descriptor, Endpoints.jobFeed.descriptor, Endpoints.callback.descriptor,
-        Endpoints.pollWork.descriptor, Endpoints.reportWork.descriptor, Endpoints.declareJobs.descriptor,
+        Endpoints.nodeStatus.descriptor, Endpoints.jobFeed.descriptor,
+        Endpoints.callback.descriptor,
+        Endpoints.pollWork.descriptor, Endpoints.reportWork.descriptor,
+        Endpoints.declareJobs.descriptor,
     ]
 
     private let endpoints: [EndpointDescription]

@@ -177,5 +177,7 @@ import Vocabulary
 }
 
 extension Call {
-    fileprivate var watches: Bool { request.parameter("watch").flatMap(QueryBoolean.parse) ?? false }
+    fileprivate var watches: Bool {
+        request.parameter("watch").flatMap(QueryBoolean.parse) ?? false
+    }
 }

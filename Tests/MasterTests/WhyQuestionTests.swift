@@ -78,7 +78,8 @@ import Vocabulary
                 let question = WhyQuestion(asked, at: now, along: timeline)
                 #expect(question.at == start, "row \(row)")
                 #expect(
-                    question.dueStatus == (edit.isWithdrawn ? .withdrawn(editedAt: editedAt) : .due),
+                    question.dueStatus
+                        == (edit.isWithdrawn ? .withdrawn(editedAt: editedAt) : .due),
                     "row \(row)"
                 )
             }

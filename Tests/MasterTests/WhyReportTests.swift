@@ -29,7 +29,11 @@ import Vocabulary
             createdAt: at(0),
             updatedAt: at(0),
             author: "li",
-            effective: WhyFacts.EffectiveSchedule(schedule: "* * * * *", zone: "UTC", summary: "every minute"),
+            effective: WhyFacts.EffectiveSchedule(
+                schedule: "* * * * *",
+                zone: "UTC",
+                summary: "every minute"
+            ),
             before: at(9),
             after: at(11),
             next: at(21),
@@ -218,7 +222,10 @@ import Vocabulary
                 {
                     $0.now = at(5)
                     $0.placement = Placement([
-                        .init(node: NodeName("n1"), ineligibility: Reasons.ineligibility.nodeDraining())
+                        .init(
+                            node: NodeName("n1"),
+                            ineligibility: Reasons.ineligibility.nodeDraining()
+                        )
                     ])
                 }
             ),
@@ -264,7 +271,11 @@ import Vocabulary
                 "only by hand",
                 {
                     $0.dueStatus = .noSchedule
-                    $0.effective = WhyFacts.EffectiveSchedule(schedule: nil, zone: "UTC", summary: "only by hand")
+                    $0.effective = WhyFacts.EffectiveSchedule(
+                        schedule: nil,
+                        zone: "UTC",
+                        summary: "only by hand"
+                    )
                     $0.before = nil
                     $0.after = nil
                     $0.next = nil
@@ -486,7 +497,8 @@ import Vocabulary
             #expect(ineligibleSummary.contains(words))
         }
         #expect(
-            placement.eligibleSummary?.text == "\(placement.eligible[0]) (first of 2), then \(placement.eligible[1])"
+            placement.eligibleSummary?.text
+                == "\(placement.eligible[0]) (first of 2), then \(placement.eligible[1])"
         )
         spec.selector.nodes = [NodeName("n5")]
         #expect(Placement(of: job, spec, among: members).eligibleSummary?.text == "n5")

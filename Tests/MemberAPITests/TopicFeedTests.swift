@@ -227,7 +227,11 @@ import Vocabulary
         let session = try await store.openSession(node, term: .seconds(10))
         let items = jobs.map { job in
             let next = job.createdAt.advanced(by: .milliseconds(1))
-            let run = PlannedRun(scheduledTime: next, run: RunID("run-\(job.key.name)"), cause: .schedule)
+            let run = PlannedRun(
+                scheduledTime: next,
+                run: RunID("run-\(job.key.name)"),
+                cause: .schedule
+            )
             return ClaimItem(
                 job: job.uid,
                 revision: job.revision,

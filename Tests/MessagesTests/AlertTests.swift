@@ -124,7 +124,9 @@ extension AlertMachine {
         var alerts = AlertMachine(policy: ["when": "not-started"])
         var other = run(.succeeded, 1)
         let skip = SkipRange(from: start, through: at(60), count: 1, reason: .misfire)
-        alerts.handleSkip(.init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60)))
+        alerts.handleSkip(
+            .init(skip, of: other.name, uid: other.key.job, job: plainJob, at: at(60))
+        )
         alerts.handleStart(other)
         #expect(alerts.heard(61) == ["ada"])
         other.claimedAt = at(120)

@@ -130,7 +130,8 @@ extension AlertMachine {
         let page = "https://r.example/#/incident/\(incident.id)?tenant=acme&job=report&run=\(run)"
         #expect(words.document(of: incident, by: nil).links.map(\.value) == [page])
         for document in [
-            words.closingDocument(of: incident), words.document(of: incident, by: nil, isNotice: true),
+            words.closingDocument(of: incident),
+            words.document(of: incident, by: nil, isNotice: true),
         ] {
             #expect(document.links.map(\.value) == ["https://r.example/#/run/\(run)?tenant=acme"])
         }

@@ -46,7 +46,9 @@ import Vocabulary
             second += 100
             var run = run
             run.finishedAt = now
-            alerts.handleEnd(RunEnd(run, consequence ?? .finished(run.state), job: job, schedule: schedule))
+            alerts.handleEnd(
+                RunEnd(run, consequence ?? .finished(run.state), job: job, schedule: schedule)
+            )
             let stored = alerts.incidents.values.compactMap { Incident($0.value) }
             #expect(
                 Dictionary(uniqueKeysWithValues: stored.map { ($0.id, $0) }) == alerts.incidents
@@ -176,7 +178,9 @@ import Vocabulary
         var story = Story()
         story.end(.failed, fence: 1)
         let incident = try #require(story.alerts.incidents.values.first)
-        let values = AlertRenderer(language: nil).document(of: incident, by: nil).fields.map(\.value)
+        let values = AlertRenderer(language: nil).document(of: incident, by: nil).fields.map(
+            \.value
+        )
         #expect(values.contains("rota incident ack \(incident.id) --tenant acme"))
     }
 
@@ -259,7 +263,12 @@ import Vocabulary
         var first = story.run(.failed, fence: 1, instant: 0, part: 1)
         var second = story.run(.succeeded, fence: 2, instant: 0, part: 1)
         var other = story.run(.failed, fence: 3, instant: 0, part: 2)
-        second.key = RunKey(job: story.uid, scheduledTime: start, shard: first.key.shard, attempt: 2)
+        second.key = RunKey(
+            job: story.uid,
+            scheduledTime: start,
+            shard: first.key.shard,
+            attempt: 2
+        )
         first.finishedAt = start
         other.finishedAt = start
         second.finishedAt = start.advanced(by: .seconds(9))

@@ -16,21 +16,32 @@ import Vocabulary
         let (options, run) = (BackfillOptions(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
-        case .sendMessage: _ = try await operations.messages.send(MessageRequest(), key: nil, as: caller)
+        case .sendMessage:
+            _ = try await operations.messages.send(MessageRequest(), key: nil, as: caller)
         case .silenceIncidents: _ = try await operations.messages.endSilence("none", as: caller)
         case .pauseJob: _ = try await operations.pauses.pause("a", as: caller)
         case .resumeJob: _ = try await operations.pauses.resume("a", as: caller)
         case .startJob: _ = try await operations.runs.start("a", as: caller)
         case .approveRun:
-            _ = try await operations.runs.decideApproval(RunID("r"), approving: true, reason: "", as: caller)
+            _ = try await operations.runs.decideApproval(
+                RunID("r"),
+                approving: true,
+                reason: "",
+                as: caller
+            )
         case .backfillJob: _ = try await operations.backfills.backfill("a", options, as: caller)
         case .cancelStarts:
             _ = try await operations.runs.cancelStarts(of: "a", as: caller)
         case .killRun: _ = try await operations.runs.kill(run, as: caller)
         case .retryRun: _ = try await operations.repairs.retry(run, as: caller)
-        case .markRun: _ = try await operations.repairs.mark(run, MarkOptions(.succeeded), as: caller)
+        case .markRun:
+            _ = try await operations.repairs.mark(run, MarkOptions(.succeeded), as: caller)
         case .changeTimers:
-            _ = try await operations.timers.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
+            _ = try await operations.timers.changeTimers(
+                of: "a",
+                [TimerItem(.cancel, "k")],
+                as: caller
+            )
         case .drainNode: _ = try await operations.drains.drain(NodeName("n1"), as: caller)
         case .editJob: _ = try await operations.jobs.add("b", spec, as: caller)
         case .editCalendar:

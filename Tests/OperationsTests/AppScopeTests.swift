@@ -39,7 +39,12 @@ import Vocabulary
 
     private func patching(_ name: String, _ patch: Value, as caller: Caller) async -> String {
         await refusal {
-            try await shop.operations.jobs.patchJob(name, with: patch, expecting: .anything, as: caller)
+            try await shop.operations.jobs.patchJob(
+                name,
+                with: patch,
+                expecting: .anything,
+                as: caller
+            )
         }
     }
 
@@ -133,13 +138,23 @@ import Vocabulary
             await refusal { try await operations.jobs.add("billing/z", spec, as: editor) },
             await refusal { try await operations.jobs.add("billing/z", spec, as: editor, .dryRun) },
             await refusal {
-                try await operations.jobs.replace(name, with: spec, expecting: .anything, as: editor)
+                try await operations.jobs.replace(
+                    name,
+                    with: spec,
+                    expecting: .anything,
+                    as: editor
+                )
             },
             await patching(name, patch, as: editor),
             await refusal { try await operations.jobs.rollBack(name, to: "1", as: editor) },
-            await refusal { try await operations.foreignJobs.putForeignJob("billing/z", spec, as: editor) },
             await refusal {
-                try await operations.manifests.apply([["name": .string(name), "spec": spec]], as: editor)
+                try await operations.foreignJobs.putForeignJob("billing/z", spec, as: editor)
+            },
+            await refusal {
+                try await operations.manifests.apply(
+                    [["name": .string(name), "spec": spec]],
+                    as: editor
+                )
             },
         ]
         #expect(refusals.allSatisfy { $0.contains("a token of the app billing") }, "\(refusals)")
@@ -151,7 +166,9 @@ import Vocabulary
             await patching("billing/y", ["worker": ["handler": "erase"]], as: editor)
                 .contains("for the app hr")
         )
-        #expect(await refusal { try await shop.operations.pauses.pause("billing/y", as: editor) } == "")
+        #expect(
+            await refusal { try await shop.operations.pauses.pause("billing/y", as: editor) } == ""
+        )
     }
 
     @Test func `cannot take away what an editor has granted`() async throws {
@@ -227,7 +244,8 @@ import Vocabulary
         let run = try await operations.runs.run(id, of: .editor)
         func mayEnd(_ app: String) async -> Bool {
             let caller = Caller.of(app, role: .worker)
-            return await refusal { try await operations.jobs.requireExecutor(of: run, caller) }.isEmpty
+            return await refusal { try await operations.jobs.requireExecutor(of: run, caller) }
+                .isEmpty
         }
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         _ = try await operations.jobs.remove("sweep", expecting: .anything, as: .editor)

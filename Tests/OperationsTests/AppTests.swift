@@ -102,7 +102,9 @@ import Vocabulary
         try await declare(["a": [:], "b": [:]])
         _ = try await shop.operations.pauses.pause("a", reason: "audit", as: .editor)
         #expect(
-            try await shop.operations.apps.setPaused(true, app: "billing", as: .editor) == ["a", "b"]
+            try await shop.operations.apps.setPaused(true, app: "billing", as: .editor) == [
+                "a", "b",
+            ]
         )
         #expect(
             try await shop.pause(of: "b")?.until == nil && shop.fleet.words.last == "changed a b"

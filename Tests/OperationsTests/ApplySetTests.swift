@@ -101,7 +101,9 @@ extension ManifestKind {
         let steps = try await apply(all("a"), SetAssignment("shop"))
         #expect(steps.allSatisfy { $0.action == .update && $0.diff == ["set: (none) → shop"] })
         #expect(await sets(of: "a") == ["shop"])
-        #expect(try await apply(all("a"), SetAssignment("shop")).allSatisfy { $0.action == .unchanged })
+        #expect(
+            try await apply(all("a"), SetAssignment("shop")).allSatisfy { $0.action == .unchanged }
+        )
         try await apply(all("a"), SetAssignment(takesOver: true))
         for (kind, body) in zip(Self.kinds, before) {
             #expect(await record(kind, "a")?.body == body)

@@ -61,13 +61,17 @@ import Vocabulary
         try await shop.make("audit", ["after": "build", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": ["audit", "sign-off"], "shell": "true"])
         #expect(await refusal { try await operations.runs.start("pay", as: ada) }.contains("audit"))
-        #expect(await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off"))
+        #expect(
+            await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off")
+        )
     }
 
     @Test func `needs an approver of an approval behind another, too`() async throws {
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         try await shop.make("pay", ["after": "audit", "shell": "true"])
-        #expect(await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off"))
+        #expect(
+            await refusal { try await operations.runs.start("pay", as: bo) }.contains("sign-off")
+        )
     }
 
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
@@ -77,9 +81,13 @@ import Vocabulary
             to: Workshop.start
         )
         #expect(await refusal { try await operations.runs.start("pay", as: bo) } != "")
-        #expect(await refusal { try await operations.backfills.backfill("pay", options, as: bo) } != "")
+        #expect(
+            await refusal { try await operations.backfills.backfill("pay", options, as: bo) } != ""
+        )
         #expect(await waiting().isEmpty)
-        #expect(await refusal { try await operations.backfills.backfill("pay", options, as: ada) } == "")
+        #expect(
+            await refusal { try await operations.backfills.backfill("pay", options, as: ada) } == ""
+        )
     }
 
     @Test(arguments: [RunState.failed, .succeeded])
@@ -128,7 +136,11 @@ import Vocabulary
         try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
         _ = try await operations.runs.start("audit", as: ada)
         let refused = try await run("audit", to: .failed)
-        #expect(await refusal { try await operations.repairs.retry(refused, as: bo) }.contains("sign-off"))
+        #expect(
+            await refusal { try await operations.repairs.retry(refused, as: bo) }.contains(
+                "sign-off"
+            )
+        )
     }
 
     @Test func `lets anybody retry what comes before, and ask again`() async throws {

@@ -136,7 +136,9 @@ import Vocabulary
         try await restore.begin(mark)
         await #expect(throws: Problem.self) { try await restore.begin(other) }
         await #expect(throws: Problem.self) { try await restore.backup(other.id) }
-        await #expect(throws: Problem.self) { try await new.operations.backups.backup(as: admin).begin() }
+        await #expect(throws: Problem.self) {
+            try await new.operations.backups.backup(as: admin).begin()
+        }
         _ = try await restore.finish(mark.id)
         await #expect(throws: Problem.self) { try await restore.backup(mark.id) }
         _ = try await new.operations.backups.backup(as: admin).begin()

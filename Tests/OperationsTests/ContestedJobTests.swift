@@ -43,7 +43,10 @@ import Vocabulary
         try await run(Array(1...count))
         #expect(try await Set(run(Array(1...count), minutes: 11)) == [1])
         #expect(try await listed() == ["job-contested"])
-        #expect(try await shop.operations.rejections.listedRefusals().first?.summary.code == "app-contested")
+        #expect(
+            try await shop.operations.rejections.listedRefusals().first?.summary.code
+                == "app-contested"
+        )
         #expect(try await run([left], minutes: 2).last == left)
         #expect(try await listed() == [])
     }

@@ -58,9 +58,19 @@ import Vocabulary
         let workshop = try Workshop()
         let made = try await workshop.make("a")
         let words = workshop.fleet.words
-        let tried = try await workshop.operations.pauses.pause("a", reason: "x", as: .editor, .dryRun)
+        let tried = try await workshop.operations.pauses.pause(
+            "a",
+            reason: "x",
+            as: .editor,
+            .dryRun
+        )
         #expect(tried.version == Version(2))
-        _ = try await workshop.operations.jobs.remove("a", expecting: .present, as: .editor, .dryRun)
+        _ = try await workshop.operations.jobs.remove(
+            "a",
+            expecting: .present,
+            as: .editor,
+            .dryRun
+        )
         #expect(try await workshop.operations.editor.record(made.key) == made)
         #expect(workshop.fleet.words == words)
         let problem = await #expect(throws: Problem.self) {

@@ -29,8 +29,11 @@ import Vocabulary
     }
 
     private func warnings(_ task: Value) async throws -> [String] {
-        try await shop.operations.manifests.apply([["name": "pay", "spec": spec(task)]], as: .editor)
-            .steps.flatMap(\.warnings).map(\.text)
+        try await shop.operations.manifests.apply(
+            [["name": "pay", "spec": spec(task)]],
+            as: .editor
+        )
+        .steps.flatMap(\.warnings).map(\.text)
     }
 
     @Test(arguments: [

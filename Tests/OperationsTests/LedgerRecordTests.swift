@@ -25,7 +25,9 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             """#
         #expect(notifier(stored) == stored)
         let record = NotifierRecord(Array(stored.utf8))
-        #expect(record.node == "n1" && record.lastActive == second(2) && record.sendRates.count == 2)
+        #expect(
+            record.node == "n1" && record.lastActive == second(2) && record.sendRates.count == 2
+        )
         #expect(record.checkpoint.position == EventPosition(epoch: 3, commit: 7))
         #expect(record.checkpoint.readUntil == second(1))
         let troubles = record.incidents(since: .epoch, at: second(4))

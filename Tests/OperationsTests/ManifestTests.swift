@@ -52,7 +52,11 @@ import Vocabulary
             try await workshop.operations.manifests.apply([calendar], pruning: [.job], as: .editor)
         }
         #expect(problem == .wouldPruneAll(.job))
-        let applied = try await workshop.operations.manifests.apply([job("b")], pruning: [.job], as: .editor)
+        let applied = try await workshop.operations.manifests.apply(
+            [job("b")],
+            pruning: [.job],
+            as: .editor
+        )
         #expect(actions(applied) == ["b: update", "a: delete"])
     }
 }

@@ -13,7 +13,12 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func adopt(_ document: Value) async throws {
-        _ = try await operations.foreignJobs.putForeignJob("pay", ["shell": "true"], original: document, as: .editor)
+        _ = try await operations.foreignJobs.putForeignJob(
+            "pay",
+            ["shell": "true"],
+            original: document,
+            as: .editor
+        )
     }
 
     private func document() async throws -> Value? {
@@ -32,7 +37,10 @@ import Vocabulary
             let other = edit.with(["name": "other"])
             _ = try await operations.manifests.apply([other], pruning: [.job], as: .editor)
         } else {
-            try await operations.foreignJobs.removeForeignJob(try await operations.editor.record(key), as: .editor)
+            try await operations.foreignJobs.removeForeignJob(
+                try await operations.editor.record(key),
+                as: .editor
+            )
         }
         #expect(try await document() == Value?.none)
     }

@@ -15,7 +15,9 @@ import Vocabulary
         let shop = try Workshop()
         if hasOldMember { shop.fleet.outdated.withLock { $0 = [NodeName("n2")] } }
         let job: Value = ["name": "a", "spec": ["shell": .string("#!/bin/\(shell)\ntrue")]]
-        let warnings = try await shop.operations.manifests.apply([job], as: .editor).steps.flatMap(\.warnings)
+        let warnings = try await shop.operations.manifests.apply([job], as: .editor).steps.flatMap(
+            \.warnings
+        )
         #expect(warnings.map(\.code) == (warns ? ["first-line-needs-release"] : []))
     }
 }

@@ -158,7 +158,12 @@ extension Workshop {
         func add(_ name: String, as caller: Caller) async throws {
             switch limit {
             case .silences:
-                _ = try await operations.messages.silence(name, for: .seconds(60), reason: "", as: caller)
+                _ = try await operations.messages.silence(
+                    name,
+                    for: .seconds(60),
+                    reason: "",
+                    as: caller
+                )
             case .windows:
                 _ = try await operations.jobs.add(name, ["shell": "true"], as: caller)
                 var request = WindowRequest()
@@ -191,7 +196,13 @@ extension Workshop {
 
     @Test func `give a new app the place of one that is silent and has no jobs`() async throws {
         func declare(_ app: String, _ jobs: [Value] = []) async throws {
-            _ = try await operations.apps.declare(jobs, of: app, build: 0, newestLiveBuild: 0, as: admin)
+            _ = try await operations.apps.declare(
+                jobs,
+                of: app,
+                build: 0,
+                newestLiveBuild: 0,
+                as: admin
+            )
         }
         try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
         try await declare("gone")
@@ -217,7 +228,10 @@ extension Workshop {
             of: Dictionary(uniqueKeysWithValues: names),
             in: "acme"
         )
-        let numbers = try await operations.apps.registry.numbers(of: ["app7": nil, "new": nil], in: "acme")
+        let numbers = try await operations.apps.registry.numbers(
+            of: ["app7": nil, "new": nil],
+            in: "acme"
+        )
         #expect(numbers == ["app7": 8, "new": 1_001])
     }
 
@@ -230,7 +244,12 @@ extension Workshop {
         let waiting = (2...WaitingStarts.limit).reversed().map(minute)
         for start in stride(from: 0, to: waiting.count, by: BackfillOrder.limit) {
             let part = Array(waiting.dropFirst(start).prefix(BackfillOrder.limit))
-            let order = BackfillOrder(job: job.key, scheduledTimes: part, isRerun: false, isDryRun: false)
+            let order = BackfillOrder(
+                job: job.key,
+                scheduledTimes: part,
+                isRerun: false,
+                isDryRun: false
+            )
             _ = try await workshop.store.backfill(order, id: .random, author: "li")
         }
         _ = try await operations.runs.start("tick", as: admin)
@@ -262,9 +281,10 @@ extension Workshop {
         _ = try await operations.runs.start("tick", as: admin)
         let options = BackfillOptions(from: first.key.scheduledTime, to: first.key.scheduledTime)
         #expect(
-            try await operations.backfills.backfill("tick", options, as: admin).items.map(\.verdict) == [
-                .hasRun
-            ]
+            try await operations.backfills.backfill("tick", options, as: admin).items.map(\.verdict)
+                == [
+                    .hasRun
+                ]
         )
     }
 

@@ -49,7 +49,9 @@ import Vocabulary
         )
         _ = try await operations.editor.change([edit], as: .editor, .once)
         let manifest: Value = ["kind": "channel", "name": "old", "spec": spec]
-        let step = try #require(await operations.manifests.apply([manifest], as: .editor).steps.first)
+        let step = try #require(
+            await operations.manifests.apply([manifest], as: .editor).steps.first
+        )
         #expect(step.action == .unchanged)
         #expect(step.warnings.first?.text.hasPrefix("headers: a message would choose") == true)
         await #expect(throws: Problem.self) {

@@ -11,7 +11,12 @@ import Vocabulary
     init() throws { shop = try Workshop() }
 
     private func refuse(_ source: RefusedRequests.Source, for subject: String) {
-        operations.rejections.recordRefusal(Problems.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
+        operations.rejections.recordRefusal(
+            Problems.apps.declaredTwice("a"),
+            from: source,
+            for: subject,
+            in: "acme"
+        )
     }
 
     @Test func `are listed for any number of jobs`() async throws {

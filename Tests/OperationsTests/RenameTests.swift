@@ -93,7 +93,10 @@ import Vocabulary
         let before = try await shop.make("a", ["shell": "true", "timers": [:]])
         let spec: Value = ["when": "failed", "channel": "ops", "jobs": ["a*"]]
         let policy = ManifestKind.policy.sample("ops").with(["spec": spec])
-        _ = try await operations.manifests.apply([ManifestKind.channel.sample("ops"), policy], as: .editor)
+        _ = try await operations.manifests.apply(
+            [ManifestKind.channel.sample("ops"), policy],
+            as: .editor
+        )
         let trial = try await operations.renames.renameJob("a", to: "b", as: .editor, .dryRun)
         let codes = ["rename-address-changes", "rename-leaves-policy", "rename-leaves-records"]
         #expect(trial.warnings.map(\.code) == codes)
@@ -134,7 +137,12 @@ import Vocabulary
     }
 
     @Test func `keeps its former name and the fields that its client sent in vain`() async throws {
-        let old = try await operations.foreignJobs.putForeignJob("a", Self.spec, leftOut: ["glue"], as: .editor).record
+        let old = try await operations.foreignJobs.putForeignJob(
+            "a",
+            Self.spec,
+            leftOut: ["glue"],
+            as: .editor
+        ).record
         let new = try await operations.renames.renameJob("a", to: "b", as: .editor).record
         #expect(try await operations.foreignJobs.clientWarnings(of: old.key).isEmpty)
         #expect(try await operations.foreignJobs.clientWarnings(of: new.key).count == 1)
@@ -148,14 +156,20 @@ import Vocabulary
         let task: Value = hasUUID ? ["uuid": .string(uuid)] : ["period": "1d"]
         let uid = try await shop.make("a", ["ping": task]).uid
         _ = try await operations.renames.renameJob("a", to: "b", as: .editor)
-        let found = try await operations.pings.pingedJob(hasUUID ? uuid.filter(\.isHexDigit) : uid.text)
+        let found = try await operations.pings.pingedJob(
+            hasUUID ? uuid.filter(\.isHexDigit) : uid.text
+        )
         #expect(found?.uid == uid && found?.key.name == "b")
     }
 
     @Test(arguments: [true, false])
     func `keeps it in its set`(prunes: Bool) async throws {
         let set = SetAssignment("shop")
-        _ = try await operations.manifests.apply([manifest("a"), manifest("c")], marking: set, as: .editor)
+        _ = try await operations.manifests.apply(
+            [manifest("a"), manifest("c")],
+            marking: set,
+            as: .editor
+        )
         let uid = try await job("a").record.uid
         let applied = try await operations.manifests.apply(
             [manifest("b", from: "a")],
@@ -177,7 +191,11 @@ import Vocabulary
             }
         }
         for diff in [["name: a → b"], []] {
-            let applied = try await operations.manifests.apply([renaming], pruning: [.job], as: .editor)
+            let applied = try await operations.manifests.apply(
+                [renaming],
+                pruning: [.job],
+                as: .editor
+            )
             #expect(applied.steps.map(\.diff) == [diff])
             #expect(try await job("b").record.uid == uid)
         }

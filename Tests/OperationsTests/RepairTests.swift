@@ -34,7 +34,9 @@ import Vocabulary
         var options = MarkOptions(.succeeded)
         options.job = "release"
         #expect(
-            await refusal { try await operations.repairs.mark(refused, options, as: bo) }.contains("ada")
+            await refusal { try await operations.repairs.mark(refused, options, as: bo) }.contains(
+                "ada"
+            )
         )
         #expect(await shop.waiting().isEmpty)
         _ = try await operations.repairs.mark(refused, options, as: ada)
@@ -55,7 +57,9 @@ import Vocabulary
             try await shop.pass(name == "tests" ? .failed : .succeeded)
         }
         #expect(
-            await refusal { try await operations.runs.retryChain(of: first, as: bo) }.contains("ada")
+            await refusal { try await operations.runs.retryChain(of: first, as: bo) }.contains(
+                "ada"
+            )
         )
         #expect(try await operations.runs.retryChain(of: first, as: ada) == ["tests"])
     }
@@ -83,7 +87,12 @@ import Vocabulary
         try await operations.drains.enforceDrainDeadlines()
         let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
         #expect(again.key.scheduledTime == asked.key.scheduledTime)
-        let answered = try await operations.runs.decideApproval(asked.run, approving: true, reason: "", as: ada)
+        let answered = try await operations.runs.decideApproval(
+            asked.run,
+            approving: true,
+            reason: "",
+            as: ada
+        )
         #expect(answered.id == again.run && answered.state == .succeeded)
     }
 

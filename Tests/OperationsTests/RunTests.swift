@@ -22,7 +22,8 @@ import Vocabulary
     @Test func `are killed by an order that the store keeps and the node hears`() async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        let run = try await workshop.claim(workshop.operations.runs.start("a", as: .editor)).grant.run
+        let run = try await workshop.claim(workshop.operations.runs.start("a", as: .editor)).grant
+            .run
         let killed = try await workshop.operations.runs.kill(run, grace: .seconds(3), as: .editor)
         #expect(killed.kill?.author == "li" && killed.kill?.grace == .seconds(3))
         #expect(await workshop.store.run(run)?.kill == killed.kill)

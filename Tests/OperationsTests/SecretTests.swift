@@ -69,7 +69,9 @@ extension Workshop {
             #expect(step.action == action)
             #expect(step.warnings.first?.text.hasSuffix("rota secret set db") == true)
         }
-        let missing = EncryptedValues(of: try await record()).missingFields(for: workshop.fleet.vault)
+        let missing = EncryptedValues(of: try await record()).missingFields(
+            for: workshop.fleet.vault
+        )
         #expect(missing == ["value"])
     }
 
@@ -151,8 +153,10 @@ extension Workshop {
         spec.secrets = ["DB": .stored("db")]
         let name = ObjectKey(tenant: tenant, kind: .job, name: "a")
         let jobs = [UID("a"): JobDefinition(name: name, digest: .zero, spec: spec)]
-        return try? await workshop.operations.secrets.withSecrets(jobs, renewKeys: renewKeys)[UID("a")]?
-            .secrets.values
+        return try? await workshop.operations.secrets.withSecrets(jobs, renewKeys: renewKeys)[
+            UID("a")
+        ]?
+        .secrets.values
     }
 
     /// An edit by another master, of which this member has not heard.
@@ -217,7 +221,9 @@ extension Workshop {
     @Test func `waits for a restore that may still bring it`() async throws {
         let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
         let restore = try workshop.operations.backups.restore(as: root)
-        try await restore.begin(BackupIdentity(id: "b1", createdAt: Workshop.start, revision: .zero))
+        try await restore.begin(
+            BackupIdentity(id: "b1", createdAt: Workshop.start, revision: .zero)
+        )
         #expect(await given(in: "acme") == nil)
         _ = try await restore.finish("b1")
         #expect(await given(in: "acme") == [:])

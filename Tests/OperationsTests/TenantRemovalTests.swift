@@ -55,7 +55,12 @@ private struct Furnisher {
             let job = try await operations.editor.job("beat", tenant: tenant).record
             try await operations.pings.ping(job, .start, id: "", body: "", as: admin)
         case .origin:
-            _ = try await operations.foreignJobs.putForeignJob("taken", ["shell": "true"], original: [:], as: admin)
+            _ = try await operations.foreignJobs.putForeignJob(
+                "taken",
+                ["shell": "true"],
+                original: [:],
+                as: admin
+            )
         case .totals:
             try await operations.tenants.update(["quotas": ["starts": 9, "jobs": 99]], as: admin)
             try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
@@ -82,9 +87,11 @@ private struct Furnisher {
         case .savedGroup:
             let editor = Caller(name: "li", tenant: tenant, role: .editor)
             try await operations.apps.registry.save(ExecutorGroup(), of: "x", as: editor)
-        case .executorGroups: _ = try await operations.apps.registry.numbers(of: ["x": 1], in: tenant)
+        case .executorGroups:
+            _ = try await operations.apps.registry.numbers(of: ["x": 1], in: tenant)
         case .version: try await apply(.job, "plain", ["shell": "false"])
-        case .laterQuotas: try await operations.tenants.update(["quotas": ["messages": 99]], as: admin)
+        case .laterQuotas:
+            try await operations.tenants.update(["quotas": ["messages": 99]], as: admin)
         // These come with the others.
         case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolRate, .poolPace,
             .poolUse, .workerSets,
@@ -119,7 +126,8 @@ private struct Furnisher {
         for (job, _) in try await operations.apps.jobs(in: tenant, where: { _ in true }) {
             _ = try await operations.jobs.remove(job.key.name, expecting: .anything, as: admin)
         }
-        for calendar in try await operations.editor.tenancy.objects(of: .calendar, ownedBy: tenant) {
+        for calendar in try await operations.editor.tenancy.objects(of: .calendar, ownedBy: tenant)
+        {
             _ = try await operations.editor.change(
                 Editor.delete(calendar, expecting: .any),
                 as: admin,
@@ -285,7 +293,9 @@ extension Workshop {
         try await acme.add(ObjectKind.channel)
         let writes = try await operations.editor.tenancy.admit(to: ["acme"])
         try await operations.tenants.removeTenant(as: acme.admin)
-        await #expect(throws: Problem.concurrentChange) { try await Ledger(shop.store).post(writes) }
+        await #expect(throws: Problem.concurrentChange) {
+            try await Ledger(shop.store).post(writes)
+        }
     }
 
     @Test(arguments: ["upkeep", "the same request", "the next tenant"])
@@ -313,7 +323,8 @@ extension Workshop {
         let begun = try #require(await Ledger(shop.store).value(LedgerKind.removal.key("acme")))
         try await acme.addEverything()
         let entries = try await shop.entries()
-        try await TenantSweep(tenancy: operations.editor.tenancy, tenant: "acme", begun: begun).run()
+        try await TenantSweep(tenancy: operations.editor.tenancy, tenant: "acme", begun: begun)
+            .run()
         #expect(try await shop.entries() == entries)
     }
 
@@ -349,7 +360,9 @@ extension Workshop {
         let new = try await acme.run("new")
         try await acme.deleteWork()
         #expect(try await operations.editor.tenancy.runs(filter).map(\.id) == [new])
-        await #expect(throws: Problem.noSuchRun(old)) { try await operations.runs.run(old, of: newcomer) }
+        await #expect(throws: Problem.noSuchRun(old)) {
+            try await operations.runs.run(old, of: newcomer)
+        }
         await #expect(throws: Problem.self) {
             try await operations.jobs.versions(of: "old", as: newcomer)
         }
@@ -385,6 +398,8 @@ extension Workshop {
     }
 
     private func refusal() async -> Problem? {
-        await #expect(throws: Problem.self) { try await operations.tenants.removeTenant(as: acme.admin) }
+        await #expect(throws: Problem.self) {
+            try await operations.tenants.removeTenant(as: acme.admin)
+        }
     }
 }

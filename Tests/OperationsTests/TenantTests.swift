@@ -29,7 +29,10 @@ import Vocabulary
         let (operations, scope) = (
             workshop.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
         )
-        try await operations.tenants.update(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
+        try await operations.tenants.update(
+            ["quotas": ["tokens": 1, "log_bytes": "150MiB"]],
+            as: admin
+        )
         _ = try await (workshop.make("a"), operations.tokens.create(scope, as: admin))
         let logs = await #expect(throws: Problem.self) {
             try await operations.jobs.patchJob(
@@ -49,7 +52,10 @@ import Vocabulary
         let workshop = try Workshop()
         try await workshop.make("old", ["shell": "true"])
         await #expect(throws: Problem.self) {
-            try await workshop.operations.tenants.update(["defaults": ["time_zone": "Mars"]], as: admin)
+            try await workshop.operations.tenants.update(
+                ["defaults": ["time_zone": "Mars"]],
+                as: admin
+            )
         }
         try await workshop.operations.tenants.update(
             ["defaults": ["time_zone": "Asia/Tokyo"]],

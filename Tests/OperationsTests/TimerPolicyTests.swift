@@ -25,7 +25,8 @@ import Vocabulary
             ["kind": "policy", "name": "ends", "spec": policy.spec.with(["channel": "ops"])],
             ["kind": "channel", "name": "ops", "spec": channel], ["name": "remind", "spec": job],
         ]
-        let warnings = try await shop.operations.manifests.apply(manifests, as: .editor).steps[0].warnings
+        let warnings = try await shop.operations.manifests.apply(manifests, as: .editor).steps[0]
+            .warnings
         #expect(warnings.map(\.code) == (policy.warns ? ["policy-misses-timers"] : []))
     }
 }

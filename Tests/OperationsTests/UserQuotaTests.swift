@@ -84,7 +84,9 @@ private func admin(of tenant: String) -> Caller {
     @Test func `fails the commit of a user whom another has overtaken`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.users.add(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
-        await #expect(throws: Problem.concurrentChange) { try await Ledger(workshop.store).post(late) }
+        await #expect(throws: Problem.concurrentChange) {
+            try await Ledger(workshop.store).post(late)
+        }
     }
 
     @Test func `holds for users who are added at the same moment`() async throws {

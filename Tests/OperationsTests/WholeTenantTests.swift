@@ -42,14 +42,21 @@ extension Workshop {
 
     @Test func `gives its defaults to the jobs beside it, unless they decline`() async throws {
         let exact = job.with(["name": "b", "tenant_defaults": false])
-        let tried = try await workshop.operations.manifests.apply([job, settings], as: admin, .dryRun)
+        let tried = try await workshop.operations.manifests.apply(
+            [job, settings],
+            as: admin,
+            .dryRun
+        )
         #expect(tried.steps.map(\.action) == [.create, .create])
         #expect(try await stored().value["defaults"] == [:])
         _ = try await workshop.operations.manifests.apply([job, exact, settings], as: admin)
         #expect(try await stored().value["defaults"] == ["owner": "ops"])
         #expect(await workshop.shown(.job, "a")?["spec"]?["owner"] == "ops")
         #expect(await workshop.shown(.job, "b")?["spec"] == ["shell": "true"])
-        let again = try await workshop.operations.manifests.apply([job, exact, settings], as: admin)
+        let again = try await workshop.operations.manifests.apply(
+            [job, exact, settings],
+            as: admin
+        )
         #expect(again.steps.allSatisfy { $0.action == .unchanged })
     }
 
@@ -124,7 +131,10 @@ extension Workshop {
         let status = await workshop.shown(.channel, "ops")?["status"]
         #expect(status == ["missing_secrets": ["url", "secret"]])
         let whole = manifest("channel", "ops", sealed.with(plain))
-        #expect(try await workshop.operations.manifests.apply([whole], as: .editor).steps[0].warnings == [])
+        #expect(
+            try await workshop.operations.manifests.apply([whole], as: .editor).steps[0].warnings
+                == []
+        )
         #expect(try await opened()?.secret == "s3")
         #expect(await workshop.shown(.channel, "ops")?["status"] == nil)
     }
@@ -151,7 +161,10 @@ extension Workshop {
 
     @Test func `does not replace one that works`() async throws {
         let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
-        _ = try await workshop.operations.manifests.apply([manifest("channel", "ops", files)], as: .editor)
+        _ = try await workshop.operations.manifests.apply(
+            [manifest("channel", "ops", files)],
+            as: .editor
+        )
         let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
         #expect(problem?.errors.first?.detail.contains("stays only in its own cluster") == true)
         #expect(try await opened() != nil)
@@ -185,7 +198,11 @@ extension Workshop {
 
     @Test func `deletes users and what they use together, users first`() async throws {
         let all = ManifestKind.allCases
-        let applied = try await workshop.operations.manifests.apply(kept, pruning: Set(all), as: .editor)
+        let applied = try await workshop.operations.manifests.apply(
+            kept,
+            pruning: Set(all),
+            as: .editor
+        )
         let deleted = applied.steps.filter { $0.action == .delete }
         #expect(deleted.map(\.subject) == all.reversed().map(Manifest.Subject.object))
         for kind in all {

@@ -182,7 +182,9 @@ extension Workshop {
     @Test func `begins when the window is ended early`() async throws {
         let window = try await shop.addWindow()
         try await shop.move(to: 1)
-        #expect(try await shop.operations.windows.endWindow(window.id, as: .editor).state == .catchingUp)
+        #expect(
+            try await shop.operations.windows.endWindow(window.id, as: .editor).state == .catchingUp
+        )
         // As after a lost answer.
         _ = try await shop.operations.windows.endWindow(window.id, as: .editor)
         try await shop.skipUntilNow("sync")
@@ -202,7 +204,11 @@ extension Workshop {
         try await shop.move(to: 3, skipping: ["sync", "tidy"])
         shop.fleet.afterNextStarts.withLock { [shop] in
             $0 = {
-                _ = try? await shop.operations.windows.endWindow(window.id, givingUp: true, as: .editor)
+                _ = try? await shop.operations.windows.endWindow(
+                    window.id,
+                    givingUp: true,
+                    as: .editor
+                )
             }
         }
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -217,7 +223,9 @@ extension Workshop {
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
         try await shop.store.post(versions.map { .remove($0.key) })
         #expect(try await shop.catchUp() == ["sync 2"])
-        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"])
+        #expect(
+            try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"]
+        )
         let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2))
         _ = try await shop.operations.backfills.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -309,7 +317,9 @@ extension Workshop {
         }
         if other == .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
         try await shop.move(to: 1)
-        if other == .takenBack { _ = try await shop.operations.windows.endWindow(inner.id, as: .editor) }
+        if other == .takenBack {
+            _ = try await shop.operations.windows.endWindow(inner.id, as: .editor)
+        }
         try await shop.move(to: 4, skipping: ["sync"])
         // After an edit, only former versions know the pauses.
         try await edit(["timeout": "1m"])

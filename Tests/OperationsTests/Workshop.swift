@@ -95,7 +95,9 @@ final class Workshop: Sendable {
 
     /// The starts that wait, oldest instant first.
     func waiting() async -> [Trigger] {
-        await store.waitingTriggers(in: nil, limit: 100).sorted { $0.key.scheduledTime < $1.key.scheduledTime }
+        await store.waitingTriggers(in: nil, limit: 100).sorted {
+            $0.key.scheduledTime < $1.key.scheduledTime
+        }
     }
 
     /// Has a node run the first start that waits, to the end `state`.

@@ -27,7 +27,9 @@ final class RunnerLagTests: Sendable {
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    private func link(_ change: (inout RunnerConnection.Requirements) -> Void) async -> RunnerConnection {
+    private func link(
+        _ change: (inout RunnerConnection.Requirements) -> Void
+    ) async -> RunnerConnection {
         var demands = RunnerConnection.Requirements()
         demands.isolatesTenants = { [self] in hasTenantLines.withLock(\.self) }
         change(&demands)
@@ -46,8 +48,11 @@ final class RunnerLagTests: Sendable {
         return link
     }
 
-    @Test(arguments: [RunnerMismatch.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil])
-    func `a runner that would not keep tenants apart gets no run`(lag: RunnerMismatch?) async throws {
+    @Test(arguments: [
+        RunnerMismatch.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil,
+    ])
+    func `a runner that would not keep tenants apart gets no run`(lag: RunnerMismatch?) async throws
+    {
         let words = lag == .olderRelease ? ProtocolVersions(1...2) : runnerProtocolVersions
         let runner = try await RunnerFixture(folder: folder, words: words)
         let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }

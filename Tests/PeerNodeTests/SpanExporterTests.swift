@@ -39,7 +39,11 @@ private final class Surroundings: Sendable {
             guard let answer = answer.withLock({ $0 }) else {
                 throw HTTPClientError(.cannotConnect("refused"), url: "http://collector.example")
             }
-            return HTTPClientResponse(status: answer.status, headers: [], body: Array(answer.body.utf8))
+            return HTTPClientResponse(
+                status: answer.status,
+                headers: [],
+                body: Array(answer.body.utf8)
+            )
         }
     }
 }

@@ -65,7 +65,9 @@ import Vocabulary
         let fake = FakeWorld()
         #expect(await fake.rota(line: "tenant rm shop") == .refused)
         for kind in ManifestKind.allCases {
-            #expect(fake.errors.contains(kind.plural) == (kind.objectKind.owner == .tenantSupporting))
+            #expect(
+                fake.errors.contains(kind.plural) == (kind.objectKind.owner == .tenantSupporting)
+            )
         }
     }
 }

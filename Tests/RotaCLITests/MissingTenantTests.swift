@@ -9,7 +9,11 @@ import Testing
             var headers = [(name: "rota-no-tenant", value: "shpo")]
             if let near { headers.append((name: "rota-near-tenant", value: near)) }
             if call.method != "GET" { headers = [(name: "rota-new-tenant", value: "shpo")] }
-            return ClientResponse(status: status, headers: headers, body: Array(#"{"items":[]}"#.utf8))
+            return ClientResponse(
+                status: status,
+                headers: headers,
+                body: Array(#"{"items":[]}"#.utf8)
+            )
         })
     }
 

@@ -58,7 +58,8 @@ import Vocabulary
             ExecutorResponse(.failure(HTTPClientError(.broken("reset"), url: "a"))).failure == nil
         )
         #expect(
-            ExecutorResponse(.failure(HTTPClientError(.cannotConnect("no"), url: "a"))).failure != nil
+            ExecutorResponse(.failure(HTTPClientError(.cannotConnect("no"), url: "a"))).failure
+                != nil
         )
     }
 }

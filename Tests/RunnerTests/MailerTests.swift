@@ -65,7 +65,10 @@ import Vocabulary
         words: String
     ) async throws {
         let attempt = try await send(for: "shop", under: rule)
-        #expect(attempt.outcome == .later && attempt.response.contains(words), "\(attempt.response)")
+        #expect(
+            attempt.outcome == .later && attempt.response.contains(words),
+            "\(attempt.response)"
+        )
         #expect(attempt.isHostFailure && folder.read("spool/mail") == nil)
     }
 }

@@ -61,7 +61,10 @@ import Vocabulary
 
     @Test func `of an order has its secrets beside it, not in it`() throws {
         var order = try #require(RunOrder(try parsed(Self.order)))
-        #expect(order.grant.key == key && order.grant.run == run && order.grant.fence == FencingToken(41))
+        #expect(
+            order.grant.key == key && order.grant.run == run
+                && order.grant.fence == FencingToken(41)
+        )
         #expect(order.name == ObjectKey(tenant: "shop", kind: .job, name: "etl"))
         #expect(order.node == NodeName("n1") && order.session == SessionID(9))
         #expect(order.grant.cause.detail == "ada" && order.grant.inputs == ["a": "b"])

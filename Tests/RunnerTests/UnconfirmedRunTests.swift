@@ -139,7 +139,9 @@ import Workers
         let frozen = [getpid(), leader].compactMap(ProcessTable.entry(of:))
         let second = try RunFixture(
             folder: first.folder,
-            orphans: { ProcessSnapshot(reaper: getpid(), marker: { _ in nil }, entries: { frozen }) }
+            orphans: {
+                ProcessSnapshot(reaper: getpid(), marker: { _ in nil }, entries: { frozen })
+            }
         )
         #expect(await second.manager.adoptOrphans() == 1)
         let note = Reasons.endings.survivedKill().text

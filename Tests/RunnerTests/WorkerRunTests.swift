@@ -175,7 +175,9 @@ import Workers
             let answer = await fixture.manager.handleReport(report).runs[run]
             return answer == ["go": true] ? (order, trust) : nil
         }
-        #expect(await fixture.manager.cancelledBy == trust.until.advanced(by: WorkerLease.cancelMargin))
+        #expect(
+            await fixture.manager.cancelledBy == trust.until.advanced(by: WorkerLease.cancelMargin)
+        )
         await fixture.manager.stopAll(grace: .zero)
         #expect(SystemClock.monotonic > trust.until)
         #expect(try await fixture.report(of: order).state == .lost)

@@ -344,7 +344,11 @@ final class Simulation {
     }
 
     private func start(_ grant: Grant, _ index: Int) {
-        let key = Start(job: grant.key.job, instant: grant.key.scheduledTime, attempt: grant.key.attempt)
+        let key = Start(
+            job: grant.key.job,
+            instant: grant.key.scheduledTime,
+            attempt: grant.key.attempt
+        )
         starts[key, default: 0] += 1
         lateness.append(now - grant.key.scheduledTime.unixMilliseconds)
         nodes[index].freeSlots -= 1

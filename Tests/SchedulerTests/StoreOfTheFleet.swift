@@ -146,7 +146,9 @@ struct StoreOfTheFleet {
     ) {
         if from >= to { faults.append("\(uid): cursor from \(from) to \(to)") }
         let isInside = runs.allSatisfy { from < $0.scheduledTime && $0.scheduledTime <= to }
-        let isOrdered = zip(runs, runs.dropFirst()).allSatisfy { $0.scheduledTime < $1.scheduledTime }
+        let isOrdered = zip(runs, runs.dropFirst()).allSatisfy {
+            $0.scheduledTime < $1.scheduledTime
+        }
         if !isInside || !isOrdered { faults.append("\(uid): runs \(runs)") }
         if !skips.allSatisfy({ from <= $0.from && $0.from < $0.through && $0.through <= to }) {
             faults.append("\(uid): skips \(skips)")

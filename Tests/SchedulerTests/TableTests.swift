@@ -140,7 +140,9 @@ import Vocabulary
         #expect(absences.all(at: seconds(3)).count == 2)
         absences.end(.untrusted, at: seconds(4))
         absences.end(.refused, at: seconds(6))
-        #expect(absences.all(at: seconds(9)) == [OutagePeriod(from: seconds(0), through: seconds(6))])
+        #expect(
+            absences.all(at: seconds(9)) == [OutagePeriod(from: seconds(0), through: seconds(6))]
+        )
         for start in stride(from: Int64(10), to: 200, by: 10) {
             absences.begin(.refused, at: seconds(start))
             absences.end(.refused, at: seconds(start + 1))

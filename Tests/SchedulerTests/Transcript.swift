@@ -60,7 +60,8 @@ struct Transcript {
     private func grants(of item: ClaimItem, from number: Int64) -> [Grant] {
         let runs: [(RunID, Instant, Cause)] =
             switch item.subject {
-            case .scheduledTimes(_, _, let runs, _): runs.map { ($0.run, $0.scheduledTime, $0.cause) }
+            case .scheduledTimes(_, _, let runs, _):
+                runs.map { ($0.run, $0.scheduledTime, $0.cause) }
             case .trigger(_, let run): [(run, Self.origin, .manual(by: "somebody"))]
             }
         return runs.enumerated().map { index, run in
@@ -101,7 +102,9 @@ struct Transcript {
     private func describe(_ item: ClaimItem) -> String {
         switch item.subject {
         case .scheduledTimes(let from, let to, let runs, let skips):
-            let starts = runs.map { " +\(time($0.scheduledTime))\($0.cause == .catchUp ? "!" : "")" }
+            let starts = runs.map {
+                " +\(time($0.scheduledTime))\($0.cause == .catchUp ? "!" : "")"
+            }
             let gaps = skips.map {
                 " -\(time($0.from))..\(time($0.through))×\($0.count) \($0.reason.rawValue)"
             }

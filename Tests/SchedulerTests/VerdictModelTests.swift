@@ -37,7 +37,9 @@ private struct VerdictCase {
         var absences: [OutagePeriod] = []
         for _ in 0..<draw(0...2) {
             let from = start + draw(-10...150)
-            absences.append(OutagePeriod(from: seconds(from), through: seconds(from + draw(1...60))))
+            absences.append(
+                OutagePeriod(from: seconds(from), through: seconds(from + draw(1...60)))
+            )
         }
         self.absences = absences
         var edge = start - draw(0...20)
@@ -113,7 +115,8 @@ private struct VerdictCase {
         var found: [Int64: Verdict] = [:]
         for plan in plans {
             for run in plan.runs {
-                guard found.updateValue(.run(run.cause), forKey: second(run.scheduledTime)) == nil else {
+                guard found.updateValue(.run(run.cause), forKey: second(run.scheduledTime)) == nil
+                else {
                     return nil
                 }
             }
@@ -175,7 +178,9 @@ private struct VerdictCase {
                     limits: limits
                 )
                 #expect(next.to > cursor || next.end == .complete, "seed \(seed): no progress")
-                #expect(next.runs.count <= limits.runs && next.examined <= limits.scheduledTimes + 1)
+                #expect(
+                    next.runs.count <= limits.runs && next.examined <= limits.scheduledTimes + 1
+                )
                 cursor = next.to
                 limits.runsBefore = next.catchUpRuns
                 plans.append(next)

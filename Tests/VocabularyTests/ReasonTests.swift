@@ -54,7 +54,11 @@ import Vocabulary
 
     @Test func `bounds texts, lists and inner reasons among its values`() throws {
         let long = String(repeating: "x", count: 100_000)
-        let refusal = ProblemType<String, [String], Reason>("long", .badRequest, "{text}{list}{why}")
+        let refusal = ProblemType<String, [String], Reason>(
+            "long",
+            .badRequest,
+            "{text}{list}{why}"
+        )
         let problem = refusal(long, Array(repeating: "", count: 100_000), .relaying(long))
         #expect(problem.detail.utf8.count == Problem.textBytes)
         let values = Value.object(problem.reason.values)

@@ -188,7 +188,13 @@ struct HerdSimulation {
         worstLateness = max(worstLateness, now - due)
         if now >= outage.upperBound, resumed[job] == nil { resumed[job] = now }
         send(to: index, in: 10...400, .ended)
-        return Grant(run: run.run, key: key, cause: run.cause, fence: FencingToken(fence), digest: .zero)
+        return Grant(
+            run: run.run,
+            key: key,
+            cause: run.cause,
+            fence: FencingToken(fence),
+            digest: .zero
+        )
     }
 
     private mutating func read(_ uids: [UID], by index: Int) {

@@ -44,7 +44,9 @@ package struct Command: Equatable, Sendable {
             if let other = option.excluded.first(where: isGiven) {
                 return "--\(other) and --\(option.name) exclude each other. Give one of them"
             }
-            if let requiredOptionsText = option.requiredOptionsText, !option.requiredOptions.contains(where: isGiven) {
+            if let requiredOptionsText = option.requiredOptionsText,
+                !option.requiredOptions.contains(where: isGiven)
+            {
                 return "--\(option.name) goes with \(requiredOptionsText)"
             }
         }

@@ -87,7 +87,9 @@ struct CommandLineReader {
             let nearest =
                 table.canonicalName(of: name, among: known.map(\.name))
                 ?? name.nearest(among: known.map(\.name) + ["help", "version"])
-            throw .usage(usageError(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" })))
+            throw .usage(
+                usageError(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" }))
+            )
         }
         if parts.count == 2 {
             guard option.takesValue else {

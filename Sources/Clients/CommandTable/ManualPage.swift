@@ -22,7 +22,8 @@ extension CommandTable {
         lines += [".SH OPTIONS OF EVERY COMMAND"] + globalRows.flatMap(Self.item)
         for (title, text) in topics {
             lines +=
-                [".SH \(title.uppercased().roff)", ".nf"] + TextFileDecoder.lines(in: text).map(\.roff)
+                [".SH \(title.uppercased().roff)", ".nf"]
+                + TextFileDecoder.lines(in: text).map(\.roff)
                 + [".fi"]
         }
         lines += [

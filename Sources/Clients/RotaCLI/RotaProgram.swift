@@ -124,7 +124,9 @@ package enum RotaProgram {
             return .done
         }
         let table = RotaTable.table
-        guard words.isEmpty || table.command(at: words) != nil || !table.subcommands(after: words).isEmpty
+        guard
+            words.isEmpty || table.command(at: words) != nil
+                || !table.subcommands(after: words).isEmpty
         else {
             let topics = HelpTopic.allCases.map(\.rawValue)
             let known = table.subcommands(after: []).map(\.word) + topics

@@ -60,7 +60,8 @@ package struct ContextFile: Equatable, Sendable {
 
     /// Parses the format of ``bytes``, tolerating manual edits; returns `nil` if it is invalid.
     package init?(_ bytes: [UInt8]) {
-        guard let value = ifValid({ try JSON.parse(Array(TextFileDecoder.read(bytes).utf8)) }) else {
+        guard let value = ifValid({ try JSON.parse(Array(TextFileDecoder.read(bytes).utf8)) })
+        else {
             return nil
         }
         let fields = KeyedMapping<Key>(value)

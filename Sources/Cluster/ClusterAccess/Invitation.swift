@@ -41,7 +41,9 @@ package struct Invitation: Equatable, Sendable {
 
     /// Verifies the untrusted `response` against the fingerprint, and returns it as the authority.
     package func authority(in response: [UInt8]) throws(InvitationError) -> String {
-        guard Hashing.digest(response).description == fingerprint else { throw .fingerprintMismatch(address) }
+        guard Hashing.digest(response).description == fingerprint else {
+            throw .fingerprintMismatch(address)
+        }
         return String(decoding: response, as: UTF8.self)
     }
 }
@@ -60,7 +62,8 @@ package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertibl
         case .fingerprintMismatch(let address):
             "The server at \(address) is not of the cluster that has invited you; it was told "
                 + "nothing. Check the address, and whether a proxy is in between."
-        case .invalidSignature: "The invitation is not this cluster's, or its key was changed since."
+        case .invalidSignature:
+            "The invitation is not this cluster's, or its key was changed since."
         case .expired(let end): "The invitation ran out at \(end)."
         }
     }

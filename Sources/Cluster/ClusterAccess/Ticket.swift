@@ -42,7 +42,9 @@ package struct Ticket: Equatable, Sendable {
     /// Throws unless the ticket was signed with `key` and has not expired.
     package func check(key: SecretKey, at now: Instant) throws(InvitationError) {
         let expected = Ticket(for: role, until: expiry, key: key).signature
-        guard Hashing.areEqual(Array(signature.utf8), Array(expected.utf8)) else { throw .invalidSignature }
+        guard Hashing.areEqual(Array(signature.utf8), Array(expected.utf8)) else {
+            throw .invalidSignature
+        }
         guard now < expiry else { throw .expired(expiry) }
     }
 }

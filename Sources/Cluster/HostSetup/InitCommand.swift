@@ -43,7 +43,8 @@ package enum InitCommand {
                     + "rota doctor --local"
             )
         }
-        let url = try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
+        let url =
+            try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
         _ = try StoreURL(url)
         host.chooseAddress()
         try host.prepareHost()
@@ -122,7 +123,9 @@ package enum InitCommand {
         try save(context, in: folders)
         guard let person, person.userID != 0 else { return }
         do {
-            try await person.impersonate { try save(context, in: UserFolders([:], home: person.home)) }
+            try await person.impersonate {
+                try save(context, in: UserFolders([:], home: person.home))
+            }
         } catch {
             print("! \(person.name) has got no context: \(error). Use sudo rota")
         }

@@ -45,7 +45,8 @@ package enum JoinCommand {
     ) async throws -> Int32 {
         let argument = invocation.argument("INVITATION") ?? ""
         let invitation = try Invitation(
-            argument == "-" ? try TextFileDecoder.oneLine(try Terminal.read(limit: 4_096)) : argument
+            argument == "-"
+                ? try TextFileDecoder.oneLine(try Terminal.read(limit: 4_096)) : argument
         )
         guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
             throw MemberError(
@@ -98,7 +99,9 @@ package enum JoinCommand {
         let value = JSON.parseIfValid(response.body) ?? .null
         guard response.status == 200 else {
             let detail = value["detail"]?.string ?? "The master answers \(response.status)."
-            throw MemberError((detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).sanitized)
+            throw MemberError(
+                (detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).sanitized
+            )
         }
         return AdmissionView(lenient: value)
     }

@@ -20,7 +20,8 @@ package struct MissedCommits {
         threshold: Int = Self.snapshotThreshold
     ) {
         self.current = current
-        commits = current.epoch == head.epoch && current < head ? head.sequence - current.sequence : 0
+        commits =
+            current.epoch == head.epoch && current < head ? head.sequence - current.sequence : 0
         self.threshold = threshold
     }
 
@@ -32,12 +33,15 @@ package struct MissedCommits {
         of list: any ReplicatedList,
         read: (Revision) async throws(Failure) -> ChangeBatch?
     ) async throws(Failure) -> Bool {
-        guard commits >= Self.samples, reaches(threshold, at: Self.largeCommit) else { return false }
+        guard commits >= Self.samples, reaches(threshold, at: Self.largeCommit) else {
+            return false
+        }
         var sizes: [Int] = []
         for sample in 0..<Self.samples {
             let sequence = current.sequence + commits / (Self.samples + 1) * (sample + 1)
             sizes.append(
-                try await read(Revision(epoch: current.epoch, sequence: sequence))?.records.count ?? 0
+                try await read(Revision(epoch: current.epoch, sequence: sequence))?.records.count
+                    ?? 0
             )
         }
         // A change costs about three times what a row of a snapshot does.

@@ -27,7 +27,11 @@ extension Replica {
     func compact(afterApplying count: Int) throws(ReplicaError) {
         let meta = file.meta
         guard meta.nextLogged > meta.firstLogged else { return }
-        let rule = RetentionRule(settings: settings, needed: neededAfter, newest: try newestLogged())
+        let rule = RetentionRule(
+            settings: settings,
+            needed: neededAfter,
+            newest: try newestLogged()
+        )
         guard let oldest = try oldestLogged(), rule.isWorthDropping(oldest, in: meta) else {
             return
         }

@@ -177,7 +177,9 @@ package actor Replica: ReplicatedList {
         loop.call {
             self.assumeIsolated { replica in
                 let result: Result<ApplyOutcome, ReplicaError>
-                do throws(ReplicaError) { result = .success(try replica.applyFromPeer(batches)) } catch {
+                do throws(ReplicaError) {
+                    result = .success(try replica.applyFromPeer(batches))
+                } catch {
                     result = .failure(error)
                 }
                 report(result, replica.file.meta.position)

@@ -51,7 +51,11 @@ final class ReplicaFile {
             case .intact(let intact): return (ReplicaFile(intact, connection), nil)
             case .damaged: break
             case .foreign:
-                throw SQLiteError(code: SQLiteError.cannotOpen, message: notAReplicaMessage(path), sql: "")
+                throw SQLiteError(
+                    code: SQLiteError.cannotOpen,
+                    message: notAReplicaMessage(path),
+                    sql: ""
+                )
             }
         } catch  where error.isDamage {
             // Falls through to a fresh file.

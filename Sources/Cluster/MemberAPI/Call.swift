@@ -46,7 +46,9 @@ package struct Call: Sendable {
     /// Whether the request is a dry run.
     ///
     /// The router has already rejected values that are not Boolean.
-    package var isDryRun: Bool { request.parameter(TrialQuery.name).flatMap(QueryBoolean.parse) ?? false }
+    package var isDryRun: Bool {
+        request.parameter(TrialQuery.name).flatMap(QueryBoolean.parse) ?? false
+    }
 
     /// All values of a repeatable, comma-separated query parameter.
     package func values(_ name: String) -> [String] {

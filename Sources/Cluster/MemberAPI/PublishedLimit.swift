@@ -33,7 +33,8 @@ package struct PublishedLimit: Equatable, Sendable {
             Self("burst_seconds", Int(burst.components.seconds)),
         ]
         return [
-            rates, ofRequests, ofResponses, ofEdits, ofJobs, ofRuns, ofTimers, ofMessages, ofWorkers,
+            rates, ofRequests, ofResponses, ofEdits, ofJobs, ofRuns, ofTimers, ofMessages,
+            ofWorkers,
         ]
         .flatMap(\.self)
     }

@@ -87,7 +87,8 @@ extension Payload {
             // Name the field in the message, since not every client shows JSON pointers.
             let field = error.errors.first.map { $0.pointer.dropFirst(2) } ?? ""
             let reason =
-                field.isEmpty ? error.reason : Reasons.validation.atField(String(field), error.reason)
+                field.isEmpty
+                ? error.reason : Reasons.validation.atField(String(field), error.reason)
             throw Problem(error.kind, reason, hint: error.hint, errors: error.errors)
         }
     }
@@ -107,6 +108,8 @@ extension Parameter {
 extension BodyRule {
     fileprivate init(_ endpoint: EndpointDescription) {
         let names = endpoint.body?.fields.map(\.name) ?? []
-        self = endpoint.traits.contains(.readsRawBody) ? .bytes : .only(names, not: endpoint.unsupportedFields)
+        self =
+            endpoint.traits.contains(.readsRawBody)
+            ? .bytes : .only(names, not: endpoint.unsupportedFields)
     }
 }

@@ -17,7 +17,9 @@ package struct Router: Sendable {
     package var trustedProxies: Set<String> = []
     /// The handler for other protocols, which is tried first, authenticates its own callers and
     /// ties responses to their rights.
-    package var compatHandler: @Sendable (HTTPRequest, OpenResponse) async -> HTTPResponse? = { _, _ in nil
+    package var compatHandler: @Sendable (HTTPRequest, OpenResponse) async -> HTTPResponse? = {
+        _,
+        _ in nil
     }
     /// Looks up which tenants were removed and recreated.
     package var tenancy: Tenancy?

@@ -87,10 +87,14 @@ enum WrittenNumbers {
             let parsed = "\(number)"
             let spelling = String(text.prefix(limit))
             let asWritten = { (said: String) in
-                said == parsed ? spelling : said.replacing(valuePrefix + parsed, with: valuePrefix + spelling)
+                said == parsed
+                    ? spelling : said.replacing(valuePrefix + parsed, with: valuePrefix + spelling)
             }
             if reason.text.hasSuffix(fieldError.detail) { reason = reason.mappingTexts(asWritten) }
-            return Problem.Fault(pointer: fieldError.pointer, fieldError.reason.mappingTexts(asWritten))
+            return Problem.Fault(
+                pointer: fieldError.pointer,
+                fieldError.reason.mappingTexts(asWritten)
+            )
         }
         return Problem(
             problem.kind,

@@ -101,7 +101,9 @@ extension RunReport {
             let fence = members[.fence]?.integer,
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
         else { return nil }
-        let unconfirmed = members[.doubt]?.string.map { UnconfirmedEnd(rawValue: $0) ?? .nodeSilent }
+        let unconfirmed = members[.doubt]?.string.map {
+            UnconfirmedEnd(rawValue: $0) ?? .nodeSilent
+        }
         let ending = members[.coded].flatMap(Reason.init(decoding:)).map {
             RunEnding($0, unconfirmedEnd: unconfirmed)
         }

@@ -118,7 +118,9 @@ package final class RunJournal {
         // If the disk is full, the run is merely reported again, although already recorded.
         bestEffort { try file.append("\(run) \(Self.forgotten)") }
         guard file.size > max(Self.compactionSize, 4 * compactedSize) else { return }
-        bestEffort { try file.shrink { line in Self.run(of: line).map(journaled.contains) ?? false } }
+        bestEffort {
+            try file.shrink { line in Self.run(of: line).map(journaled.contains) ?? false }
+        }
         compactedSize = file.size
     }
 

@@ -281,7 +281,10 @@ extension RunLog {
             case .open, .append, .saveFacts: restart(at: wall)
             }
         case .gap(_, from: let present, to: let start):
-            prependNote("\(max(0, start - present)) bytes are missing here: the log store lost them", wall)
+            prependNote(
+                "\(max(0, start - present)) bytes are missing here: the log store lost them",
+                wall
+            )
             end = present
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
         case .unavailable, .misconfigured: break

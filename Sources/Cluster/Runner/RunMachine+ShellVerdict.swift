@@ -23,7 +23,9 @@ extension RunMachine.Rules {
 
     func description(forSignal number: Int32) -> String {
         let status = ExitStatus.signal(number).description
-        if let description = limitDescription(forSignal: number) { return "\(description) (\(status))" }
+        if let description = limitDescription(forSignal: number) {
+            return "\(description) (\(status))"
+        }
         return "ended by \(status), which Rota did not send"
     }
 

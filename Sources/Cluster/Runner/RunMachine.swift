@@ -386,7 +386,8 @@ extension RunMachine {
         {
             return (reported, why)
         }
-        if case .reported(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut {
+        if case .reported(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut
+        {
             return (.failed, why)
         }
         if let stop {

@@ -42,7 +42,8 @@ extension RunManager {
             let unconfirmedEnd = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             endLog(
                 leftOpenBy: order,
-                closingWith: "the runner was ended before it had written all of this log" + unconfirmedEnd
+                closingWith: "the runner was ended before it had written all of this log"
+                    + unconfirmedEnd
             )
         }
         let open = entries.filter { $0.report == nil }
@@ -85,8 +86,11 @@ extension RunManager {
         }
         let reason =
             isOfThisBoot ? Reasons.endings.runnerEnded() : Reasons.endings.machineRestarted()
-        let unconfirmedEnd = hasSurvivors ? .survivedKill : Self.unconfirmedEnd(ofOrphan: order.spec.task)
-        let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd).adding(note: unconfirmedEnd?.note)
+        let unconfirmedEnd =
+            hasSurvivors ? .survivedKill : Self.unconfirmedEnd(ofOrphan: order.spec.task)
+        let ending = RunEnding(reason, unconfirmedEnd: unconfirmedEnd).adding(
+            note: unconfirmedEnd?.note
+        )
         conclude(RunReport(order.grant, .lost, nil, ending), of: order)
         endLog(leftOpenBy: order, closingWith: Self.orphanNote(for: ending))
     }

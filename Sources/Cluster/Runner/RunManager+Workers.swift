@@ -64,7 +64,8 @@ extension RunManager {
                 addNote("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
-            let isVoid = outcome.end?.state.isSuccessful == true && runs[run]?.isSuccessBarred == true
+            let isVoid =
+                outcome.end?.state.isSuccessful == true && runs[run]?.isSuccessBarred == true
             if let end = outcome.end, end.state == .lost || isVoid {
                 handle(.ended(.cancelled(end.reason)), for: run)
             } else if let end = outcome.end {

@@ -401,7 +401,8 @@ package actor RunManager {
         }
     }
 
-    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ reported: RunEnding) {
+    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ reported: RunEnding)
+    {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
         let whole = reported.adding(note: logs[run]?.loss.map(Reason.relaying))

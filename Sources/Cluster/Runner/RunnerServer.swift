@@ -204,7 +204,10 @@ package actor RunnerServer {
         guard let node else { return }
         node.send(RunnerEvent.hello(settings.protocolVersions).line)
         guard settings.protocolVersions.common(with: versions) != nil else {
-            log.error("runner.other-version", ["node": "\(versions)", "runner": "\(settings.protocolVersions)"])
+            log.error(
+                "runner.other-version",
+                ["node": "\(versions)", "runner": "\(settings.protocolVersions)"]
+            )
             // An incompatible node must not keep this runner alive.
             node.close()
             self.node = nil

@@ -110,7 +110,8 @@ struct SpanCompiler {
         guard missing.isEmpty else {
             // A past period's calendars may have been deleted, but the current ones must exist.
             if !period.isPast {
-                compileError = compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
+                compileError =
+                    compileError ?? "there is no calendar \(missing.joined(separator: ", "))"
             }
             return append(nil, period, through: period.through)
         }

@@ -224,7 +224,8 @@ struct PlanLibrary: Sendable {
         )
     }
 
-    private static func releaseSchedules(_ spans: [JobPlan.Span], _ library: inout ScheduleLibrary) {
+    private static func releaseSchedules(_ spans: [JobPlan.Span], _ library: inout ScheduleLibrary)
+    {
         for span in spans {
             if let schedule = span.schedule { library.release(schedule) }
         }

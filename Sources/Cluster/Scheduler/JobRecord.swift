@@ -129,7 +129,9 @@ struct JobRecord: Sendable {
 
     var location: Place {
         get { Place(rawValue: state >> Self.locationShift) ?? .unfiled }
-        set { state = state & (1 << Self.locationShift - 1) | newValue.rawValue << Self.locationShift }
+        set {
+            state = state & (1 << Self.locationShift - 1) | newValue.rawValue << Self.locationShift
+        }
     }
 
     /// A flag whose value, true or false, marks the last load of the job list that had this job.

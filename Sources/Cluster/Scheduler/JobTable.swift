@@ -44,7 +44,9 @@ struct JobTable: Sendable {
         get { self[record: slot].unpacked { overflow[slot]?.position } }
         set {
             let position = self[record: slot].pack(newValue)
-            if position != nil || !overflow.isEmpty { updateOverflow(slot) { $0.position = position } }
+            if position != nil || !overflow.isEmpty {
+                updateOverflow(slot) { $0.position = position }
+            }
         }
     }
 
@@ -221,7 +223,9 @@ struct JobTable: Sendable {
         self[record: slot].origin =
             self[record: slot].origin & Self.planMask | number << Self.baseShift
             | offset << Self.offsetShift
-        if base == nil || !overflow.isEmpty { updateOverflow(slot) { $0.revision = base == nil ? revision : nil } }
+        if base == nil || !overflow.isEmpty {
+            updateOverflow(slot) { $0.revision = base == nil ? revision : nil }
+        }
     }
 
     // MARK: Size

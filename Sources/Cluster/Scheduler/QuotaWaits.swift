@@ -60,7 +60,8 @@ struct QuotaWaits: Sendable {
         var released: [ReadyItem] = []
         for tenant in lanes.compactMap({ $1.retryAt <= now ? $0 : nil }).sorted() {
             let before = released.count
-            while released.count < before + Self.batchSize, let item = lanes[tenant]?.items.popFirst()
+            while released.count < before + Self.batchSize,
+                let item = lanes[tenant]?.items.popFirst()
             {
                 if isWanted(item) { released.append(item) }
             }

@@ -29,13 +29,21 @@ extension SchedulerMachine {
             let isForLane = isForLane(item)
             let capacity = batch.capacity
             if isForLane, capacity > 0,
-                laneCapacity(of: item.tenant, free: capacity, planned: batch.laneRuns[item.tenant] ?? 0)
+                laneCapacity(
+                    of: item.tenant,
+                    free: capacity,
+                    planned: batch.laneRuns[item.tenant] ?? 0
+                )
                     <= 0
             {
                 lanes.hold(item)
                 continue
             }
-            defer { if isForLane { batch.laneRuns[item.tenant, default: 0] += capacity - batch.capacity } }
+            defer {
+                if isForLane {
+                    batch.laneRuns[item.tenant, default: 0] += capacity - batch.capacity
+                }
+            }
             switch item.subject {
             case .job(let slot, let key):
                 guard jobs.holds(slot, key, in: .ready) else { continue }
@@ -88,7 +96,12 @@ extension SchedulerMachine {
         guard plan.to > cursor else {
             switch plan.end {
             case .noSlot:
-                waitForSlot(item, slot, shared.audience, for: batch.capacity > 0 ? shared.worker : nil)
+                waitForSlot(
+                    item,
+                    slot,
+                    shared.audience,
+                    for: batch.capacity > 0 ? shared.worker : nil
+                )
             case .paced: paced.insert(item)
             case .complete, .moreTimes: waitForNextRun(slot, by: clock, at: now)
             }
@@ -228,7 +241,12 @@ extension SchedulerMachine {
         while capacity > 0, let item = starved.popFirst() {
             if isForLane(item) {
                 // Otherwise the slot would stay empty while later items keep waiting.
-                guard laneCapacity(of: item.tenant, free: capacity, planned: planned[item.tenant] ?? 0) > 0
+                guard
+                    laneCapacity(
+                        of: item.tenant,
+                        free: capacity,
+                        planned: planned[item.tenant] ?? 0
+                    ) > 0
                 else {
                     lanes.hold(item)
                     continue
@@ -299,7 +317,9 @@ extension SchedulerMachine {
             }
             byTenant[plans.tenant(of: plan), default: []].append(outcome)
         }
-        for (tenant, outcomes) in byTenant { quotaWaits.updateBackoff(outcomes, of: tenant, at: now) }
+        for (tenant, outcomes) in byTenant {
+            quotaWaits.updateBackoff(outcomes, of: tenant, at: now)
+        }
     }
 
     /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.

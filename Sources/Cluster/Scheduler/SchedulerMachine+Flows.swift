@@ -26,7 +26,8 @@ extension SchedulerMachine {
         let scheduledTimes =
             switch item.subject {
             case .scheduledTimes(_, _, let runs, _): runs.map(\.scheduledTime)
-            case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.scheduledTime] } ?? []
+            case .trigger(let id, _):
+                triggers.entries[id].map { [$0.trigger.key.scheduledTime] } ?? []
             }
         let own =
             spec.flow.parameters.isEmpty && links.chainRoots.isEmpty ? [] : periods(of: item.job)

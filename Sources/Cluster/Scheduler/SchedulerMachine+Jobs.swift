@@ -171,7 +171,9 @@ extension SchedulerMachine {
     /// Makes a job wait for the next scheduled time after its position, whether past or future.
     mutating func waitUntilDue(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
-        guard jobs[slot].knowsCursor, !isPassedIntoFuture(slot, at: now) else { return requestRead(slot) }
+        guard jobs[slot].knowsCursor, !isPassedIntoFuture(slot, at: now) else {
+            return requestRead(slot)
+        }
         enter(slot, .resting)
         enqueueNext(slot)
     }

@@ -131,8 +131,12 @@ extension SchedulerMachine {
         }
     }
 
-    private mutating func computeFirstDue(of plan: JobPlan.Index, at now: Moment) -> Loading.FirstDue {
-        guard plans.compileError(of: plan) == nil, let schedule = plans.onlySchedule(of: plan) else {
+    private mutating func computeFirstDue(
+        of plan: JobPlan.Index,
+        at now: Moment
+    ) -> Loading.FirstDue {
+        guard plans.compileError(of: plan) == nil, let schedule = plans.onlySchedule(of: plan)
+        else {
             return .other
         }
         switch library.spreading(of: schedule) {
@@ -155,7 +159,10 @@ extension SchedulerMachine {
     private mutating func spread(of schedule: ScheduleLibrary.Index) -> UInt32 {
         if let known = loading.spreadNumbers[schedule] { return known }
         let number = UInt32(loading.spreads.count)
-        let firsts = Array(repeating: Loading.FirstDue.other, count: library.variantCount(of: schedule))
+        let firsts = Array(
+            repeating: Loading.FirstDue.other,
+            count: library.variantCount(of: schedule)
+        )
         loading.spreads.append(Loading.Spread(schedule: schedule, firsts: firsts))
         loading.spreadNumbers[schedule] = number
         return number
@@ -199,7 +206,9 @@ extension SchedulerMachine {
             for lane in 0..<4 { prepared[index + lane].seed = hashes[lane] }
             index += 4
         }
-        for index in index..<prepared.count { rows[start + index].uid.add(to: &prepared[index].seed) }
+        for index in index..<prepared.count {
+            rows[start + index].uid.add(to: &prepared[index].seed)
+        }
     }
 
     /// The template record for new jobs; `nil` if the position does not fit into a record.
@@ -270,7 +279,8 @@ extension SchedulerMachine {
     }
 
     /// Loads a row on the slow path: its job may already exist, or need more than a record.
-    private mutating func loadOnSlowPath(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment) {
+    private mutating func loadOnSlowPath(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment)
+    {
         let key = JobKey(row.uid)
         let present = if let key { jobs.slot(of: key) } else { jobs.slot(of: row.uid.uid) }
         if let slot = present {

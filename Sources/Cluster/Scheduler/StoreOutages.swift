@@ -39,6 +39,9 @@ struct StoreOutages: Equatable, Sendable {
 
     /// All outages, with ongoing ones ending at `now`.
     func all(at now: Instant) -> [OutagePeriod] {
-        past + open.compactMap { $0 }.filter { $0 < now }.map { OutagePeriod(from: $0, through: now) }
+        past
+            + open.compactMap { $0 }.filter { $0 < now }.map {
+                OutagePeriod(from: $0, through: now)
+            }
     }
 }

@@ -82,9 +82,11 @@ package struct Timeline: Sendable {
     ///
     /// Times in a pause or after the schedule's last day count, so that no older success can stand
     /// in for them. Up to `creation`, the current schedule applies, as in a backfill.
-    package func newest(dueBeforeJitterBy limit: Instant, createdAt creation: Instant?) -> Instant? {
+    package func newest(dueBeforeJitterBy limit: Instant, createdAt creation: Instant?) -> Instant?
+    {
         let found = newest(dueBeforeJitterBy: limit)
-        guard let creation, found ?? creation <= creation, let present = periods.last?.schedule else {
+        guard let creation, found ?? creation <= creation, let present = periods.last?.schedule
+        else {
             return found
         }
         return present.newest(through: creation, scheduledBy: limit)
@@ -94,7 +96,8 @@ package struct Timeline: Sendable {
         for (index, period) in periods.enumerated().reversed() {
             guard let schedule = period.schedule?.withoutLastDay else { continue }
             let lowerBound = index == 0 ? .startOfTime : periods[index - 1].through
-            if let due = schedule.newest(through: period.through, scheduledBy: limit), due > lowerBound
+            if let due = schedule.newest(through: period.through, scheduledBy: limit),
+                due > lowerBound
             {
                 return due
             }

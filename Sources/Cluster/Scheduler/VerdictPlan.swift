@@ -185,7 +185,9 @@ package struct VerdictPlan: Equatable, Sendable {
         if age <= rules.startDeadline, scheduledTime == newest || age <= rules.lateAfter {
             return .run(.schedule)
         }
-        if let since = rules.overQuotaSince, scheduledTime.duration(to: since) <= rules.startDeadline {
+        if let since = rules.overQuotaSince,
+            scheduledTime.duration(to: since) <= rules.startDeadline
+        {
             // Under `all`, a newer run does not replace one that may still start.
             guard case .all = rules.misfire, age <= rules.startDeadline else {
                 return .skip(.quota)

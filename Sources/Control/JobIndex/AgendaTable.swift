@@ -57,7 +57,8 @@ package struct AgendaTable {
             }
             item.starts += count
             var last = start - Self.tick
-            while item.scheduledTimes.count < Self.listedTimesLimit, let due = schedule.next(after: last),
+            while item.scheduledTimes.count < Self.listedTimesLimit,
+                let due = schedule.next(after: last),
                 due < end
             {
                 item.scheduledTimes.append(due)

@@ -33,7 +33,9 @@ package final class JobJSONCache: Sendable {
 
     private static let limit = 2_000
     /// The spec fields that keep a job from being cached.
-    private static let uncacheableFields = [ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue]
+    private static let uncacheableFields = [
+        ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue,
+    ]
 
     private let texts = Mutex<[UID: (source: Source, span: Range<Instant>, bytes: [UInt8])]>([:])
 

@@ -200,7 +200,8 @@ package actor UpcomingJobs {
         var isRead = true
         do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
         // The time zone rules may have changed during the `await`.
-        let due = isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
+        let due =
+            isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
         summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
             record,
             job,

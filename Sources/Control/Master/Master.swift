@@ -150,12 +150,18 @@ package struct Master: Sendable {
                     await DoctorRoutes(master: context).checkOtherMembers()
                 }
             }
-            group.addTask { await context.operations.rejections.saveRefusals(under: context.monitor) }
+            group.addTask {
+                await context.operations.rejections.saveRefusals(under: context.monitor)
+            }
             group.addTask { await pruneLedger() }
             group.addTask { await context.compat.watchPings(under: context.monitor) }
             group.addTask { await enforceDrainDeadlines() }
             group.addTask {
-                await server.renewCertificates(by: context.client, context.gossip, under: context.monitor)
+                await server.renewCertificates(
+                    by: context.client,
+                    context.gossip,
+                    under: context.monitor
+                )
             }
             group.addTask {
                 await ServiceManager.report {

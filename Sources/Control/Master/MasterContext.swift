@@ -96,7 +96,9 @@ struct MasterContext: Sendable {
 
     /// The sessions that are alive, to tell open runs from lost ones.
     func liveSessions() async throws(Problem) -> Set<SessionID> {
-        let views = try await withStore { store async throws(StoreError) in try await store.sessions() }
+        let views = try await withStore { store async throws(StoreError) in
+            try await store.sessions()
+        }
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 

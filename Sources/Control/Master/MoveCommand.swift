@@ -144,7 +144,9 @@ enum MoveCommand {
                     + "Write the new URL into it, and start the members"
             )
         }
-        if mode & 0o004 != 0 { printProgress("! Every user can read \(file), and any password in it") }
+        if mode & 0o004 != 0 {
+            printProgress("! Every user can read \(file), and any password in it")
+        }
     }
 
     private static func printProgress(_ line: String) {

@@ -25,7 +25,9 @@ enum UserCommand {
     )
 
     static func run(_ invocation: Invocation) async throws -> Int32 {
-        let scheme = invocation.flag("tls-authority") || invocation.flag("tls-certificate") ? "https" : "http"
+        let scheme =
+            invocation.flag("tls-authority") || invocation.flag("tls-certificate")
+            ? "https" : "http"
         let listen = invocation.text("listen") ?? "127.0.0.1:8470"
         let host =
             SocketAddress(listen).flatMap {

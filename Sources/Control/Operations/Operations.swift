@@ -50,26 +50,48 @@ package struct Operations: OperationService {
 
     package var apps: AppService { AppService(editor: editor, rejectionTally: rejectionTally) }
     package var auditLog: AuditService { AuditService(editor: editor) }
-    package var backfills: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
-    package var backups: BackupService { BackupService(editor: editor, calendarCache: calendarCache) }
-    package var calendars: CalendarService { CalendarService(editor: editor, calendarCache: calendarCache) }
+    package var backfills: BackfillService {
+        BackfillService(editor: editor, calendarCache: calendarCache)
+    }
+    package var backups: BackupService {
+        BackupService(editor: editor, calendarCache: calendarCache)
+    }
+    package var calendars: CalendarService {
+        CalendarService(editor: editor, calendarCache: calendarCache)
+    }
     package var drains: DrainService { DrainService(editor: editor, calendarCache: calendarCache) }
-    package var foreignJobs: ForeignJobService { ForeignJobService(editor: editor, calendarCache: calendarCache) }
+    package var foreignJobs: ForeignJobService {
+        ForeignJobService(editor: editor, calendarCache: calendarCache)
+    }
     package var jobs: JobService { JobService(editor: editor) }
-    package var manifests: ManifestService { ManifestService(editor: editor, calendarCache: calendarCache) }
-    package var messages: MessageService { MessageService(editor: editor, calendarCache: calendarCache) }
+    package var manifests: ManifestService {
+        ManifestService(editor: editor, calendarCache: calendarCache)
+    }
+    package var messages: MessageService {
+        MessageService(editor: editor, calendarCache: calendarCache)
+    }
     package var pauses: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
     package var pings: PingService { PingService(editor: editor) }
-    package var rejections: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
-    package var renames: RenameService { RenameService(editor: editor, calendarCache: calendarCache) }
-    package var repairs: RepairService { RepairService(editor: editor, calendarCache: calendarCache) }
+    package var rejections: RejectionService {
+        RejectionService(editor: editor, rejectionTally: rejectionTally)
+    }
+    package var renames: RenameService {
+        RenameService(editor: editor, calendarCache: calendarCache)
+    }
+    package var repairs: RepairService {
+        RepairService(editor: editor, calendarCache: calendarCache)
+    }
     package var runs: RunService { RunService(editor: editor, calendarCache: calendarCache) }
     package var secrets: SecretService { SecretService(editor: editor) }
     package var tenants: TenantService { TenantService(editor: editor) }
-    package var timers: TimerService { TimerService(editor: editor, rejectionTally: rejectionTally, timerBatcher: timerBatcher) }
+    package var timers: TimerService {
+        TimerService(editor: editor, rejectionTally: rejectionTally, timerBatcher: timerBatcher)
+    }
     package var tokens: TokenService { TokenService(editor: editor) }
     package var users: UserService { UserService(editor: editor) }
-    package var windows: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
+    package var windows: WindowService {
+        WindowService(editor: editor, calendarCache: calendarCache)
+    }
 }
 
 /// The operations on one subject, which reach the store and the fleet through an ``Editor``.

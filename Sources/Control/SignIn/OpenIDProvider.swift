@@ -123,7 +123,8 @@ package struct OpenIDProvider: Sendable {
     func claims(by tokens: Tokens, at now: Instant) async throws(Problem) -> Claims {
         let idToken = try payload(of: tokens.idToken, tokens.flow, at: now)
         var claims = Claims(idToken, groupsClaim: groupsClaim)
-        guard claims.groups == nil || claims.isVerificationUnknown, let url = tokens.userInfoURL else {
+        guard claims.groups == nil || claims.isVerificationUnknown, let url = tokens.userInfoURL
+        else {
             return claims
         }
         let call = HTTPCall(url: url, headers: [("Authorization", "Bearer \(tokens.accessToken)")])

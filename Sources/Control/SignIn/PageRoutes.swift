@@ -80,7 +80,11 @@ struct PageRoutes: Sendable {
             throw error
         }
         let secret = try await sessions.open(by: tokens, of: provider, page.request)
-        return page.redirectPage().settingSession(secret).setting(Self.flowCookie, to: "", for: .zero)
+        return page.redirectPage().settingSession(secret).setting(
+            Self.flowCookie,
+            to: "",
+            for: .zero
+        )
     }
 
     /// Exchanges the authorization code in the callback request for tokens.

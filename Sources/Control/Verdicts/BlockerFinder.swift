@@ -38,8 +38,11 @@ package struct BlockerFinder {
     }
 
     /// The reason why a job's due timers are waiting, or the error that prevented finding it.
-    package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
-        do { return try await findWaitReason(ofTimersOf: key, at: later) } catch { return error.reason }
+    package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason?
+    {
+        do { return try await findWaitReason(ofTimersOf: key, at: later) } catch {
+            return error.reason
+        }
     }
 
     private mutating func findWaitReason(
@@ -52,7 +55,8 @@ package struct BlockerFinder {
         guard later == nil else { return nil }
         if let full = try await timerShare(of: key.tenant) { return full }
         if let blocker = try await blocker(of: key) { return blocker.waitReason }
-        return try await rate(of: job.spec, in: key.tenant)?.waitReason ?? Reasons.waits.awaitsNode()
+        return try await rate(of: job.spec, in: key.tenant)?.waitReason
+            ?? Reasons.waits.awaitsNode()
     }
 
     /// Whether a start that the store does not offer yet is waiting only behind other starts.

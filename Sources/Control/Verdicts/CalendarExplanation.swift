@@ -17,7 +17,9 @@ package enum CalendarExplanation {
         guard let calendars = span.calendars else {
             return [Reasons.why.calendarsMissing(use.names)]
         }
-        guard let bare = span.withoutCalendars, let zone = zones.rules(named: bare.zoneName) else { return [] }
+        guard let bare = span.withoutCalendars, let zone = zones.rules(named: bare.zoneName) else {
+            return []
+        }
         // Calendars apply to the scheduled day, before jitter is added.
         let named = time - bare.delay(at: time)
         let allowed = use.rule(calendars.map(\.calendar)).allowed

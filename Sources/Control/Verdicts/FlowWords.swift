@@ -63,7 +63,9 @@ extension Trigger {
     ) -> Reason {
         if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
         if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
-        if isDue, let blocker, blocker != .busyChain(key.scheduledTime) { return blocker.waitReason }
+        if isDue, let blocker, blocker != .busyChain(key.scheduledTime) {
+            return blocker.waitReason
+        }
         return switch cause {
         case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
         case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)

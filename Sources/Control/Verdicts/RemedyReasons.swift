@@ -14,7 +14,10 @@ package final class RemedyReasons: Catalogue {
     package let letItWait = PlainSentence("let-it-wait", "let it wait its turn")
     package let runConcurrently = PlainSentence("run-side-by-side", "run them side by side")
     package let allowAnyNumber = PlainSentence("allow-any-number", "allow any number")
-    package let continueHeldSteps = PlainSentence("go-on-with-cut", "go on with what the pause has cut")
+    package let continueHeldSteps = PlainSentence(
+        "go-on-with-cut",
+        "go on with what the pause has cut"
+    )
     package let removeUndeclared = PlainSentence(
         "remove-undeclared",
         "remove it, or declare it in the code again"

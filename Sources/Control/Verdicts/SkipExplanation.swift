@@ -93,7 +93,11 @@ struct SkipExplanation: Equatable, Sendable {
         // A downstream job is skipped when its turn comes, and uses its first job's schedule.
         let isDownstream = facts.job.spec.isFollower
         let time = facts.step?.pausedAt ?? facts.at
-        var reason = Reasons.skips.skippedInPause(nil, isDownstream ? nil : facts.effective.until, "")
+        var reason = Reasons.skips.skippedInPause(
+            nil,
+            isDownstream ? nil : facts.effective.until,
+            ""
+        )
         if let pause = facts.job.pause(at: time), time > pause.since {
             reason = Reasons.skips.skippedInPause(pause.since, pause.until, pause.summary)
         }
@@ -164,7 +168,8 @@ struct SkipExplanation: Equatable, Sendable {
         return Self(
             verdict: .skipped,
             reason: facts.step?.stopReason ?? Reasons.skips.afterNotMet(),
-            setting: "after=" + facts.job.spec.flow.upstreamJobs.map(\.text).joined(separator: ", "),
+            setting: "after="
+                + facts.job.spec.flow.upstreamJobs.map(\.text).joined(separator: ", "),
             remedy: .init(.look, command, Reasons.remedies.seeChain())
         )
     }

@@ -111,7 +111,9 @@ extension WhyFacts {
         by effective: EffectiveSchedule,
         now: Instant
     ) {
-        (self.now, at, name, self.job, self.effective) = (now, time, record.key.name, job, effective)
+        (self.now, at, name, self.job, self.effective) = (
+            now, time, record.key.name, job, effective
+        )
         (createdAt, updatedAt) = (record.createdAt, record.updatedAt)
         (author, isDeleted) = (record.author, record.isDeleted)
     }

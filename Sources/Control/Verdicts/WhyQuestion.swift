@@ -25,7 +25,8 @@ package struct WhyQuestion: Equatable, Sendable {
         besides others: [Instant] = []
     ) {
         let (at, dueStatus) =
-            requested.map { Self.resolve($0, timeline, others) } ?? Self.resolveLatest(now, timeline)
+            requested.map { Self.resolve($0, timeline, others) }
+            ?? Self.resolveLatest(now, timeline)
         self.at = at
         self.dueStatus = dueStatus
         before = timeline.instant(atOrBefore: at - .milliseconds(1))
@@ -58,12 +59,18 @@ package struct WhyQuestion: Equatable, Sendable {
         if let due = timeline.instant(atOrBefore: matchRange.upperBound), matchRange.contains(due) {
             return (due, .due)
         }
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: matchRange.upperBound), matchRange.contains(bare) {
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: matchRange.upperBound),
+            matchRange.contains(bare)
+        {
             return (bare, .excluded)
         }
-        if let beforeCreation = timeline.timeBeforeCreation(in: matchRange) { return (beforeCreation, .due) }
+        if let beforeCreation = timeline.timeBeforeCreation(in: matchRange) {
+            return (beforeCreation, .due)
+        }
         let other = others.filter(matchRange.contains).min()
-        if other == nil, let start = timeline.start(scheduledIn: matchRange) { return (start, .due) }
+        if other == nil, let start = timeline.start(scheduledIn: matchRange) {
+            return (start, .due)
+        }
         let end = matchRange.upperBound
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
@@ -81,7 +88,9 @@ package struct WhyQuestion: Equatable, Sendable {
     ) -> (Instant, WhyFacts.DueStatus) {
         let due = timeline.instant(atOrBefore: now)
         // If this is later than the last due time, a calendar excluded or moved it.
-        if let bare = timeline.timeIgnoringCalendars(atOrBefore: now), due.map({ $0 < bare }) ?? true {
+        if let bare = timeline.timeIgnoringCalendars(atOrBefore: now),
+            due.map({ $0 < bare }) ?? true
+        {
             return (bare, .excluded)
         }
         if let withdrawn = timeline.withdrawnStart(scheduledBy: now),

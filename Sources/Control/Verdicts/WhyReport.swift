@@ -83,7 +83,13 @@ package struct WhyReport: Equatable, Sendable {
             }
         let jitter = facts.job.spec.rules.jitter
         let clock = facts.effective
-        return sentence(facts.at, schedule, clock.zone, jitter == .zero ? nil : jitter, clock.summary)
+        return sentence(
+            facts.at,
+            schedule,
+            clock.zone,
+            jitter == .zero ? nil : jitter,
+            clock.summary
+        )
     }
 
     private mutating func explainTimers(of timers: TimerSummary.Job, _ facts: WhyFacts) {
@@ -322,7 +328,9 @@ package struct WhyReport: Equatable, Sendable {
                 )
             )
         }
-        if verdict == .late, let rankingReason = Self.rankingReason(first, facts) { add(.turn, rankingReason) }
+        if verdict == .late, let rankingReason = Self.rankingReason(first, facts) {
+            add(.turn, rankingReason)
+        }
     }
 
     private static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
@@ -368,7 +376,11 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainPlacement(_ facts: WhyFacts) {
         let placement = facts.placement
         guard !placement.entries.isEmpty else { return add(.place, Reasons.why.noNodeKnown()) }
-        add(.place, placement.eligibleSummary.map { Reasons.why.wouldRunOn($0) } ?? Reasons.why.noNodeMayRun())
+        add(
+            .place,
+            placement.eligibleSummary.map { Reasons.why.wouldRunOn($0) }
+                ?? Reasons.why.noNodeMayRun()
+        )
         if let ineligibleSummary = placement.ineligibleSummary {
             add(.more, Reasons.why.wouldNotRunOn(ineligibleSummary))
         }

@@ -48,7 +48,9 @@ package struct EventClassifier {
 
     /// The file's categories of days with their counts, if any, as in `12 of "Public holiday"`.
     package var categoryCounts: [String] {
-        guard (2...Self.categoryLimit).contains(categories.count), daysOff.isEmpty else { return [] }
+        guard (2...Self.categoryLimit).contains(categories.count), daysOff.isEmpty else {
+            return []
+        }
         return categories.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { kind, count in
             "\(count) of \(kind.quoted)"
         }

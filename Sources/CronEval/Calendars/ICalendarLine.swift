@@ -98,7 +98,8 @@ struct ICalendarProperty {
     }
 
     /// The number of bytes before the first unquoted `marker`.
-    private static func lengthOutsideQuotes(of text: ArraySlice<UInt8>, before marker: UInt8) -> Int {
+    private static func lengthOutsideQuotes(of text: ArraySlice<UInt8>, before marker: UInt8) -> Int
+    {
         var isQuoted = false
         for index in text.indices {
             if text[index] == UInt8(ascii: "\"") { isQuoted.toggle() }

@@ -143,7 +143,8 @@ struct ICalendarReader {
         }
     }
 
-    private mutating func readCalendarProperty(_ property: ICalendarProperty) throws(ICalendarError) {
+    private mutating func readCalendarProperty(_ property: ICalendarProperty) throws(ICalendarError)
+    {
         switch property.name {
         case "VERSION":
             let value = try property.plainValue()

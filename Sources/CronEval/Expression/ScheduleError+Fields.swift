@@ -60,7 +60,11 @@ extension ScheduleError {
             case _ where byte.isLetter && !field.hasNames: errors.writeNoNames(field.bounds)
             default: errors.writeCronValues(field.bounds)
             }
-        let reason = errors.cronUnexpectedCharacter(String(Unicode.Scalar(byte)), text(bytes, item), advice)
+        let reason = errors.cronUnexpectedCharacter(
+            String(Unicode.Scalar(byte)),
+            text(bytes, item),
+            advice
+        )
         return Self(.invalidCharacter, in: field, at: index..<index + 1, reason)
     }
 

@@ -69,7 +69,9 @@ package struct CompatAPI: Sendable {
             key: key
         )
         do throws(Problem) {
-            return try await endpoint.respond(call).reportingIgnored(call.tracker.ignoredFields(of: request))
+            return try await endpoint.respond(call).reportingIgnored(
+                call.tracker.ignoredFields(of: request)
+            )
         } catch { return endpoint.errorResponse(error) }
     }
 

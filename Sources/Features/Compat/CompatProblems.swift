@@ -69,8 +69,16 @@ package final class CompatProblems: Catalogue {
         "The group {app} has jobs; remove them first."
     )
     package let pingNotFound = PlainProblemType("ping-not-found", .notFound, "not found")
-    package let pingURLInvalid = PlainProblemType("ping-url-invalid", .badRequest, "invalid url format")
-    package let pingMethodWrong = PlainProblemType("ping-method-wrong", .method, "method not allowed")
+    package let pingURLInvalid = PlainProblemType(
+        "ping-url-invalid",
+        .badRequest,
+        "invalid url format"
+    )
+    package let pingMethodWrong = PlainProblemType(
+        "ping-method-wrong",
+        .method,
+        "method not allowed"
+    )
     package let pingUUIDInvalid = PlainProblemType(
         "ping-uuid-invalid",
         .badRequest,

@@ -102,7 +102,12 @@ struct CompatMember: Sendable {
         }
         try call.open.slot.acquire(for: .caller(principal, tenant: principal.defaultTenant))
         try admit(
-            Call(request: call.request, principal: principal, tenant: principal.defaultTenant, captures: [:])
+            Call(
+                request: call.request,
+                principal: principal,
+                tenant: principal.defaultTenant,
+                captures: [:]
+            )
         )
         return principal.caller(in: principal.defaultTenant, from: peer, at: name)
     }

@@ -35,7 +35,12 @@ struct PingEndpoint: Endpoint {
         do {
             try await member.operations.pings.ping(job, signal, id: digits, body: body, as: caller)
         } catch {
-            member.operations.rejections.recordRefusal(error, from: .ping, for: job.key.name, in: job.key.tenant)
+            member.operations.rejections.recordRefusal(
+                error,
+                from: .ping,
+                for: job.key.name,
+                in: job.key.tenant
+            )
             throw error
         }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
@@ -62,7 +67,14 @@ struct PingEndpoint: Endpoint {
             let key = await ifAvailable {
                 try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call)).0.key
             }
-            if let key { member.operations.rejections.recordRefusal(error, from: .ping, for: key.name, in: key.tenant) }
+            if let key {
+                member.operations.rejections.recordRefusal(
+                    error,
+                    from: .ping,
+                    for: key.name,
+                    in: key.tenant
+                )
+            }
             throw error
         }
     }

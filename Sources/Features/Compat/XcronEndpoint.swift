@@ -154,7 +154,8 @@ final class XcronEndpoint: Endpoint {
     }
 
     private func query(_ record: ObjectRecord) async throws(Problem) -> Value {
-        let original = try await member.operations.foreignJobs.originals(of: [record.key])[0]?.document ?? [:]
+        let original =
+            try await member.operations.foreignJobs.originals(of: [record.key])[0]?.document ?? [:]
         return [
             "task_id": .string(String(record.key.name.trimmingPrefix("xcron/"))),
             "create_time": .string("\(record.createdAt.unixMilliseconds / 1_000)"),

@@ -68,7 +68,9 @@ struct XcronTimers {
             let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
             guard try await ensureCreated(ofJob: id.job, for: task) else { continue }
             let item = TimerItem(.set, id.text, request)
-            switch try await operations.timers.changeTimers(of: id.job, [item], as: caller)[0].result {
+            switch try await operations.timers.changeTimers(of: id.job, [item], as: caller)[0]
+                .result
+            {
             case .created: return id.text
             case .overQuota: throw Problems.timers.tooManyTimers(caller.tenant)
             case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
@@ -117,7 +119,10 @@ struct XcronTimers {
     }
 
     /// Creates the job `name` if it is missing, and returns whether it calls the URL of `task`.
-    private func ensureCreated(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
+    private func ensureCreated(
+        ofJob name: String,
+        for task: XcronTask
+    ) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do throws(Problem) {
             _ = try await operations.foreignJobs.putForeignJob(

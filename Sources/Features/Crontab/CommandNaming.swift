@@ -146,7 +146,9 @@ struct ParsedCommand {
         guard let first = words.first else { return nil }
         let rest = words.dropFirst()
         let base = first.split(separator: "/").last.map(String.init) ?? first
-        if setupCommands.contains(base) || first.hasPrefix(">") || first.hasPrefix("<") { return nil }
+        if setupCommands.contains(base) || first.hasPrefix(">") || first.hasPrefix("<") {
+            return nil
+        }
         if first.contains("="), !first.hasPrefix("/") { return program(in: rest) }
         if wrappers.contains(base) {
             return program(in: afterOptions(rest, of: base)) ?? base
@@ -203,7 +205,8 @@ struct ParsedCommand {
         {
             file = String(file[..<dot])
         }
-        guard program.hasPrefix("/"), let folder = parts.last, !genericFolders.contains(folder) else {
+        guard program.hasPrefix("/"), let folder = parts.last, !genericFolders.contains(folder)
+        else {
             return file
         }
         return "\(folder)-\(file)"

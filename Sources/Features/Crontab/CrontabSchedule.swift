@@ -137,7 +137,9 @@ struct CrontabFields {
         if isRandom {
             notes.append("~ becomes H: a value of the job's own, and not another one each time")
         }
-        if !nonstandard.isEmpty { notes.append("\(nonstandard.joined(separator: ", ")) is not cron's own") }
+        if !nonstandard.isEmpty {
+            notes.append("\(nonstandard.joined(separator: ", ")) is not cron's own")
+        }
         warnOfBackwardRanges(words)
     }
 

@@ -102,7 +102,9 @@ package struct EarlierImport {
     private func isSame(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
         let program = ParsedCommand(of: line.entry.command).program
         return job.isLabelled
-            || job.name.hasPrefix(CommandNaming.sanitized(prefix + CommandNaming.sanitized(program)))
+            || job.name.hasPrefix(
+                CommandNaming.sanitized(prefix + CommandNaming.sanitized(program))
+            )
     }
 
     /// The line's command, and the `runuser` form that older releases generated for a line with a

@@ -143,15 +143,30 @@ enum CronicleEvent {
             .limits,
             "it has none; write shell.limits"
         )
-        it.markLost(ifOn: inherited("log_max_size"), .limits, "a long log is cut, and the run goes on")
-        it.markLost(ifOn: [category + ".max_children"], .limits, "its jobs share no limit; use a pool")
+        it.markLost(
+            ifOn: inherited("log_max_size"),
+            .limits,
+            "a long log is cut, and the run goes on"
+        )
+        it.markLost(
+            ifOn: [category + ".max_children"],
+            .limits,
+            "its jobs share no limit; use a pool"
+        )
         it.markLost(ifOn: ["stagger"], .timing, "all nodes start at once")
         it.ignore(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
-        it.markLost(inherited("notify_success", "notify_fail", "web_hook"), .alerts, Translation.alerts)
+        it.markLost(
+            inherited("notify_success", "notify_fail", "web_hook"),
+            .alerts,
+            Translation.alerts
+        )
         it.ignore(["algo"], "route says which node goes first")
         it.ignore(["detached"], "every task outlives a restart of its node")
         it.ignore([plugin + ".command"], "Rota runs the task itself")
-        it.ignore(["id", "created", "modified", "api_key", "session_id", "salt"], Translation.state)
+        it.ignore(
+            ["id", "created", "modified", "api_key", "session_id", "salt"],
+            Translation.state
+        )
     }
 
     /// Translates user, directory and environment; the plugin's values override the event's.
@@ -203,7 +218,11 @@ enum CronicleEvent {
             it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
         }
         it.ignore(["params.annotate"], "every line of a log has its time")
-        it.markLost(ifOn: ["params.json"], .outcome, "only its exit code counts; JSON is mere output")
+        it.markLost(
+            ifOn: ["params.json"],
+            .outcome,
+            "only its exit code counts; JSON is mere output"
+        )
     }
 
     /// The variables that Cronicle gives a script: its run's fields and its parameters.
@@ -226,7 +245,9 @@ enum CronicleEvent {
         let sent = ["url", "headers"] + (it["params.method"] == "POST" ? ["data"] : [])
         for path in sent.map({ "params." + $0 }) {
             let text = it[path]?.scalar ?? ""
-            guard let placeholder = placeholders.first(where: { text.contains($0) }) else { continue }
+            guard let placeholder = placeholders.first(where: { text.contains($0) }) else {
+                continue
+            }
             let shown = placeholder.hasSuffix("/") ? placeholder + "…]" : placeholder
             it.refuse(path, "only Cronicle fills in \(shown); remove it, and add a template later")
         }
@@ -247,7 +268,9 @@ enum CronicleEvent {
         }
         it.map("params.headers", as: "http.headers") { text throws(Untranslatable) in
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
-            return .object(try CommandParser.mapping(lines, by: ":").mapValues(Value.escapingBraces))
+            return .object(
+                try CommandParser.mapping(lines, by: ":").mapValues(Value.escapingBraces)
+            )
         }
         let ofEvent = it.job.spec.duration("timeout")
         it.map(seconds: "params.timeout", as: "timeout")

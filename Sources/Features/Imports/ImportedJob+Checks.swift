@@ -17,7 +17,9 @@ extension ImportedJob {
             drop(unused, because: "it does not apply to this task, or to the way the job starts")
         } catch {
             for fieldError in error.errors {
-                let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(separator: ".")
+                let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(
+                    separator: "."
+                )
                 refuse(sourceOf: target, fieldError.detail)
             }
         }
@@ -65,7 +67,8 @@ extension ImportedJob {
         let steps = target.split(separator: ".")
         let sources =
             steps.indices.reversed().map { last in
-                fields.filter { $1 == .imported(steps[...last].joined(separator: ".")) }.keys.sorted()
+                fields.filter { $1 == .imported(steps[...last].joined(separator: ".")) }.keys
+                    .sorted()
             }.first { !$0.isEmpty } ?? []
         fields[sources.count == 1 ? sources[0] : target] = .refused(reason)
     }

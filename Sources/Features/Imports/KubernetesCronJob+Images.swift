@@ -58,7 +58,11 @@ extension KubernetesCronJob {
         }
         it.markLost([container + "workingDir"], .image, "nobody makes it if the image lacks it")
         it.markLost([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
-        it.markLost([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
+        it.markLost(
+            [pod + "volumes", container + "volumeMounts"],
+            .image,
+            "write container.mounts"
+        )
         // This overrides the difference recorded for a job that loses its image.
         it.markMapped(container + "resources", to: "container")
         it.markLost([container + "resources"], .limits, "it has none; write container.limits")

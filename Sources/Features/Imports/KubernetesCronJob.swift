@@ -37,7 +37,8 @@ enum KubernetesCronJob {
     ) -> ImportedJob {
         let namespace = source.text(at: "metadata.namespace") ?? "default"
         let title =
-            (namespace == "default" ? "" : namespace + "/") + (source.text(at: "metadata.name") ?? "")
+            (namespace == "default" ? "" : namespace + "/")
+            + (source.text(at: "metadata.name") ?? "")
         var it = Translation(source, title: title, name: ForeignName.slug(title))
         guard source["kind"] ?? "CronJob" == "CronJob" else {
             it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
@@ -104,7 +105,11 @@ enum KubernetesCronJob {
         it.markMapped(job + "parallelism", to: "shards")
         let atOnce = it[job + "parallelism"]?.integer ?? 1
         if it[job + "completions"].map({ atOnce < $0.integer ?? 1 }) ?? (atOnce != 1) {
-            it.markChanged(job + "parallelism", .limits, "one part for each completion starts at once")
+            it.markChanged(
+                job + "parallelism",
+                .limits,
+                "one part for each completion starts at once"
+            )
         }
         it.markMapped(pod + "restartPolicy", to: "retries.limit")
     }
@@ -129,7 +134,11 @@ enum KubernetesCronJob {
             "it has the rights of the node's task user instead"
         )
         it.markLost(paths("resources"), .image, "it has no limits; write shell.limits")
-        it.markLost(paths("hostAliases", "dnsConfig", "hostname"), .image, "it has the node's network")
+        it.markLost(
+            paths("hostAliases", "dnsConfig", "hostname"),
+            .image,
+            "it has the node's network"
+        )
         it.markLost(
             paths("affinity", "nodeName"),
             .nodes,

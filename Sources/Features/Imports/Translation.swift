@@ -173,7 +173,8 @@ struct Untranslatable: Error {
 
     init(_ value: Value, write form: String) {
         let shown =
-            value.scalar.map { String($0.unicodeScalars.prefix(60)).quoted } ?? value.kindDescription
+            value.scalar.map { String($0.unicodeScalars.prefix(60)).quoted }
+            ?? value.kindDescription
         reason = "this is \(shown); write \(form)"
     }
 }

@@ -86,7 +86,11 @@ package enum XXLJob {
         it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
         for path in ["jobGroup", "appname", "appName"] { it.markMapped(path, to: "executor.app") }
         if app == nil {
-            it.markChanged("jobGroup", .executors, "its app is unknown; write --app \(group)=APPNAME")
+            it.markChanged(
+                "jobGroup",
+                .executors,
+                "its app is unknown; write --app \(group)=APPNAME"
+            )
         }
         it.map("jobDesc", as: "description")
         it.map("author", as: "owner")
@@ -102,7 +106,10 @@ package enum XXLJob {
         it.set("overlap", "queue")
         it.map("executorBlockStrategy", as: "overlap", from: overlaps)
         if it.job.spec["overlap"] == "queue" {
-            it.markMapped("executorBlockStrategy", to: "overlap, under which one scheduled start waits")
+            it.markMapped(
+                "executorBlockStrategy",
+                to: "overlap, under which one scheduled start waits"
+            )
         }
         readSchedule(&it)
         if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {

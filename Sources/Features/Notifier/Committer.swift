@@ -71,7 +71,11 @@ struct Committer {
         var next = record
         next.checkpoint = changes.compactMap(\.checkpoint).last ?? record.checkpoint
         next.sendRates = Self.smallest(of: record.sendRates, within: limit.bytes / 8)
-        return Commit(changes: changes, checkpoint: next.checkpoint, record: next.bytes(nonce: commitID))
+        return Commit(
+            changes: changes,
+            checkpoint: next.checkpoint,
+            record: next.bytes(nonce: commitID)
+        )
     }
 
     /// Handles the store's response to ``writes(turn:)``.
@@ -106,7 +110,9 @@ struct Committer {
     /// Queues `changes` to be stored together with the position of the events that caused them.
     mutating func move(to checkpoint: NotifierRecord.Place, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
-            pending.add(together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)])
+            pending.add(
+                together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)]
+            )
         } else {
             record.checkpoint = checkpoint
         }

@@ -180,7 +180,9 @@ package struct FactFinder: Sendable {
 }
 
 extension RunKey {
-    fileprivate var firstAttempt: Self { Self(job: job, scheduledTime: scheduledTime, shard: shard) }
+    fileprivate var firstAttempt: Self {
+        Self(job: job, scheduledTime: scheduledTime, shard: shard)
+    }
 }
 
 extension RunEvent {

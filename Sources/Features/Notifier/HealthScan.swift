@@ -142,7 +142,13 @@ struct HealthScan {
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
         if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
         for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
-            updateWait(isWaiting: since != nil, job.topic(kind), isPaused: job.isPaused, &alerts, at: now)
+            updateWait(
+                isWaiting: since != nil,
+                job.topic(kind),
+                isPaused: job.isPaused,
+                &alerts,
+                at: now
+            )
         }
         for var incident in startIncidents(of: job, alerts.rules, at: now) {
             if !job.hasNode { incident.cause = cause }
@@ -150,8 +156,11 @@ struct HealthScan {
         }
     }
 
-    private func startIncidents(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident]
-    {
+    private func startIncidents(
+        of job: JobSnapshot,
+        _ rules: MessageRules,
+        at now: Instant
+    ) -> [Incident] {
         guard let due = job.due else { return [] }
         var found: [Incident] = []
         if let overdue = job.overdue {
@@ -377,7 +386,9 @@ extension AlertMachine {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
         }
         // A takeover takes only seconds, even during an upgrade.
-        if run.isUnwatched, (run.values.pod?.unwatchedSince ?? now).duration(to: now) >= .seconds(60) {
+        if run.isUnwatched,
+            (run.values.pod?.unwatchedSince ?? now).duration(to: now) >= .seconds(60)
+        {
             raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
         }
         var length = Reasons.incidents.stillRunning(run.node)

@@ -94,7 +94,11 @@ struct LeaderElection {
     mutating func resetTimeout() { seen = nil }
 
     /// Whether to take `leadership` because it is this node's, is vacant, or its holder timed out.
-    mutating func shouldAcquire(_ leadership: Leadership, at now: MonotonicInstant, wall: Instant) -> Bool {
+    mutating func shouldAcquire(
+        _ leadership: Leadership,
+        at now: MonotonicInstant,
+        wall: Instant
+    ) -> Bool {
         let record = NotifierRecord(leadership.record)
         let since = seen.flatMap { $0.record == leadership.record ? $0.since : nil } ?? now
         seen = (leadership.record, since)
@@ -119,7 +123,8 @@ struct LeaderElection {
     ///
     /// If all standby nodes have failed on a channel, it is at fault and causes no more hand-overs.
     /// If no node took over, the next hand-over is delayed.
-    func shouldHandOver(_ record: NotifierRecord, failing: Set<ObjectKey>, at now: Instant) -> Bool {
+    func shouldHandOver(_ record: NotifierRecord, failing: Set<ObjectKey>, at now: Instant) -> Bool
+    {
         let pause = handOverFailed ? Self.handOverPause : Self.shortestTerm
         guard !hasLeft(record, within: pause, at: now) else { return false }
         return topRanked.contains { node in
@@ -138,7 +143,8 @@ struct LeaderElection {
 extension Member {
     /// How unsuitable the node is as the notifier; above 0, it leads only if no fitter node can.
     fileprivate var unfitness: Int {
-        !flags.isDisjoint(with: [.runnerUnresponsive, .sessionLost]) ? 2 : declinesLeadership ? 1 : 0
+        !flags.isDisjoint(with: [.runnerUnresponsive, .sessionLost])
+            ? 2 : declinesLeadership ? 1 : 0
     }
 
     fileprivate var declinesLeadership: Bool { tags["courier"] == "no" }

@@ -142,7 +142,8 @@ package struct NotifierMachine {
         }
         if !isAwaitingStore, now.monotonic >= pausedUntil { proceed(at: now) }
         wakeAt = nextWake(after: now)
-        let logEvents = (leaderTerm?.outbox.logEvents ?? []) + (leaderTerm?.committer.logEvents ?? [])
+        let logEvents =
+            (leaderTerm?.outbox.logEvents ?? []) + (leaderTerm?.committer.logEvents ?? [])
         leaderTerm?.outbox.logEvents = []
         leaderTerm?.committer.logEvents = []
         return exchange(&actions, with: []) + logEvents.map(Action.log)
@@ -193,7 +194,8 @@ package struct NotifierMachine {
     private mutating func apply(_ leadership: Leadership, at now: Moment) {
         finishRead()
         health.record(leadership)
-        guard !isStopping, election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall) else {
+        guard !isStopping, election.shouldAcquire(leadership, at: now.monotonic, wall: now.wall)
+        else {
             isTickDue = election.isVacant
             pausedUntil = now.monotonic + Self.retryPause
             return
@@ -290,7 +292,11 @@ package struct NotifierMachine {
     private func isLeaving(at now: Moment) -> Bool {
         guard let leaderTerm else { return false }
         return isStopping
-            || election.shouldHandOver(leaderTerm.committer.record, failing: leaderTerm.failingChannels, at: now.wall)
+            || election.shouldHandOver(
+                leaderTerm.committer.record,
+                failing: leaderTerm.failingChannels,
+                at: now.wall
+            )
     }
 
     /// Whether to read more input; not while leaving, which an alert storm would delay forever.
@@ -318,7 +324,9 @@ package struct NotifierMachine {
 
     private mutating func commit(at now: Moment) {
         commits += 1
-        guard let writes = leaderTerm?.committer.writes(commitID: "\(instanceID)-\(commits)") else { return }
+        guard let writes = leaderTerm?.committer.writes(commitID: "\(instanceID)-\(commits)") else {
+            return
+        }
         isAwaitingStore = true
         isCommitting = true
         lastCommit = now.monotonic

@@ -65,12 +65,17 @@ actor NotifierReader {
         input.inbox = post
         if let events {
             scanReader.record(events.flatMap(\.events))
-            input.batches = try await facts.batches(of: events, watching: request.watched, input.rules)
+            input.batches = try await facts.batches(
+                of: events,
+                watching: request.watched,
+                input.rules
+            )
         } else {
             let batch = try await currentStateBatch(request)
             input.batches = [batch]
             // Not a loss for the first notifier, which has no position, or a user-started epoch.
-            input.hasLostEvents = request.checkpoint.position?.epoch == batch.checkpoint.position?.epoch
+            input.hasLostEvents =
+                request.checkpoint.position?.epoch == batch.checkpoint.position?.epoch
         }
         if !input.rules.policies.isEmpty || request.awaitsAcknowledgement {
             input.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
@@ -85,7 +90,10 @@ actor NotifierReader {
                     at: SystemClock.wall
                 )
                 var scanReader = scanReader
-                input.snapshot = try await scanReader.snapshot(of: incidents, watching: request.watched)
+                input.snapshot = try await scanReader.snapshot(
+                    of: incidents,
+                    watching: request.watched
+                )
                 self.scanReader = scanReader
             } catch { input.scanError = "\(error)" }
         }

@@ -169,8 +169,8 @@ struct NotifierTerm {
     /// twice rather than never.
     private mutating func collectByTenant(at now: Instant) {
         let changes = exchange(&outbox.changes, with: []) + takeIncidents(at: now)
-        for (_, group) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key })
-        {
+        for (_, group) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key }
+        ) {
             committer.pending.add(together: group)
         }
     }

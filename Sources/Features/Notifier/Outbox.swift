@@ -182,7 +182,9 @@ struct Outbox {
     }
 
     /// Saves the result of the request on `channel` for the next step.
-    mutating func record(_ attempt: Attempt, from channel: ObjectKey) { responses[channel] = attempt }
+    mutating func record(_ attempt: Attempt, from channel: ObjectKey) {
+        responses[channel] = attempt
+    }
 
     private mutating func finish(
         _ attempt: Attempt,

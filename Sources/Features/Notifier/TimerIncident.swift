@@ -114,7 +114,8 @@ extension TimerIncident {
             var paced = Instant.epoch
             // The rate limit does not justify the wait if no node may run the job.
             if isBehind, let name = job.spec.flow.pool,
-                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).eligible.isEmpty
+                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).eligible
+                    .isEmpty
             {
                 paced = try await host.store.pacedUntil(
                     of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
@@ -157,7 +158,11 @@ extension TimerRecord {
     /// Describes since when the timer has been retried, and how its last attempt ended.
     package var retryReason: Reason {
         let last = attempts.last { !$0.state.isOpen }
-        return Reasons.overdue.timerRetried(id.key.text, firstDueTime ?? plan.due, last?.ending.reason)
+        return Reasons.overdue.timerRetried(
+            id.key.text,
+            firstDueTime ?? plan.due,
+            last?.ending.reason
+        )
     }
 }
 

@@ -219,7 +219,8 @@ package struct OfferMachine: Sendable {
     package func refusal(of report: WorkReport) -> Problem? {
         guard report.items.isEmpty, !report.isLeaving else { return nil }
         if let refusal = refusal(ofTenant: report.worker.app.tenant) { return refusal }
-        return workers[report.worker] == nil ? tableUsage.refusal(of: 1, for: report.worker.app) : nil
+        return workers[report.worker] == nil
+            ? tableUsage.refusal(of: 1, for: report.worker.app) : nil
     }
 
     /// Rejects an unserved tenant so that its worker tries the next node; on 403 or 404 it exits.

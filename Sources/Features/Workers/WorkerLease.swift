@@ -121,7 +121,8 @@ package struct WorkerLease: Sendable {
         case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         case .cancelled:
             let makeReason =
-                item.why == Self.stopReason ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
+                item.why == Self.stopReason
+                ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
             return End(state: .lost, reason: makeReason(worker.name))
         // The failure may have been caused by the cancellation.
         case .failed where isInherited && hasSentCancellation:

@@ -107,7 +107,9 @@ package enum BackupCodec {
         guard isID(event.job.text) else { return false }
         switch event {
         case .claimed(let run), .ended(let run, _):
-            let times = [run.key.scheduledTime, run.claimedAt, run.finishedAt, run.kill?.requestedAt]
+            let times = [
+                run.key.scheduledTime, run.claimedAt, run.finishedAt, run.kill?.requestedAt,
+            ]
             return isID(run.id.text) && (1..<Int.max / 2).contains(run.key.attempt)
                 && times.compactMap { $0 }.allSatisfy(isTime)
         case .skipped(_, _, let range): return isTime(range.from) && isTime(range.through)

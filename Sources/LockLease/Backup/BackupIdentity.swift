@@ -31,7 +31,9 @@ package struct BackupIdentity: Equatable, Sendable {
     func minimumFence(at now: Instant) -> FencingToken {
         let age = max(0, createdAt.duration(to: now).milliseconds)
         let halfAnEpoch = StoreHistory.firstNumber(ofEpoch: 1) / 2
-        return FencingToken(StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch))
+        return FencingToken(
+            StoreHistory.firstNumber(ofEpoch: lastEpoch + 1) + min(age, halfAnEpoch)
+        )
     }
 
     /// The mark as a document.

@@ -64,7 +64,13 @@ package enum FlowOrder: Equatable, Sendable {
         /// Whether to accept the mark even if another scheduled time has entered the serial chain.
         package var isForced = false
 
-        package init(_ job: UID, _ scheduledTime: Instant, as state: RunState, _ run: RunID, by: String) {
+        package init(
+            _ job: UID,
+            _ scheduledTime: Instant,
+            as state: RunState,
+            _ run: RunID,
+            by: String
+        ) {
             self.job = job
             self.scheduledTime = scheduledTime
             self.state = state

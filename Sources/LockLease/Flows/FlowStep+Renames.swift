@@ -38,7 +38,10 @@ extension FlowStep {
         step.awaited = renames.rekeyed(awaited)
         step.outdated = Set(outdated.map { renames[$0] })
         for old in Set(inputs.keys).union(withheld.keys) {
-            let new = renames.input(old, among: Set(upstreamStates.keys).union(renames.newNames.keys))
+            let new = renames.input(
+                old,
+                among: Set(upstreamStates.keys).union(renames.newNames.keys)
+            )
             // A run that was claimed just before the rename still reads the old names.
             if phase != .begun {
                 step.inputs[old] = nil

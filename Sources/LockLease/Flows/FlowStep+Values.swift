@@ -31,7 +31,11 @@ extension FlowStep {
     /// Merges the results of a final attempt; `shard` is its shard number, if it has one.
     ///
     /// If several shards set the same name, the highest-numbered shard wins.
-    mutating func mergeResults(_ given: [String: String], dropped lost: [String: ResultLoss], shard: Int?) {
+    mutating func mergeResults(
+        _ given: [String: String],
+        dropped lost: [String: ResultLoss],
+        shard: Int?
+    ) {
         var all = results
         for (name, value) in given where shard ?? .max >= shards.owners[name] ?? 0 {
             all[name] = value
@@ -168,7 +172,9 @@ extension FlowStep {
             for name in results.keys { dropped[ResultName.shardsPrefix + name] = .forgotten }
         }
         guard flow.isFollower else { return }
-        if case .manual = first.cause { isStandalone = first.key.attempt == 1 && !first.values.isMarkedOutcome }
+        if case .manual = first.cause {
+            isStandalone = first.key.attempt == 1 && !first.values.isMarkedOutcome
+        }
         // The job ran, so its upstream jobs must have had the required outcomes.
         for need in flow.needs where !isStandalone {
             upstreamStates[need.name] = need.end == .failed ? .failed : .succeeded

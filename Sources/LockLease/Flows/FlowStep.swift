@@ -57,7 +57,9 @@ package struct FlowStep: Equatable, Sendable {
     var isBlank: Bool { self == FlowStep() }
 
     /// Whether the step was skipped only because its job was paused.
-    package var isSkippedByPause: Bool { phase == .passed && (pausedAt != nil || isPausedInLegacyRecord) }
+    package var isSkippedByPause: Bool {
+        phase == .passed && (pausedAt != nil || isPausedInLegacyRecord)
+    }
 
     /// Detects a pause in a 0.2.0 record, which has only this reason and no ``pausedAt``.
     private var isPausedInLegacyRecord: Bool { reason == "it was paused" }
@@ -190,7 +192,8 @@ extension FlowStep {
         withheld = try reader.losses()
         pausedAt = try reader.flag() ? reader.instant() : nil
         isSerial = try reader.flag()
-        shards.owners = try reader.named { reader throws(UnreadableValue) in Int(try reader.number())
+        shards.owners = try reader.named { reader throws(UnreadableValue) in
+            Int(try reader.number())
         }
         shards.results = try reader.named { reader throws(UnreadableValue) in
             let pairs = try reader.list { reader throws(UnreadableValue) in

@@ -25,7 +25,9 @@ struct StartRateLimiter {
         let stored = ifValid { try reader.number() } ?? 0
         // A value written by a clock that was far ahead must not block the pool until then.
         let isImplausible = stored > now + rate.period.length.milliseconds * 1_000
-        fullAt = Instant(unixMilliseconds: ((isImplausible ? 0 : stored) + capacity * interval) / 1_000)
+        fullAt = Instant(
+            unixMilliseconds: ((isImplausible ? 0 : stored) + capacity * interval) / 1_000
+        )
         emptyAt = max(isImplausible ? 0 : stored, now - capacity * interval)
     }
 

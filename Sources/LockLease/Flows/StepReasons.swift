@@ -26,5 +26,7 @@ extension FlowStep {
     private static let storedReasons = StoredSentences(of: Reasons.steps)
 
     /// The step's ``reason`` as a coded reason, or `nil` if it is empty.
-    package var stopReason: Reason? { reason.isEmpty ? nil : Self.storedReasons.reason(parsing: reason) }
+    package var stopReason: Reason? {
+        reason.isEmpty ? nil : Self.storedReasons.reason(parsing: reason)
+    }
 }

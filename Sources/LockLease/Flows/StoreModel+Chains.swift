@@ -14,7 +14,9 @@ extension StoreModel {
     ) -> FlowStep {
         var step = step(job.uid, key.scheduledTime)
         let before = step
-        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime, at: now) }
+        if cause.isBackfill, step.phase != .begun {
+            resetStep(&step, of: job, key.scheduledTime, at: now)
+        }
         step.phase = .begun
         step.reason = ""
         step.pausedAt = nil
@@ -89,7 +91,9 @@ extension StoreModel {
     /// Removes a trigger, and ends the step that was waiting for it.
     mutating func withdraw(_ trigger: Trigger, at now: Instant) {
         pending[trigger.id] = nil
-        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isShard else { return }
+        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isShard else {
+            return
+        }
         var step = step(trigger.key.job, trigger.key.scheduledTime)
         if case .manual = trigger.cause, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startCancelled().text)

@@ -107,7 +107,11 @@ extension StoreModel {
     ///
     /// A job with a cooldown skips scheduled times that overlap another, which substitutes for
     /// them.
-    mutating func scheduledTime(substitutingFor due: Instant, of uid: UID, begun: [Instant]) -> Instant {
+    mutating func scheduledTime(
+        substitutingFor due: Instant,
+        of uid: UID,
+        begun: [Instant]
+    ) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
         let running = activeTimes(of: uid) { !$0.isBackfill }.filter { $0 <= due }
         guard !running.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }

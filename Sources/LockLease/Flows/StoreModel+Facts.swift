@@ -34,7 +34,9 @@ extension Set<StoreFact> {
     package var ledgerKeys: [String] {
         compactMap { if case .ledger(let key) = $0 { key } else { nil } }
     }
-    package var jobsWithWork: [UID] { compactMap { if case .work(let job) = $0 { job } else { nil } } }
+    package var jobsWithWork: [UID] {
+        compactMap { if case .work(let job) = $0 { job } else { nil } }
+    }
     package var historyKeys: [RunKey] {
         compactMap {
             if case .history(let job, let time) = $0 {
@@ -96,7 +98,9 @@ extension StoreModel {
     /// Returns the stored step, or else one rebuilt from its runs, or else a blank one.
     mutating func step(_ job: UID, _ time: Instant) -> FlowStep {
         let key = FlowStep.key(job, time)
-        let isLoaded = [require(.ledger(key)), require(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
+        let isLoaded = [require(.ledger(key)), require(.ledger(StepIndex.key(job)))].allSatisfy(
+            \.self
+        )
         if let stored = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
             return stored
         }

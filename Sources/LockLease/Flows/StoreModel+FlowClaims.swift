@@ -94,7 +94,9 @@ extension StoreModel {
         at now: Instant
     ) -> Bool {
         var step = step(job.uid, key.scheduledTime)
-        if cause.isBackfill, step.phase != .begun { resetStep(&step, of: job, key.scheduledTime, at: now) }
+        if cause.isBackfill, step.phase != .begun {
+            resetStep(&step, of: job, key.scheduledTime, at: now)
+        }
         guard step.phase == .waiting || step.phase == .passed else { return false }
         guard cause != .after else {
             skipStep(step, of: job, key.scheduledTime, because: .after, at: now)

@@ -19,7 +19,11 @@ extension StoreModel {
     /// Closes `run` as lost, when its Pod was never seen to finish.
     mutating func abandon(_ run: StoredRun, at now: Instant) {
         let ending = RunEnding(Reasons.endings.podGone(), unconfirmedEnd: .serverSilent)
-        var end = Completion(closing: run, as: .lost, ending.adding(note: ending.unconfirmedEnd?.note))
+        var end = Completion(
+            closing: run,
+            as: .lost,
+            ending.adding(note: ending.unconfirmedEnd?.note)
+        )
         end.hasNoPod = true
         _ = close(run, end, at: now)
     }

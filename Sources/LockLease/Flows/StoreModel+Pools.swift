@@ -97,7 +97,9 @@ private struct PoolUsage {
     ///
     /// The others lose their turn if `ahead` would fill all `free` slots.
     mutating func countReservations(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
-        let late = ahead.filter { max($0.notBefore, freedAt).duration(to: now) >= Self.reservationTime }
+        let late = ahead.filter {
+            max($0.notBefore, freedAt).duration(to: now) >= Self.reservationTime
+        }
         if ahead.count >= free {
             for rival in late { lapsed[rival.key.job.text] = now }
         }
@@ -219,7 +221,9 @@ extension StoreModel {
         return rate.map { StartRateLimiter($0, value(pool.limiterKey), at: now) }
     }
 
-    mutating func save(_ pace: StartRateLimiter, of pool: PoolName) { ledger[pool.limiterKey] = pace.bytes }
+    mutating func save(_ pace: StartRateLimiter, of pool: PoolName) {
+        ledger[pool.limiterKey] = pace.bytes
+    }
 
     /// The free slots, the starts ahead of `job`, and the usage to store if `job` takes a slot.
     ///

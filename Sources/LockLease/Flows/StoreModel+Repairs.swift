@@ -10,8 +10,7 @@ extension StoreModel {
         var step = currentStep(of: job, time)
         let following = step.isStandalone ? [] : Array(chain.dropFirst())
         // A job still in progress would finish with the previous attempt's results.
-        for busy in [job] + (order.scope == .always ? following : []) where isBusy(busy, at: time)
-        {
+        for busy in [job] + (order.scope == .always ? following : []) where isBusy(busy, at: time) {
             return FlowOutcome(.inProgress(busy.name.name))
         }
         guard order.attempt ?? step.attempt + 1 == step.attempt + 1 else {
@@ -19,7 +18,8 @@ extension StoreModel {
         }
         let hasSucceeded = step.phase == .ended && step.state.isSuccessful
         let isFollowed = step.state == .succeeded && !following.isEmpty
-        if hasSucceeded, order.scope == .failure || order.scope == .withoutDownstream && isFollowed {
+        if hasSucceeded, order.scope == .failure || order.scope == .withoutDownstream && isFollowed
+        {
             return FlowOutcome(.alreadySucceeded)
         }
         if job.flow.isFollower, !step.isStandalone, step.phase == .waiting || step.phase == .passed,

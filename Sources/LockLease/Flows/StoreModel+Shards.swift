@@ -71,7 +71,9 @@ extension StoreModel {
     ) {
         var step = step
         step.clearFailedShardResults()
-        step.shards.toRerun = (step.shards.toRerun + step.shards.failed + step.shards.live).sorted(by: >)
+        step.shards.toRerun = (step.shards.toRerun + step.shards.failed + step.shards.live).sorted(
+            by: >
+        )
         (step.shards.failed, step.shards.live, step.shards.isStopped) = ([], [], false)
         step.shards.firstAttempt = step.attempt + 1
         step.state = step.shards.ended > 0 ? .succeeded : .skipped

@@ -18,7 +18,9 @@ extension StoreModel {
             _ = close(run, Completion(closing: run, as: state, RunEnding(reason)), at: now)
             outcome.jobs = [job.name.name]
         case .adopt(let job, let run, let successor, let node, let session):
-            guard require(.work(job)), let former = runs[run], former.record.isUnwatched else { break }
+            guard require(.work(job)), let former = runs[run], former.record.isUnwatched else {
+                break
+            }
             adopt(former, as: successor, by: node, session, at: now)
             outcome.jobs = [former.record.name.name]
         case .abandon(let job, let id):
@@ -46,7 +48,8 @@ extension StoreModel {
     mutating func chain(from first: UID) -> [JobCursor] {
         var (found, rest, seen) = ([JobCursor](), [first][...], Set([first]))
         while let uid = rest.popFirst() {
-            guard require(.work(uid)), let job = job(uid), uid == first || job.flow.isFollower else {
+            guard require(.work(uid)), let job = job(uid), uid == first || job.flow.isFollower
+            else {
                 continue
             }
             found.append(job)
@@ -67,8 +70,7 @@ extension StoreModel {
             guard let busy = blockingTime(of: job, time, evenAsFirst: hasShards) else { continue }
             return FlowOutcome(.chainBusy(busy))
         }
-        if let job = toRetry.first, let later = overtakingTime(of: step(job.uid, time), job, time)
-        {
+        if let job = toRetry.first, let later = overtakingTime(of: step(job.uid, time), job, time) {
             return FlowOutcome(.overtaken(later))
         }
         var before = toRetry.map { step($0.uid, time) }
@@ -115,7 +117,8 @@ extension StoreModel {
         var step = step(job.uid, time)
         // An edit may have added an upstream job that had already finished.
         for need in job.flow.needs
-        where job.flow.isFollower && step.phase == .waiting && !self.step(need.job, time).isStandalone
+        where job.flow.isFollower && step.phase == .waiting
+            && !self.step(need.job, time).isStandalone
         { copyUpstream(need, time, &step, for: job) }
         guard !activeTimes(of: job.uid, counting: { _ in true }).contains(time) else {
             return false

@@ -145,8 +145,9 @@ package final class HistoryWitness: Sendable {
             return state.refusal == nil ? checkpoint : nil
         }
         guard let checkpoint, let path else { return }
-        do throws(SystemError) { try FileStore.rewrite(path, with: Array("\(checkpoint)\n".utf8)) } catch
-        {
+        do throws(SystemError) {
+            try FileStore.rewrite(path, with: Array("\(checkpoint)\n".utf8))
+        } catch {
             log?.warning("history.not-saved", ["error": "\(error)"])
         }
     }

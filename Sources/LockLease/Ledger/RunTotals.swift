@@ -86,7 +86,9 @@ package struct RunTotals: Equatable, Sendable {
             if run.state != .returned { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.failures.contains(run.state) { failures &+= 1 }
-            if run.cause.isOfSchedule { lateness.add(run.key.scheduledTime.duration(to: run.claimedAt)) }
+            if run.cause.isOfSchedule {
+                lateness.add(run.key.scheduledTime.duration(to: run.claimedAt))
+            }
         }
     }
 }
@@ -179,7 +181,9 @@ extension LeaseStore {
         let stored = try await ledger(TotalsCheckpoint.key)
         var checkpoint = TotalsCheckpoint(stored, epoch: head.epoch)
         let batches = try await events(after: checkpoint.added, limit: 500)
-        if batches == nil { checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head }
+        if batches == nil {
+            checkpoint.added = checkpoint.added < checkpoint.head ? checkpoint.head : head
+        }
         checkpoint.head = head
         var eventsByKey: [String: [RunEvent]] = [:]
         for batch in batches ?? [] where eventsByKey.count < 500 {
@@ -202,7 +206,8 @@ extension LeaseStore {
             LedgerWrite.put(key, events.reduce(into: RunTotals(known[key])) { $0.add($1) }.bytes)
         }
         try await post(
-            [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, checkpoint.bytes)] + sums
+            [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, checkpoint.bytes)]
+                + sums
         )
         return batches != [] && checkpoint.added < head
     }

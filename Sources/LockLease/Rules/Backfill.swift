@@ -21,7 +21,12 @@ package struct BackfillOrder: Equatable, Sendable {
     /// The ranges in which an earlier backfill may have had runs whose records are gone.
     package var uncertainRanges: [ClosedRange<Instant>] = []
 
-    package init(job: ObjectKey, scheduledTimes: [Instant], isRerun: Bool = false, isDryRun: Bool = false) {
+    package init(
+        job: ObjectKey,
+        scheduledTimes: [Instant],
+        isRerun: Bool = false,
+        isDryRun: Bool = false
+    ) {
         self.job = job
         self.scheduledTimes = scheduledTimes
         self.isRerun = isRerun
@@ -32,7 +37,8 @@ package struct BackfillOrder: Equatable, Sendable {
     /// request.
     package func check() {
         precondition(
-            scheduledTimes.count <= Self.limit && zip(scheduledTimes, scheduledTimes.dropFirst()).allSatisfy(<),
+            scheduledTimes.count <= Self.limit
+                && zip(scheduledTimes, scheduledTimes.dropFirst()).allSatisfy(<),
             "a backfill of \(job) with \(scheduledTimes.count) instants, or out of order"
         )
     }
@@ -117,7 +123,9 @@ struct BackfillPlan: Equatable {
     func triggers(_ order: BackfillOrder, of job: UID) -> [RunKey] {
         guard !order.isDryRun else { return [] }
         return order.scheduledTimes.indices.filter { verdicts[$0].isStart }
-            .map { RunKey(job: job, scheduledTime: order.scheduledTimes[$0], attempt: attempts[$0]) }
+            .map {
+                RunKey(job: job, scheduledTime: order.scheduledTimes[$0], attempt: attempts[$0])
+            }
     }
 }
 

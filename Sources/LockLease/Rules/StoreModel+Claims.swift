@@ -85,18 +85,25 @@ extension StoreModel {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
             let plan = OverlapPlan(runs, job: overlapView(job), isQueued: isQueued)
-            let starts = job.gate.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
+            let starts =
+                job.gate.flow?.defersStart == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
             if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
             if plan.killsOpen {
-                let killed = killOpenRuns(of: job.uid, author: KillOrder.replaceAuthor, at: claim.now)
+                let killed = killOpenRuns(
+                    of: job.uid,
+                    author: KillOrder.replaceAuthor,
+                    at: claim.now
+                )
                 hasKilled = killed || hasKilled
             }
             shortenCooldown(of: job, at: claim.now)
             jobs[job.uid]?.cursor.at = to
-            return .won(applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim))
+            return .won(
+                applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim)
+            )
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
@@ -115,7 +122,13 @@ extension StoreModel {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
         guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
-        if let outcome = outcomeWithoutRun(of: trigger, job, by: claim.node, snapshot, at: claim.now) {
+        if let outcome = outcomeWithoutRun(
+            of: trigger,
+            job,
+            by: claim.node,
+            snapshot,
+            at: claim.now
+        ) {
             return outcome
         }
         guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }

@@ -12,7 +12,9 @@ extension RunEnding {
         // Only a takeover is amended, not a restore. Earlier releases recorded no doubt with it.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason, takeovers.contains(reason.code) else { return nil }
-        guard details == nil || unconfirmedEnd == .nodeSilent, report.ending.unconfirmedEnd != .nodeSilent else {
+        guard details == nil || unconfirmedEnd == .nodeSilent,
+            report.ending.unconfirmedEnd != .nodeSilent
+        else {
             return nil
         }
         let confirmed = Self(reason, unconfirmedEnd: report.ending.unconfirmedEnd)
@@ -61,7 +63,9 @@ extension StoreModel {
     /// Whether `run` has been neither killed nor followed by another attempt.
     private mutating func canStillStart(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, run.record.kill == nil, require(.history(key.job, key.scheduledTime)) else {
+        guard run.retry == nil, run.record.kill == nil,
+            require(.history(key.job, key.scheduledTime))
+        else {
             return false
         }
         let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)

@@ -68,7 +68,12 @@ extension StoreModel {
         replacing current: ObjectRecord?
     ) -> Bool {
         let before = current.flatMap { jobs[$0.uid]?.cursor }
-        let after = JobCursor.after(edit, record, before: before, minimumFence: counters.minimumFence)
+        let after = JobCursor.after(
+            edit,
+            record,
+            before: before,
+            minimumFence: counters.minimumFence
+        )
         guard let after
         else { preconditionFailure("job \(edit.key) is in the list and has no cursor") }
         // Other jobs may have been waiting for the slots that this job held in its old pool.
@@ -83,7 +88,8 @@ extension StoreModel {
     private var compactedRevision: Revision { Revision(epoch: epoch, sequence: compactedThrough) }
 
     package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
-        guard revision == .zero || revision.epoch == epoch, revision.sequence >= compactedThrough else {
+        guard revision == .zero || revision.epoch == epoch, revision.sequence >= compactedThrough
+        else {
             throw .compacted(oldest: compactedRevision)
         }
         let later = batches.drop { $0.position.revision.sequence <= revision.sequence }
@@ -131,7 +137,10 @@ extension StoreModel {
             guard let keep = jobs[uid]?.cursor.gate.keep else { continue }
             var trim = RunPruner(keeping: keep.runs, for: keep.age, at: now)
             for run in records.sorted(by: { $0.id > $1.id })
-            where trim.shouldPrune(finishedAt: run.finishedAt ?? now, isFailure: !run.state.isSuccessful) {
+            where trim.shouldPrune(
+                finishedAt: run.finishedAt ?? now,
+                isFailure: !run.state.isSuccessful
+            ) {
                 runs[run.id] = nil
                 removed += 1
             }

@@ -14,7 +14,9 @@ extension StoreModel {
     ) {
         let now = call.now
         let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.earliest }
-        let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(max(0, claim.limit))
+        let due = waiting.filter { claim.claimableTime(at: $0.position) <= now }.prefix(
+            max(0, claim.limit)
+        )
         let candidates = selectStartable(due, by: claim.deadline, &call)
         let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)

@@ -92,7 +92,11 @@ extension StoreModel {
                 let available = max(0, pace.available - kept)
                 pace.consume(min(available, admission.count))
                 // The bucket may be full, with all its tokens reserved for other jobs.
-                admission.limit(to: available, by: .rate, until: pace.halfFullAt > now ? pace.halfFullAt : nextPoll)
+                admission.limit(
+                    to: available,
+                    by: .rate,
+                    until: pace.halfFullAt > now ? pace.halfFullAt : nextPoll
+                )
                 if admission.count > 0 { save(pace, of: pool) }
             }
         }

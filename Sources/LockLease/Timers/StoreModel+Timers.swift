@@ -76,7 +76,9 @@ extension StoreModel {
         }
         // Nodes query triggers only if one may have been waiting for the slots just freed.
         isInFlow = false
-        if call.outcome.hasChanged || call.outcome.removed > 0 { countWrite(triggers: call.freesPool) }
+        if call.outcome.hasChanged || call.outcome.removed > 0 {
+            countWrite(triggers: call.freesPool)
+        }
         return call.outcome
     }
 

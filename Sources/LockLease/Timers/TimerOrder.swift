@@ -68,7 +68,10 @@ package struct TimerOrder: Equatable, Sendable {
     /// Returns the order with its `capacity` reduced by the timers that `outcome` added.
     package func following(_ outcome: TimerOutcome) -> Self {
         guard case .change(let changes, let revision, let capacity) = action else { return self }
-        return Self(.change(changes, revision: revision, capacity: capacity - outcome.added), of: job)
+        return Self(
+            .change(changes, revision: revision, capacity: capacity - outcome.added),
+            of: job
+        )
     }
 }
 

@@ -190,7 +190,8 @@ extension StoreModel {
             let rest = timers.values.filter { timer in after.map { $0 < timer.id } ?? true }
             return Array(rest.sorted { $0.id < $1.id }.prefix(max(0, limit)))
         case .page(let job, let state, let after, let limit):
-            let all = timers(of: job, state).drop { timer in after.map { timer.position <= $0 } == true
+            let all = timers(of: job, state).drop { timer in
+                after.map { timer.position <= $0 } == true
             }
             return Array(all.prefix(max(0, limit)))
         }

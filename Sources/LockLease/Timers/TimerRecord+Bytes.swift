@@ -38,7 +38,9 @@ extension TimerRecord {
         let hasGrace = attempts.contains { $0.outageGrace > .zero }
         let hasFacts = hasGrace || attempts.contains { $0.ending.details != nil }
         let hasLinks = hasFacts || plan.traceContext != nil || next?.traceContext != nil
-        if hasLinks || !earlierRequestStamps.isEmpty { writer.put(each: earlierRequestStamps) { $0.put($1) } }
+        if hasLinks || !earlierRequestStamps.isEmpty {
+            writer.put(each: earlierRequestStamps) { $0.put($1) }
+        }
         if hasLinks {
             writer.put(link: plan.traceContext)
             writer.put(link: next?.traceContext)
@@ -62,13 +64,15 @@ extension TimerRecord {
         losses = Int(try reader.number())
         attempts = try reader.list { reader throws(UnreadableValue) in try reader.timerAttempt() }
         next = try reader.optional { reader throws(UnreadableValue) in try reader.timerPlan() }
-        firstDueTime = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
+        firstDueTime = try reader.optional { reader throws(UnreadableValue) in try reader.instant()
+        }
         isStopped = try reader.flag()
         mayHaveRun = try reader.flag()
         requestStamp = try reader.unsigned()
         epoch = UInt32(clamping: try reader.unsigned())
         if !reader.isAtEnd {
-            earlierRequestStamps = try reader.list { reader throws(UnreadableValue) in try reader.unsigned()
+            earlierRequestStamps = try reader.list { reader throws(UnreadableValue) in
+                try reader.unsigned()
             }
         }
         if !reader.isAtEnd {

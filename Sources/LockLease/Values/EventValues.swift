@@ -77,7 +77,9 @@ extension CompactWriter {
 
 extension CompactReader {
     fileprivate mutating func consequence() throws(UnreadableValue) -> RunConsequence {
-        guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else { return .unrecorded }
+        guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else {
+            return .unrecorded
+        }
         return switch code {
         case .attempt: .attempt
         case .shardsPending: .shardsPending

@@ -43,7 +43,8 @@ extension CompactReader {
         guard try flag() else { return RunEnding(legacyText: sentence) }
         let rawValue = try text()
         // An unknown value from a later release still means that the end is unconfirmed.
-        let unconfirmedEnd = rawValue.isEmpty ? nil : UnconfirmedEnd(rawValue: rawValue) ?? .nodeSilent
+        let unconfirmedEnd =
+            rawValue.isEmpty ? nil : UnconfirmedEnd(rawValue: rawValue) ?? .nodeSilent
         let reason = Reason(code: try text(), values: try members(depth: 0), text: sentence)
         let isRelayed = reason.code == Reasons.general.relayed.code
         return RunEnding(isRelayed ? .relaying(sentence) : reason, unconfirmedEnd: unconfirmedEnd)

@@ -69,7 +69,8 @@ final class PostgresLogClient {
         }
     }
 
-    private func connect(until deadline: Connection.Deadline) throws(LogQueryFailure) -> Connection {
+    private func connect(until deadline: Connection.Deadline) throws(LogQueryFailure) -> Connection
+    {
         if let failure, ContinuousClock.now < failure.until { throw .refused(failure.error) }
         do throws(LogError) {
             let opened = try open(until: deadline)

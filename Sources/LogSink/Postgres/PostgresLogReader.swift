@@ -74,7 +74,10 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard let response = ifSuccessful({ try client.runWithRetry([PostgresLogQueries.row(of: run)]) }),
+        guard
+            let response = ifSuccessful({
+                try client.runWithRetry([PostgresLogQueries.row(of: run)])
+            }),
             let row = PostgresLogQueries.row(response[0]), !row.isClosed, row.end <= offset
         else { return }
         await withCheckedContinuation { continuation in
@@ -108,7 +111,9 @@ package actor PostgresLogReader: LogReader {
         let runs = waiters.runs
         guard !runs.isEmpty else { return }
         // If the query fails, all readers resume and get the error from their next read.
-        let response = ifSuccessful { try client.runWithRetry([PostgresLogQueries.ends(of: runs)])[0] }
+        let response = ifSuccessful {
+            try client.runWithRetry([PostgresLogQueries.ends(of: runs)])[0]
+        }
         let ends = response.map(PostgresLogQueries.ends) ?? [:]
         for run in runs {
             if let end = ends[run] { waiters.grew(run, to: end) } else { waiters.ended(run) }

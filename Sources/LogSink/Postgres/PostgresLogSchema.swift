@@ -36,7 +36,8 @@ struct PostgresLogSchema {
         )
         _ = try connection.run([.begin, lock], until: deadline)
         // Even with IF NOT EXISTS this needs a privilege that the schema's owner may not have.
-        if try query("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil {
+        if try query("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil
+        {
             try query("CREATE SCHEMA \(schema)", [])
         }
         switch try storedVersion() {

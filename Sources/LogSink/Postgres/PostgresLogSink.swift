@@ -49,7 +49,9 @@ package actor PostgresLogSink: LogSink {
     }
 
     package func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
-        _ = try client.runWithRetry([PostgresLogQueries.open(run, job: job, keep: keep, at: clock())])
+        _ = try client.runWithRetry([
+            PostgresLogQueries.open(run, job: job, keep: keep, at: clock())
+        ])
     }
 
     package func append(
@@ -76,9 +78,10 @@ package actor PostgresLogSink: LogSink {
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         guard !logs.isEmpty else { return }
         let now = clock()
-        let areNew = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) }).map {
-            $0.count == 1
-        }
+        let areNew = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) })
+            .map {
+                $0.count == 1
+            }
         for (log, isNew) in zip(logs, areNew) where !isNew { try await addInSteps(log) }
     }
 

@@ -54,7 +54,8 @@ actor PostgresLogUpkeep {
             PostgresLogQueries.remember(policy.tenants),
             .once(Inventory.takeTurn, [.integer(holder)]),
         ])
-        guard let settled = responses[1].first?.integer(0), let audited = responses[1].first?.integer(1)
+        guard let settled = responses[1].first?.integer(0),
+            let audited = responses[1].first?.integer(1)
         else { return pruned }
         let round = Round(policy: policy)
         try await countOpenLogs(in: round)

@@ -48,7 +48,8 @@ struct SQLiteLogTables {
     }
 
     /// Returns the most recently closed logs that are not empty or expired, newest first.
-    func lastClosed(_ limits: ClosedLog.Limits, at now: Instant) throws(SQLiteError) -> [ClosedLog] {
+    func lastClosed(_ limits: ClosedLog.Limits, at now: Instant) throws(SQLiteError) -> [ClosedLog]
+    {
         try connection.query(
             """
             WITH newest AS (

@@ -35,7 +35,8 @@ struct YAMLAdvice {
         case (_?, "found character that cannot start any token"),
             (_?, "did not find expected alphabetic or numeric character"):
             return .reservedStart(value)
-        case (_, let message) where indentHasTab(line: failure.line) && !message.isEmpty: return .tab
+        case (_, let message) where indentHasTab(line: failure.line) && !message.isEmpty:
+            return .tab
         default: return .syntax(sentence(for: failure), advice: advice(for: failure))
         }
     }
@@ -92,7 +93,9 @@ struct YAMLAdvice {
     /// Finds an invisible character on the error's line or the one before, its most likely cause.
     private func invisibleCharacter(nearLine number: Int) -> (code: String, line: Int)? {
         for lineNumber in [number - 1, number] where lineNumber > 0 {
-            let invisible = line(lineNumber).unicodeScalars.first { $0.value > 0x7F && $0.isInvisible }
+            let invisible = line(lineNumber).unicodeScalars.first {
+                $0.value > 0x7F && $0.isInvisible
+            }
             if let invisible { return (String(invisible).escapingInvisibles, lineNumber) }
         }
         return nil

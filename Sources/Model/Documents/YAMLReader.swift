@@ -74,7 +74,10 @@ struct YAMLReader: ~Copyable {
         guard let aliasLimit else { throw makeError(.alias("*" + name), at: event) }
         guard let anchor = anchors[name] else {
             let advice = "write the anchor first, or put the value in quotes"
-            throw makeError(.syntax("this alias has no anchor before it", advice: advice), at: event)
+            throw makeError(
+                .syntax("this alias has no anchor before it", advice: advice),
+                at: event
+            )
         }
         count += anchor.count
         textBytes += anchor.textBytes

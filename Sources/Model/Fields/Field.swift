@@ -178,7 +178,9 @@ extension Field {
     }
 
     /// Returns a copy with a `check` that validates it against the earlier fields.
-    package func checked(_ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void) -> Self {
+    package func checked(
+        _ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void
+    ) -> Self {
         then { owner, members in
             if members.location.context.collectsErrors { check(owner, members) }
         }

@@ -63,7 +63,9 @@ package struct FieldTable<Owner: Document>: Sendable {
     }
 
     /// Returns a copy with a `check` of the whole document.
-    package func checked(_ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void) -> Self {
+    package func checked(
+        _ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void
+    ) -> Self {
         then { owner, members in
             if members.location.context.collectsErrors { check(owner, members) }
         }
@@ -126,7 +128,10 @@ package struct FieldTable<Owner: Document>: Sendable {
         over defaults: Owner = .blank
     ) -> (document: Owner, isWhole: Bool)? {
         guard let given = location.members(of: value, known: known) else { return nil }
-        var members = MappingMembers<Owner>(given, at: Place(location.pointer, in: location.context))
+        var members = MappingMembers<Owner>(
+            given,
+            at: Place(location.pointer, in: location.context)
+        )
         var owner = defaults
         members.require(names: requiredNames)
         let positions = index.indicesToProcess(for: given.keys)
@@ -156,8 +161,11 @@ package struct FieldTable<Owner: Document>: Sendable {
     }
 
     /// Returns the name of the only alternative present, or reports an error and returns `nil`.
-    private func choose(among members: MappingMembers<Owner>, at positions: [Int], _ choice: Choice) -> String?
-    {
+    private func choose(
+        among members: MappingMembers<Owner>,
+        at positions: [Int],
+        _ choice: Choice
+    ) -> String? {
         var chosen: String?
         for position in positions {
             let field = index.descriptions[position]

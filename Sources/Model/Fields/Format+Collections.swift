@@ -37,7 +37,9 @@ extension Format {
             for (name, member) in members.sorted(by: { $0.key < $1.key }) {
                 guard let content = entry.read(member, location[name]) else { continue }
                 let why = validationError(name, content)
-                if location[name].require(why == nil, .relaying(why ?? "")) { entries[name] = content }
+                if location[name].require(why == nil, .relaying(why ?? "")) {
+                    entries[name] = content
+                }
             }
             return entries
         } write: {

@@ -66,9 +66,14 @@ extension JSONSchema {
             guard !conflicting.isEmpty else { return nil }
             // Validators print the `not` schema that a value matched, so the advice goes there.
             let advice = Value.string("there is \(field.name) as well; write one of the two")
-            let rejection: Value = ["if": ["type": "null"], "else": ["not": ["description": advice]]]
+            let rejection: Value = [
+                "if": ["type": "null"], "else": ["not": ["description": advice]],
+            ]
             let names = "^(\(conflicting.map(\.name).joined(separator: "|")))$"
-            return ["if": presenceSchema(field), "then": ["patternProperties": .object([names: rejection])]]
+            return [
+                "if": presenceSchema(field),
+                "then": ["patternProperties": .object([names: rejection])],
+            ]
         }
         var keywords: Keywords = ["anyOf": .array(alternatives.map(presenceSchema))]
         keywords["allOf"] = rules.isEmpty ? nil : .array(rules)

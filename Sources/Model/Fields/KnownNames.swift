@@ -44,7 +44,11 @@ package struct KnownNames: Sendable {
     func unknownFieldError(of unknownName: String) -> Reason {
         if let reason = advice[unknownName] { return reason }
         let near = nearest(to: unknownName) ?? nestedPath(of: unknownName)
-        return Reasons.validation.unknownField(unknownName.forDisplay, near, near == nil ? ordered : [])
+        return Reasons.validation.unknownField(
+            unknownName.forDisplay,
+            near,
+            near == nil ? ordered : []
+        )
     }
 
     /// Returns the path of the first match for `unknownName` one level down, as in

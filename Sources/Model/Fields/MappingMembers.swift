@@ -44,7 +44,9 @@ package struct MappingMembers<Owner: Document> {
     package func isRead(_ name: String) -> Bool { self[name] != nil && !unread.contains(name) }
 
     /// Returns the location of a field, whether or not it is present.
-    package func location(of path: PartialKeyPath<Owner>) -> Place { location[Owner.name(of: path)] }
+    package func location(of path: PartialKeyPath<Owner>) -> Place {
+        location[Owner.name(of: path)]
+    }
 
     /// Reports an error in the field at `path`.
     package func report(_ path: PartialKeyPath<Owner>, _ reason: Reason) {

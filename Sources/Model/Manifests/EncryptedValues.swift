@@ -41,7 +41,9 @@ package struct EncryptedValues: Sendable {
 
     /// Decrypts the values; returns `nil` if there are none, or `vault` has no key for them.
     package func decrypted(by vault: Vault) -> [String: Value]? {
-        guard let bytes = ciphertext.flatMap({ vault.open($0, for: key.description) }) else { return nil }
+        guard let bytes = ciphertext.flatMap({ vault.open($0, for: key.description) }) else {
+            return nil
+        }
         return JSON.parseIfValid(bytes, limit: bytes.count)?.object
     }
 

@@ -17,7 +17,9 @@ package struct Manifest: Equatable, Sendable {
         package static let standard = Self.object(.job)
 
         package init?(kindName: String) {
-            guard let subject = Self.allCases.first(where: { $0.kindName == kindName }) else { return nil }
+            guard let subject = Self.allCases.first(where: { $0.kindName == kindName }) else {
+                return nil
+            }
             self = subject
         }
 

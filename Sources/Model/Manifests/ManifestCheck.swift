@@ -96,7 +96,9 @@ package struct ManifestCheck {
         let fieldErrors = problem.errors.map {
             Fault(index: index, pointer: $0.pointer, detail: $0.detail)
         }
-        errors += fieldErrors.isEmpty ? [Fault(index: index, pointer: "#", detail: problem.detail)] : fieldErrors
+        errors +=
+            fieldErrors.isEmpty
+            ? [Fault(index: index, pointer: "#", detail: problem.detail)] : fieldErrors
     }
 
     private mutating func recordIndex(of manifest: Manifest, _ index: Int) throws(Problem) {

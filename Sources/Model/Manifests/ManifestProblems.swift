@@ -26,7 +26,11 @@ package final class ManifestProblems: Catalogue {
         .fieldInvalid,
         "A manifest is of another tenant: {fault}."
     )
-    package let pauseOnlyForJobs = PlainProblemType("pause-is-of-jobs", .fieldInvalid, "pause is of jobs.")
+    package let pauseOnlyForJobs = PlainProblemType(
+        "pause-is-of-jobs",
+        .fieldInvalid,
+        "pause is of jobs."
+    )
     package let calendarNotPausable = PlainSentence(
         "calendar-not-pausable",
         "a calendar cannot be paused; remove this"

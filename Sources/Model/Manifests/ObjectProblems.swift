@@ -21,7 +21,11 @@ package final class ObjectProblems: Catalogue {
         hint: "rota doctor"
     )
     package let tooLargeForStore = ProblemType<String>("too-large-for-store", .tooLarge, "{why}")
-    package let revisionCompacted = ProblemType<String>("revision-compacted", .revisionExpired, "{why}")
+    package let revisionCompacted = ProblemType<String>(
+        "revision-compacted",
+        .revisionExpired,
+        "{why}"
+    )
     package let storeFull = ProblemType<String>("store-full", .storageFull, "{why}")
     package let jobBusy = ProblemType<RunID>(
         "job-busy",

@@ -49,7 +49,10 @@ extension Format<String> {
     package static var applySet: Self {
         text(bytes: 127).checked { name, location in
             guard !ObjectKey.isValid(name: name) else { return }
-            location.reportInvalid(.string(name), write: "a-z, 0-9, and . _ / - after the first letter")
+            location.reportInvalid(
+                .string(name),
+                write: "a-z, 0-9, and . _ / - after the first letter"
+            )
         }
     }
 }

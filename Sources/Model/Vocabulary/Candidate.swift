@@ -172,7 +172,9 @@ package struct Eligibility: Equatable, Sendable {
         exclude { candidate in
             requirements.unmetTerm(of: candidate).map { .selector($0) }
         }
-        if let pinnedNode = requirements.pinnedNode { exclude { $0.name == pinnedNode ? nil : .route(pinnedNode) } }
+        if let pinnedNode = requirements.pinnedNode {
+            exclude { $0.name == pinnedNode ? nil : .route(pinnedNode) }
+        }
         if let cluster = requirements.cluster {
             exclude { $0.reaches(cluster) ? nil : .cluster(cluster) }
         }
@@ -209,8 +211,13 @@ package struct Eligibility: Equatable, Sendable {
         _ context: RouteContext? = nil
     ) -> [(name: NodeName, obstacle: Ineligibility?)] {
         let eligibility = Eligibility(of: Requirements(of: spec, in: tenant), among: members)
-        let first = shard.ranked(eligibility.eligible, under: context ?? RouteContext(route: spec.route))
-        let rest = eligibility.ineligible.sorted { $0.key < $1.key }.map { ($0.key, Optional($0.value)) }
+        let first = shard.ranked(
+            eligibility.eligible,
+            under: context ?? RouteContext(route: spec.route)
+        )
+        let rest = eligibility.ineligible.sorted { $0.key < $1.key }.map {
+            ($0.key, Optional($0.value))
+        }
         return first.map { ($0, nil) } + rest
     }
 

@@ -45,7 +45,9 @@ package struct ConnectionString: Hashable, Sendable {
 
     /// Whether the string has no keys other than a data source, a user and a password.
     package var isDataSourceOnly: Bool {
-        pairs.allSatisfy { $0.key == "dsn" || $0.key == "uid" || Self.passwordKeys.contains($0.key) }
+        pairs.allSatisfy {
+            $0.key == "dsn" || $0.key == "uid" || Self.passwordKeys.contains($0.key)
+        }
     }
 
     /// The name of the data source; `nil` if the string names a driver instead.

@@ -105,7 +105,9 @@ extension JobSpec {
     /// braces.
     package func possibleTemplate(in text: String) -> TaskTemplate? {
         TaskTemplate(data: text) { name in
-            if let variable = RunVariable(rawValue: name) { return !variable.isTimerVariable || timers != nil }
+            if let variable = RunVariable(rawValue: name) {
+                return !variable.isTimerVariable || timers != nil
+            }
             // Release 0.1.0 had no inputs, and accepted any string in an environment.
             let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
             return InputName.matches(name) && (hasInputs || task.program == nil)
@@ -157,7 +159,8 @@ extension JobSpec {
     /// All templates that are filled before the task starts; a message's are filled later.
     var taskTemplates: [TaskTemplate] {
         inputTemplates.filter { !$0.isInMessage }.map(\.template)
-            + task.credentialTemplates.compactMap { text in ifValid { try TaskTemplate(text ?? "") } }
+            + task.credentialTemplates.compactMap { text in ifValid { try TaskTemplate(text ?? "") }
+            }
     }
 
     /// Whether the job uses a template name where release 0.3.0 cannot fill it.

@@ -66,7 +66,8 @@ package struct RunValues: Equatable, Sendable {
     package init() {}
 
     package var isEmpty: Bool {
-        inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMarkedOutcome
+        inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty
+            && !isMarkedOutcome
             && origin == nil && pod == nil && outageGrace == .zero
     }
 }

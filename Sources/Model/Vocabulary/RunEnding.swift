@@ -20,7 +20,9 @@ package struct RunEnding: Hashable, Sendable {
     /// Creates an ending, which is confirmed unless there is a `unconfirmedEnd`.
     package init(_ reason: Reason?, unconfirmedEnd: UnconfirmedEnd? = nil) {
         text = reason?.text ?? ""
-        details = reason.flatMap { $0.text.isEmpty ? nil : Details(reason: $0, unconfirmedEnd: unconfirmedEnd) }
+        details = reason.flatMap {
+            $0.text.isEmpty ? nil : Details(reason: $0, unconfirmedEnd: unconfirmedEnd)
+        }
     }
 
     /// An ending of which only the sentence was recorded.
@@ -34,7 +36,11 @@ package struct RunEnding: Hashable, Sendable {
 
     /// Why the end is unconfirmed, if the ending's writer recorded that.
     package var unconfirmedEnd: UnconfirmedEnd? {
-        if let details { details.unconfirmedEnd } else { LegacyEndings.unconfirmedEnd(recordedIn: text) }
+        if let details {
+            details.unconfirmedEnd
+        } else {
+            LegacyEndings.unconfirmedEnd(recordedIn: text)
+        }
     }
 
     /// The outcome that a lost run's node reported after the takeover, if any.
@@ -58,6 +64,7 @@ package struct RunEnding: Hashable, Sendable {
     /// If the message differs, the values are dropped, because they repeat what was removed.
     package func replacingText(with newText: String) -> Self {
         guard newText != text else { return self }
-        return details == nil ? Self(legacyText: newText) : Self(.relaying(newText), unconfirmedEnd: unconfirmedEnd)
+        return details == nil
+            ? Self(legacyText: newText) : Self(.relaying(newText), unconfirmedEnd: unconfirmedEnd)
     }
 }

@@ -27,7 +27,9 @@ package enum SecretReference: Hashable, Sendable {
     }
 
     /// Whether `text` begins like a reference, valid or not.
-    package static func isIndicated(by text: String) -> Bool { prefixes.contains(where: text.hasPrefix) }
+    package static func isIndicated(by text: String) -> Bool {
+        prefixes.contains(where: text.hasPrefix)
+    }
 
     /// Parses `secret:` with a name, or `file:` with an absolute path without `..`; otherwise
     /// `nil`.

@@ -75,6 +75,7 @@ package struct TaskFile: Hashable, Sendable {
         guard segments.count <= Limits.depth else {
             return "this name has \(segments.count) steps; at most \(Limits.depth) are allowed"
         }
-        return segments[0] == scriptName ? "\(scriptName) is the script's name; choose another" : nil
+        return segments[0] == scriptName
+            ? "\(scriptName) is the script's name; choose another" : nil
     }
 }

@@ -28,7 +28,11 @@ extension TaskTemplate {
                 }
             case .name(let name):
                 placeholders.append(
-                    JSONPlaceholder(name: name, isEscaped: piece != piece.bare, isInString: isInString)
+                    JSONPlaceholder(
+                        name: name,
+                        isEscaped: piece != piece.bare,
+                        isInString: isInString
+                    )
                 )
             case .secret: break
             }

@@ -105,8 +105,10 @@ package struct TaskTemplate: Hashable, Sendable {
         } else if name.hasPrefix(Self.secretPrefix), name.count > Self.secretPrefix.count {
             pieces.append(.secret(String(name.dropFirst(Self.secretPrefix.count))))
         } else {
-            let known = (Array(runVariables) + extraNames).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
-                .joined(separator: ", ")
+            let known = (Array(runVariables) + extraNames).map {
+                "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}"
+            }
+            .joined(separator: ", ")
             let shown = String(name.unicodeScalars.prefix(40))
             throw ValidationError(
                 detail: "{{\(shown)}} stands for nothing; write one of \(known), "
@@ -131,7 +133,9 @@ package struct TaskTemplate: Hashable, Sendable {
     package var runVariables: [RunVariable] { names.compactMap(RunVariable.init) }
 
     /// Whether the template uses a parameter, a result, or a timer's key or payload.
-    package var namesInputOrTimer: Bool { !inputs.isEmpty || runVariables.contains(where: \.isTimerVariable) }
+    package var namesInputOrTimer: Bool {
+        !inputs.isEmpty || runVariables.contains(where: \.isTimerVariable)
+    }
 
     /// All names that the template uses, except secrets.
     package var names: [String] {

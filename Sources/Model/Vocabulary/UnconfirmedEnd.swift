@@ -35,7 +35,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         let ending = run.ending
         let unconfirmed =
             ending.details == nil
-            ? LegacyEndings.unconfirmedEnd(ofReason: ending.text, isLost: isLost, task: task) : ending.unconfirmedEnd
+            ? LegacyEndings.unconfirmedEnd(ofReason: ending.text, isLost: isLost, task: task)
+            : ending.unconfirmedEnd
         guard let unconfirmed else { return nil }
         // The store does not record whether a lost node's run was executing in an application.
         self = unconfirmed == .nodeSilent && task?.app != nil ? .handlerSilent : unconfirmed

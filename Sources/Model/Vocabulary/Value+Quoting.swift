@@ -6,7 +6,8 @@ extension Value {
     package var forDisplay: String {
         switch self {
         case .string(let text): "\"\(text.forDisplay)\""
-        case .integer, .number, .verbatim, .bool, .null, .array, .object: scalarText ?? kindDescription
+        case .integer, .number, .verbatim, .bool, .null, .array, .object:
+            scalarText ?? kindDescription
         }
     }
 

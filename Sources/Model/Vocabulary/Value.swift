@@ -89,7 +89,8 @@ extension Value {
 
     /// Every string in this value, at any depth and in no particular order.
     package var allStrings: [String] {
-        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allStrings)
+        string.map { [$0] }
+            ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allStrings)
     }
 
     /// Returns the string value of the member `name`, or an empty string.

@@ -45,7 +45,9 @@ struct NodeAPI: Sendable {
             .openAPI("What a node serves.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
             Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
-                .other(try await FeedResponse.make(for: request.call, feed: node.feed, kinds: [.job]))
+                .other(
+                    try await FeedResponse.make(for: request.call, feed: node.feed, kinds: [.job])
+                )
             },
             Route(Endpoints.callback, .open, replying: callback),
         ]

@@ -34,7 +34,11 @@ package final class NodeProblems: Catalogue {
         .unavailable,
         "The runner does not answer."
     )
-    package let noCopiesHere = PlainProblemType("no-copies-here", .notFound, "No copies are kept here.")
+    package let noCopiesHere = PlainProblemType(
+        "no-copies-here",
+        .notFound,
+        "No copies are kept here."
+    )
     package let logPageMalformed = PlainProblemType(
         "log-page-malformed",
         .badRequest,

@@ -211,7 +211,8 @@ final class LogCopier: Sendable {
     }
 
     /// The logs that have something the neighbour does not.
-    private func logsWithNewOutput(by lengths: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)] {
+    private func logsWithNewOutput(by lengths: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)]
+    {
         pending.withLock(\.copies).compactMap { run, copy in
             guard let length = lengths[run] else { return nil }
             if length.isComplete, length.end == 0 {
@@ -274,7 +275,9 @@ final class LogCopier: Sendable {
             &job=\(PercentCoding.encode(copy.job.text))
             """
         let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
-        guard let response = await post(page.value, at: path, to: neighbour) else { return .noResponse }
+        guard let response = await post(page.value, at: path, to: neighbour) else {
+            return .noResponse
+        }
         let value = response.status == 200 ? JSON.parseIfValid(response.body) : nil
         guard let end = value?["end"]?.integer, end >= 0 else {
             record("HTTP \(response.status)", neighbour)
@@ -284,8 +287,11 @@ final class LogCopier: Sendable {
         return .end(end)
     }
 
-    private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPClientResponse?
-    {
+    private func post(
+        _ body: Value,
+        at path: String,
+        to neighbour: Neighbour
+    ) async -> HTTPClientResponse? {
         let response = await ifSuccessful {
             try await client.send(
                 "POST",

@@ -77,7 +77,8 @@ extension DispatchMachine {
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
             if isUnknown, let claim = timers.queues.claim(of: job) {
-                timers.unconfirmedClaims = (timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]).suffix(1_000)
+                timers.unconfirmedClaims =
+                    (timers.unconfirmedClaims + [(claim.nonce, now.monotonic)]).suffix(1_000)
             }
             timers.queues.recordFailure(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
@@ -97,11 +98,13 @@ extension DispatchMachine {
 
     /// Claims the timers that are due and schedules the next wake-up; called after every event.
     mutating func advanceTimers(at now: Moment) -> [Action] {
-        guard scheduler.hasTimers || !timers.runs.isEmpty || hasUnconfirmedClaims(at: now), let session,
+        guard scheduler.hasTimers || !timers.runs.isEmpty || hasUnconfirmedClaims(at: now),
+            let session,
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true {
+        if timers.summaryRequestedAt == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true
+        {
             timers.summaryRequestedAt = now.monotonic
             timers.nextSummary = now.monotonic + TimerQueues.summaryInterval
             actions.append(.timers(.readSummary))
@@ -137,7 +140,10 @@ extension DispatchMachine {
                 timers.queues.forget(job)
                 continue
             }
-            let limit = min(max(1, capacity / (jobs.count - index)), assignment.workerCapacity ?? .max)
+            let limit = min(
+                max(1, capacity / (jobs.count - index)),
+                assignment.workerCapacity ?? .max
+            )
             guard limit > 0 else { continue }
             let nonce = ClaimNonce(timers.random.next())
             var claim = TimerClaim(
@@ -156,7 +162,9 @@ extension DispatchMachine {
 
     /// Whether a claim without a response may have won timers, which only this node can return.
     func hasUnconfirmedClaims(at now: Moment) -> Bool {
-        timers.unconfirmedClaims.last.map { $0.at.duration(to: now.monotonic) < Self.unconfirmedClaimTimeout } == true
+        timers.unconfirmedClaims.last.map {
+            $0.at.duration(to: now.monotonic) < Self.unconfirmedClaimTimeout
+        } == true
     }
 
     private mutating func apply(_ summary: TimerSummary, at now: Moment) -> [Action] {

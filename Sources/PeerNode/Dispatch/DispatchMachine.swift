@@ -196,7 +196,8 @@ package struct DispatchMachine: Sendable {
             granted = request.definitions ?? [:]
             defer { granted = [:] }
             return next + schedule(.claimed(id, outcomes), at: now)
-        case .failed(let id, let isUnknown): return handleClaimFailure(id, isUnknown: isUnknown, at: now)
+        case .failed(let id, let isUnknown):
+            return handleClaimFailure(id, isUnknown: isUnknown, at: now)
         }
     }
 
@@ -220,7 +221,11 @@ package struct DispatchMachine: Sendable {
         return waits ? [] : schedule(.trusted(until: until), at: now)
     }
 
-    private mutating func handleClaimFailure(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
+    private mutating func handleClaimFailure(
+        _ id: RequestID,
+        isUnknown: Bool,
+        at now: Moment
+    ) -> [Action] {
         if isUnknown { requests[id]?.mayHaveCommitted = true }
         if unconfirmedRuns.count > Self.unconfirmedLimit { unconfirmedRuns = [] }
         unconfirmedRuns.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])

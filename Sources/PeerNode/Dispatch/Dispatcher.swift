@@ -348,7 +348,8 @@ package actor Dispatcher: JobListConsumer {
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
         case .survey(let survey): await fill(in: survey)
-        case .readSummary: handleTimers(.summary(await ifSuccessful { try await store.timerSummary() }))
+        case .readSummary:
+            handleTimers(.summary(await ifSuccessful { try await store.timerSummary() }))
         case .claimTimers(let job, let claim): handleTimers(await send(claim, of: job))
         case .audit(let job, let through):
             guard

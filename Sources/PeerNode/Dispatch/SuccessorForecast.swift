@@ -246,7 +246,11 @@ struct SuccessorForecast: Sendable {
                 return .epoch
             }
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
-            next = scheduler.nextStart(of: chain.first, after: max(key.scheduledTime, decided), at: now)
+            next = scheduler.nextStart(
+                of: chain.first,
+                after: max(key.scheduledTime, decided),
+                at: now
+            )
         case .ownJob(let queues):
             // This node may see an advanced cursor before it sees the starts that were queued with
             // it.

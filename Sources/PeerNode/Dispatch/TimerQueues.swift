@@ -59,13 +59,21 @@ struct TimerQueues: Sendable {
         clockSample.map { $0.clock + $0.at.duration(to: now.monotonic) } ?? now.wall
     }
 
-    mutating func recordClock(_ clock: Instant, requestedAt time: MonotonicInstant) { clockSample = (clock, time) }
+    mutating func recordClock(_ clock: Instant, requestedAt time: MonotonicInstant) {
+        clockSample = (clock, time)
+    }
 
     /// Records when the oldest timer of `job` may start, as of `clock`.
-    mutating func recordOldest(_ job: UID, oldest: Instant, at clock: Instant, _ assignment: TimerAssignment)
-    {
+    mutating func recordOldest(
+        _ job: UID,
+        oldest: Instant,
+        at clock: Instant,
+        _ assignment: TimerAssignment
+    ) {
         let isFirst = !assignment.lanes.isEmpty
-        let limit = clock.advanced(by: isFirst ? TimerClaim.horizon : .zero - Self.lanelessStealDelay)
+        let limit = clock.advanced(
+            by: isFirst ? TimerClaim.horizon : .zero - Self.lanelessStealDelay
+        )
         guard oldest <= limit else { return }
         expect(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
@@ -93,7 +101,9 @@ struct TimerQueues: Sendable {
     /// Returns the jobs whose timers should be claimed now, the least recently served first.
     func due(at clock: Instant) -> [UID] {
         queues.filter { $1.wake.map { $0 <= clock } == true }
-            .sorted { ($0.value.lastServedTurn, $0.key) < ($1.value.lastServedTurn, $1.key) }.map(\.key)
+            .sorted { ($0.value.lastServedTurn, $0.key) < ($1.value.lastServedTurn, $1.key) }.map(
+                \.key
+            )
     }
 
     /// Returns the earliest time after `clock` at which a job becomes due.

@@ -194,7 +194,9 @@ package actor RunnerConnection {
         let number = callbackCount
         send(.callback(number, run, token: token, outcome), after: [run])
         let limit = SystemClock.monotonic + timeout
-        loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.completeCallback(number, nil) } }
+        loop.call(at: limit) { [weak self] in
+            self?.assumeIsolated { $0.completeCallback(number, nil) }
+        }
         return await withCheckedContinuation { callbacks[number] = $0 }
     }
 
@@ -239,7 +241,9 @@ package actor RunnerConnection {
         probes[ping] = delivery
         loop.call(at: SystemClock.monotonic + timeout * 2) { [weak self] in
             self?.assumeIsolated { connection in
-                if connection.probes.removeValue(forKey: ping) != nil { connection.completeDelivery(delivery) }
+                if connection.probes.removeValue(forKey: ping) != nil {
+                    connection.completeDelivery(delivery)
+                }
             }
         }
     }
@@ -260,7 +264,8 @@ package actor RunnerConnection {
 
     private func completeDelivery(_ number: Int64, _ attempt: Attempt? = nil) {
         deliveries.removeValue(forKey: number)?.resume(
-            returning: attempt ?? .hostFailure(.unknown, "the node's runner has not answered").heldUp
+            returning: attempt
+                ?? .hostFailure(.unknown, "the node's runner has not answered").heldUp
         )
         replaceIfIdle()
     }
@@ -367,7 +372,9 @@ package actor RunnerConnection {
         } then: { [weak self, weak channel] lines in
             self?.assumeIsolated { connection in
                 connection.isEncoding = false
-                if let channel, connection.channel === channel { connection.write(lines, on: channel) }
+                if let channel, connection.channel === channel {
+                    connection.write(lines, on: channel)
+                }
                 connection.encodeNext()
             }
         }
@@ -396,7 +403,8 @@ package actor RunnerConnection {
 
     /// Stops an older runner once nothing would be lost; new orders wait for its replacement.
     private func replaceIfIdle() {
-        guard mismatch == .olderRelease, requirements.replacesOlderRelease, isReady, stopGrace == nil,
+        guard mismatch == .olderRelease, requirements.replacesOlderRelease, isReady,
+            stopGrace == nil,
             ordered.isEmpty, unrecorded.isEmpty, deliveries.isEmpty
         else { return }
         log.info("runner.replacing")
@@ -507,7 +515,8 @@ package actor RunnerConnection {
                 "runner.other-version",
                 ["runner": "\(versions)", "next": "wait until its runs have ended"]
             )
-        case .rule(let path): if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
+        case .rule(let path):
+            if path != requirements.ruleFile { mismatch = mismatch ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
         case .report(var report):
             if !isReady { notifyKnown(report.run) }

@@ -55,7 +55,8 @@ struct ForgottenRuns: Sendable {
     func watch(every interval: Duration, under monitor: ActivityMonitor) async {
         var suspects: Set<RunID> = []
         await monitor.loop("forgotten-runs", every: interval) {
-            guard let session = await current(), let found = await untrackedRuns(for: session) else {
+            guard let session = await current(), let found = await untrackedRuns(for: session)
+            else {
                 return
             }
             for record in found where suspects.contains(record.id) {

@@ -141,7 +141,8 @@ package struct SessionMachine: Equatable, Sendable {
             (.live, .resume), (.live, .resumed), (.live, .resumeFailed),
             (.idle, .opened), (.idle, .openRefused), (.idle, .renewed), (.idle, .renewFailed),
             (.idle, .observed), (.idle, .renewNow),
-            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed), (.opening, .renewNow),
+            (.opening, .start), (.opening, .renewed), (.opening, .renewFailed),
+            (.opening, .renewNow),
             (.waiting, .start), (.waiting, .opened), (.waiting, .openRefused),
             (.waiting, .renewed), (.waiting, .renewFailed), (.waiting, .renewNow),
             (.live, .start), (.live, .opened), (.live, .openRefused):

@@ -75,7 +75,9 @@ actor WorkerBroker {
 
     /// Offers `order` to workers if it has a worker task.
     func offer(_ order: RunOrder) {
-        guard let need = WorkerRequirement(of: order.spec.task, in: order.name.tenant) else { return }
+        guard let need = WorkerRequirement(of: order.spec.task, in: order.name.tenant) else {
+            return
+        }
         if let offer = order.offer {
             machine.add(order.grant.run, need, offer, at: SystemClock.monotonic)
         }
@@ -91,8 +93,10 @@ actor WorkerBroker {
 
     /// Handles the items of `report` for local runs, and returns the response and the remaining
     /// items.
-    func handle(_ report: WorkReport, isDirect: Bool) async -> (WorkResponse, others: [WorkReport.Item])
-    {
+    func handle(
+        _ report: WorkReport,
+        isDirect: Bool
+    ) async -> (WorkResponse, others: [WorkReport.Item]) {
         if isDirect {
             machine.apply(report, at: SystemClock.monotonic)
             if report.isLeaving || ticks == nil { stepSoon() }

@@ -30,7 +30,8 @@ struct HistoryTables {
         let kind = try client.read(
             "SELECT relkind='p' FROM pg_class WHERE oid='closed_run'::regclass"
         )
-        if kind.first?.flag(0) == true, try client.sweepUnlessLocked([.once(Self.conversion)]) == nil
+        if kind.first?.flag(0) == true,
+            try client.sweepUnlessLocked([.once(Self.conversion)]) == nil
         {
             return
         }
@@ -42,7 +43,9 @@ struct HistoryTables {
             """
         )
         for (name, isSkipTable) in try partitions.all("a table", { ($0.text(), $0.flag()) }) {
-            let move = Step.once(isSkipTable ? Self.moveSkips(from: name) : Self.moveRuns(from: name))
+            let move = Step.once(
+                isSkipTable ? Self.moveSkips(from: name) : Self.moveRuns(from: name)
+            )
             repeat {
                 guard ContinuousClock.now < end, !Task.isCancelled else { return }
             } while try client.sweep([move])[0].changed > 0

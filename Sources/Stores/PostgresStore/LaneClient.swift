@@ -201,7 +201,8 @@ final class LaneClient {
     }
 
     /// Returns the connection of the open transaction, or borrows one from the pool.
-    private func connection(until deadline: Connection.Deadline) throws(QueryFailure) -> Connection {
+    private func connection(until deadline: Connection.Deadline) throws(QueryFailure) -> Connection
+    {
         if let borrowed { return borrowed.connection }
         do throws(StoreError) {
             let connection = try borrow(until: deadline)
@@ -253,7 +254,9 @@ final class LaneClient {
         if error.isConflict { return .conflict(error) }
         if error.code == .lockNotAvailable { return .blocked(error) }
         let failure = StoreError(error, at: url, isCommitSent: isCommitSent)
-        if borrowed?.connection.isOpen != true || error.indicatesServerChange { dropConnection(error.message) }
+        if borrowed?.connection.isOpen != true || error.indicatesServerChange {
+            dropConnection(error.message)
+        }
         if case .unknown = failure { shared.setUnconfirmed(true) }
         return .store(failure)
     }

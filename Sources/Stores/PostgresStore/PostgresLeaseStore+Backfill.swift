@@ -30,7 +30,8 @@ extension PostgresLeaseStore {
         let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
         let named = "(SELECT uid FROM object WHERE tenant=$1 AND kind=$2 AND name=$3)"
         let bounds: [Parameter] = [
-            .instant(order.scheduledTimes.first ?? .epoch), .instant(order.scheduledTimes.last ?? .epoch),
+            .instant(order.scheduledTimes.first ?? .epoch),
+            .instant(order.scheduledTimes.last ?? .epoch),
         ]
         let within = "uid=\(named) AND instant BETWEEN $4 AND $5"
         // Read open runs first, so that a run that ends in between is seen twice instead of missed.

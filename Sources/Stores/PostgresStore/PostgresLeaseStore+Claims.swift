@@ -107,7 +107,9 @@ extension PostgresLeaseStore {
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
         let packed = results[first + 1].first?.bytes(1)
         let isInPlace = items.allSatisfy { slice.model.isStillClaimable($0) }
-        if packed != nil || !isInPlace { try recoverOutcomes(packed, session, id, items, &slice, deadline) }
+        if packed != nil || !isInPlace {
+            try recoverOutcomes(packed, session, id, items, &slice, deadline)
+        }
         if !slice.isRepeated {
             try addQuotas(results[steps.count - 1], lockMode, &slice, deadline)
             try loadOverlapState(items, &slice, deadline)
@@ -178,7 +180,9 @@ extension PostgresLeaseStore {
         for item in items {
             guard let job = slice.model.jobs[item.job]?.cursor else { continue }
             for calendar in item.calendars {
-                keys.insert(ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name))
+                keys.insert(
+                    ObjectKey(tenant: job.name.tenant, kind: .calendar, name: calendar.name)
+                )
             }
         }
         guard !keys.isEmpty else { return }

@@ -64,7 +64,10 @@ extension PostgresLeaseStore {
                 ),
                 Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
                 Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
-            ] + facts.historyKeys.map { Step(Self.pastRuns, [.text($0.job), .instant($0.scheduledTime)]) },
+            ]
+                + facts.historyKeys.map {
+                    Step(Self.pastRuns, [.text($0.job), .instant($0.scheduledTime)])
+                },
             until: deadline
         )
         try client.decoding { () throws(StoreError) in

@@ -9,7 +9,8 @@ extension PostgresLeaseStore {
     /// see.
     package func examine() async throws(StoreError) -> [Reason] {
         let rows = try client.read([
-            Step(Self.longTransactions), Step(Self.abandonedResources), Step(Self.standbys), Step(Self.wraparoundPercent),
+            Step(Self.longTransactions), Step(Self.abandonedResources), Step(Self.standbys),
+            Step(Self.wraparoundPercent),
         ])
         let reasons = Reasons.store
         var warnings = rows[0].map { row in
@@ -17,7 +18,9 @@ extension PostgresLeaseStore {
             return reasons.longTransaction(row.text(0) ?? "", Int(row.integer(1) ?? 0), minutes)
         }
         warnings += rows[1].map { row in
-            (row.flag(1) == true ? reasons.preparedTransaction : reasons.unusedSlot)(row.text(0) ?? "")
+            (row.flag(1) == true ? reasons.preparedTransaction : reasons.unusedSlot)(
+                row.text(0) ?? ""
+            )
         }
         if rows[2].first?.flag(0) == true { warnings.append(reasons.noStandby()) }
         if let percent = rows[3].first?.integer(0), percent >= 50 {

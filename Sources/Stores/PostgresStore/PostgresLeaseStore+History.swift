@@ -62,7 +62,10 @@ extension PostgresLeaseStore {
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
             let record = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
-            let putRecord = Step(DeltaWriter.putLedger, [.texts([HistoryAcceptance.key]), .blobs([record])])
+            let putRecord = Step(
+                DeltaWriter.putLedger,
+                [.texts([HistoryAcceptance.key]), .blobs([record])]
+            )
             _ = try client.commit(Self.acceptance(at: now, numbers) + [putRecord], until: deadline)
         } catch {
             client.rollBack()

@@ -67,7 +67,10 @@ extension PostgresLeaseStore {
             """
         let results = try client.roundTrip(
             [
-                Step(Self.ledgerQuery + " ORDER BY key FOR UPDATE", [.texts(tenants.map(RunQuota.key))]),
+                Step(
+                    Self.ledgerQuery + " ORDER BY key FOR UPDATE",
+                    [.texts(tenants.map(RunQuota.key))]
+                ),
                 Step(Self.ledgerQuery, [.texts(tenants.flatMap(RunQuota.useKeys))]),
                 Step(running, [.texts(tenants)]),
             ],

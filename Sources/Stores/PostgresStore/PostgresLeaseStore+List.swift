@@ -66,7 +66,10 @@ extension PostgresLeaseStore {
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
         let sequence = reader.number() ?? -1
-        let rows = try client.roundTrip(Self.batches(after: sequence - 1, limit: 1), until: deadline)
+        let rows = try client.roundTrip(
+            Self.batches(after: sequence - 1, limit: 1),
+            until: deadline
+        )
         slice.model.batches = try client.decoding { () throws(StoreError) in
             try Self.batches(rows[0], rows[1])
         }

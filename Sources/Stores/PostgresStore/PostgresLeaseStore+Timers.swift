@@ -95,7 +95,9 @@ extension PostgresLeaseStore {
             if order.claim != nil {
                 try slice.addSessions(results[7])
                 slice.model.timerFacts.number = results[8].first?.integer(0)
-                for rows in results[9...] { slice.model.timerFacts.ahead += try rows.timerPositions() }
+                for rows in results[9...] {
+                    slice.model.timerFacts.ahead += try rows.timerPositions()
+                }
             }
             return try results[4].all("a tenant") { $0.text() }
         }

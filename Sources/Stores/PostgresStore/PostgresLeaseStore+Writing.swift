@@ -191,7 +191,9 @@ extension PostgresLeaseStore {
             ]
             let steps: [Step] =
                 client.isInTransaction
-                ? [Step("SAVEPOINT ids")] + allocate + [Step("ROLLBACK TO ids"), Step("RELEASE ids")]
+                ? [Step("SAVEPOINT ids")] + allocate + [
+                    Step("ROLLBACK TO ids"), Step("RELEASE ids"),
+                ]
                 : [.begin] + allocate + [.rollback]
             let rows = try client.roundTrip(steps, until: deadline)
             slice.model.counters.triggers = (rows[2].first?.integer(0) ?? 0) - new.triggers

@@ -110,7 +110,9 @@ actor PulseLane {
         weak var lane: PulseLane?
 
         func watch(_ socket: Int32) {
-            loop.watch(socket) { lane?.assumeIsolated { $0.client.shared.pool.readNotifications() } }
+            loop.watch(socket) {
+                lane?.assumeIsolated { $0.client.shared.pool.readNotifications() }
+            }
         }
 
         func unwatch(_ socket: Int32) { loop.unwatch(socket) }

@@ -76,9 +76,13 @@ struct StoreTables {
     /// The newest migration that was done; 0: none.
     private func version() throws(StoreError) -> Int {
         let sql = "SELECT to_regclass($1) IS NOT NULL"
-        let isThere = try server.query(Step.once(sql, [.text("\(schema).migration")])).first?.flag(0)
+        let isThere = try server.query(Step.once(sql, [.text("\(schema).migration")])).first?.flag(
+            0
+        )
         guard isThere == true else { return 0 }
-        let newest = try server.query(Step.once("SELECT max(number)::int8 FROM \(schema).migration"))
+        let newest = try server.query(
+            Step.once("SELECT max(number)::int8 FROM \(schema).migration")
+        )
         return newest.first?.integer(0).map { Int($0) } ?? 0
     }
 

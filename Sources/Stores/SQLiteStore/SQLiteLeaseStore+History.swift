@@ -28,7 +28,10 @@ extension SQLiteLeaseStore {
             )
             try file.run(
                 "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
-                [.text(HistoryAcceptance.key), .blob(HistoryAcceptance(ofEpoch: epoch, at: now).bytes)]
+                [
+                    .text(HistoryAcceptance.key),
+                    .blob(HistoryAcceptance(ofEpoch: epoch, at: now).bytes),
+                ]
             )
             try file.dropTriggers(at: now)
             try file.moveCursors(to: now)

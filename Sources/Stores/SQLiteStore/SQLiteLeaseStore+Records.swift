@@ -145,7 +145,8 @@ extension SQLiteLeaseStore {
             var last: String?
             repeat {
                 let page = try file().closedRuns(of: job, before: last)
-                for run in page where trim.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
+                for run in page
+                where trim.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
                     surplus.append(run.id)
                 }
                 last = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id

@@ -40,7 +40,10 @@ extension StoreFile {
                 writes: columns.integer(row),
                 triggers: columns.integer(row),
                 kills: columns.integer(row),
-                prunedThrough: Revision(epoch: epoch, sequence: UInt64(clamping: columns.integer(row))),
+                prunedThrough: Revision(
+                    epoch: epoch,
+                    sequence: UInt64(clamping: columns.integer(row))
+                ),
                 fenceFloor: FencingToken(columns.integer(row))
             )
         }

@@ -95,7 +95,9 @@ package struct CertificateAuthority: Sendable {
         try GnuTLS.check("read a public key in PEM", code)
         // Positive and without a leading zero; RFC 5280, section 4.1.2.2.
         let serial = [0x40] + (0..<16).map { _ in UInt8.random(in: 0...255) }
-        let id = try unsafe identifier { unsafe gnutls_pubkey_get_key_id(keyHandle.pointer, 0, $0, $1) }
+        let id = try unsafe identifier {
+            unsafe gnutls_pubkey_get_key_id(keyHandle.pointer, 0, $0, $1)
+        }
         try unsafe GnuTLS.check(
             "make a certificate",
             gnutls_x509_crt_set_version(draft.pointer, 3),

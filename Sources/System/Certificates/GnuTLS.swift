@@ -41,7 +41,10 @@ enum GnuTLS {
     }
 
     /// Passes `text` to `call` as a `gnutls_datum_t` that is valid only during the call.
-    static func withDatum(_ text: String, to call: (UnsafePointer<gnutls_datum_t>) -> Int32) -> Int32 {
+    static func withDatum(
+        _ text: String,
+        to call: (UnsafePointer<gnutls_datum_t>) -> Int32
+    ) -> Int32 {
         var bytes = Array(text.utf8) + [0]
         return unsafe bytes.withUnsafeMutableBufferPointer { bytes in
             var datum = unsafe gnutls_datum_t(

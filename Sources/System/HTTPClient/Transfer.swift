@@ -184,7 +184,9 @@ final class Transfer {
         let isRefusedMail = order.call.mail != nil && easy.status >= 400
         guard code == CURLE_OK || isRefusedMail else { return fail(errorKind(of: code)) }
         if order.receive != nil { sendHead() }
-        order.finish(.success(HTTPClientResponse(status: easy.status, headers: headers, body: body)))
+        order.finish(
+            .success(HTTPClientResponse(status: easy.status, headers: headers, body: body))
+        )
     }
 
     func cancel() {

@@ -140,7 +140,11 @@ package final class HTTPServer: Sendable {
     }
 
     /// Called when a connection starts, and before its socket is closed.
-    private static let connectionChanged: MHD_NotifyConnectionCallback = { context, connection, slot, event in
+    private static let connectionChanged: MHD_NotifyConnectionCallback = {
+        context,
+        connection,
+        slot,
+        event in
         guard let context = unsafe context, let connection = unsafe connection,
             let slot = unsafe slot
         else { return }

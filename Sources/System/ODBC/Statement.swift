@@ -106,14 +106,28 @@ package final class Statement {
             let limit = min(Self.valueLimit, left)
             let number = SQLUSMALLINT(index + 1)
             if column.isBinary {
-                let (bytes, isTruncated) = try readChunks(number, SQL_C_BINARY, UInt8.self, limit, end: 0)
+                let (bytes, isTruncated) = try readChunks(
+                    number,
+                    SQL_C_BINARY,
+                    UInt8.self,
+                    limit,
+                    end: 0
+                )
                 left -= bytes?.count ?? 0
                 cells.append(bytes.map { .bytes($0, isTruncated: isTruncated) } ?? .null)
             } else {
-                let (units, isTruncated) = try readChunks(number, SQL_C_WCHAR, SQLWCHAR.self, limit, end: 1)
+                let (units, isTruncated) = try readChunks(
+                    number,
+                    SQL_C_WCHAR,
+                    SQLWCHAR.self,
+                    limit,
+                    end: 1
+                )
                 left -= (units?.count ?? 0) * 2
                 left = max(0, left)
-                cells.append(units.map { .text(String(wide: $0), isTruncated: isTruncated) } ?? .null)
+                cells.append(
+                    units.map { .text(String(wide: $0), isTruncated: isTruncated) } ?? .null
+                )
             }
         }
         return cells

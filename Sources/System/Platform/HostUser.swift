@@ -66,7 +66,8 @@ extension HostUser {
 
     private static func lookUp(
         _ what: String,
-        _ query: (UnsafeMutablePointer<passwd>, UnsafeMutablePointer<CChar>, Int, ResultPointer) -> Int32
+        _ query: (UnsafeMutablePointer<passwd>, UnsafeMutablePointer<CChar>, Int, ResultPointer) ->
+            Int32
     ) throws(SystemError) -> Self? {
         var size = 1_024
         while size <= 1 << 20 {

@@ -14,7 +14,8 @@ package enum OwnProgram {
 
     /// The loader arguments that must precede the program's own when ``path`` is executed.
     package static var leadingArguments: [String] {
-        location.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] } ?? []
+        location.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] }
+            ?? []
     }
 
     /// Whether another release has been installed in its place.

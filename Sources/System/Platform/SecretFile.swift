@@ -81,7 +81,11 @@ package enum SecretFile {
         while count < bytes.count {
             let remaining = bytes.count - count
             let more = unsafe bytes.withUnsafeMutableBytes { buffer in
-                unsafe Glibc.read(descriptor, buffer.baseAddress.map { unsafe $0 + count }, remaining)
+                unsafe Glibc.read(
+                    descriptor,
+                    buffer.baseAddress.map { unsafe $0 + count },
+                    remaining
+                )
             }
             if more < 0, errno == EINTR { continue }
             guard more >= 0 else { throw .unreadable(.last(while: "read \(path)")) }

@@ -119,7 +119,9 @@ extension Connection {
         _ work: Work,
         until deadline: Deadline
     ) throws(PostgresError) -> OpaquePointer {
-        guard let result = unsafe try nextResultIfAny(work, until: deadline) else { throw closeWithError(work) }
+        guard let result = unsafe try nextResultIfAny(work, until: deadline) else {
+            throw closeWithError(work)
+        }
         return unsafe result
     }
 
@@ -162,7 +164,9 @@ extension Connection {
     ) throws(PostgresError) -> PostgresError {
         let code = unsafe field(cpostgres_code_field(), of: result)
         let open = unsafe try open(for: work)
-        guard !code.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else { throw closeWithError(work) }
+        guard !code.isEmpty, unsafe PQstatus(open) != CONNECTION_BAD else {
+            throw closeWithError(work)
+        }
         let detail = unsafe field(cpostgres_detail_field(), of: result)
         let severity = unsafe field(cpostgres_severity_field(), of: result)
         let isEnd = severity == "FATAL" || severity == "PANIC"

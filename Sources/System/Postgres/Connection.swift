@@ -137,7 +137,8 @@ package final class Connection {
         return PostgresError(
             kind: .lost,
             code: last?.code,
-            message: last?.message ?? (message.isEmpty ? "the connection was lost" : message.onOneLine),
+            message: last?.message
+                ?? (message.isEmpty ? "the connection was lost" : message.onOneLine),
             work: work
         )
     }

@@ -32,7 +32,8 @@ struct ReferencePage {
         page.collect(subject.spec.fields, below: "")
         let blocks =
             [
-                notice, "# \(subject.kindName.prefix(1).uppercased() + subject.kindName.dropFirst())",
+                notice,
+                "# \(subject.kindName.prefix(1).uppercased() + subject.kindName.dropFirst())",
                 subject.introduction, fenced(subject.example), "## Fields of `spec`",
                 "[manifest.md](manifest.md) has the fields around it, and "
                     + "[README.md](README.md) says how values are written.",
@@ -144,7 +145,8 @@ struct ReferencePage {
 
     private func table(of fields: [FieldDescription]) -> [String] {
         let rows = fields.map { field in
-            let standard = field.presence == .required ? "*required*" : field.defaultValue?.inline.code
+            let standard =
+                field.presence == .required ? "*required*" : field.defaultValue?.inline.code
             return [field.name.code, takes(field), standard ?? "", meaning(of: field)]
         }
         return Self.choice(among: fields)

@@ -81,7 +81,9 @@ import Vocabulary
         #expect(receiver.decrypt(packets[1_099]) != .refused(.replayed))
         #expect(receiver.decrypt(packets[76]) != .refused(.replayed))
         #expect(receiver.decrypt(packets[75]) == .refused(.replayed))
-        for place in [76, 1_099] { #expect(receiver.decrypt(packets[place]) == .refused(.replayed)) }
+        for place in [76, 1_099] {
+            #expect(receiver.decrypt(packets[place]) == .refused(.replayed))
+        }
         // One's own, sent back.
         #expect(sender.decrypt(packets[5]) == .refused(.replayed))
     }

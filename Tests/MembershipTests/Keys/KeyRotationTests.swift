@@ -357,7 +357,9 @@ struct `Changing keys` {
             #expect(texts.allSatisfy { !$0.contains(entry.key.base64) })
             #expect(texts.contains { $0.contains(entry.key.fingerprint) })
         }
-        let sealed = try EncryptedRing(body: records.first { $0.key == EncryptedRing.key }?.body ?? [])
+        let sealed = try EncryptedRing(
+            body: records.first { $0.key == EncryptedRing.key }?.body ?? []
+        )
         #expect(try EncryptedRing(body: sealed.body) == sealed)
         await yard.stopAll()
     }

@@ -72,7 +72,9 @@ import Vocabulary
         /// The claim that is due after a minute.
         mutating func firstClaim() throws -> RequestID {
             let actions = at(60.1, .scheduler(.deadlineReached))
-            let ids = actions.compactMap { if case .loadDefinitions(let id, _) = $0 { id } else { nil } }
+            let ids = actions.compactMap {
+                if case .loadDefinitions(let id, _) = $0 { id } else { nil }
+            }
             return try #require(ids.first)
         }
 
@@ -149,7 +151,9 @@ import Vocabulary
             _ = node.at(60.2, .failed(id, isUnknown: false))
         }
         #expect(ofClaim.count == 2 && "\(ofClaim)".contains("SkipReason.store"), "\(ofClaim)")
-        #expect(try subjects { node, id in _ = node.at(60.2, .definitionsUnavailable(id)) } == ofClaim)
+        #expect(
+            try subjects { node, id in _ = node.at(60.2, .definitionsUnavailable(id)) } == ofClaim
+        )
     }
 
     @Test func `a claim that may have been taken is sent again with the same jobs`() throws {

@@ -18,7 +18,11 @@ import Vocabulary
         }
         let terms = Eligibility.Requirements(of: JobSpec(task: .shell(ShellTask(command: "true"))))
         func eligible(_ doubts: NodeHealth.Conditions) -> [String] {
-            let candidates = members.candidates(NodeName("b"), isDraining: false, conditions: doubts)
+            let candidates = members.candidates(
+                NodeName("b"),
+                isDraining: false,
+                conditions: doubts
+            )
             return Eligibility(of: terms, among: candidates).eligible.map(\.name.text)
         }
         var doubts = NodeHealth.Conditions()
@@ -31,7 +35,10 @@ import Vocabulary
     @Test func `a list is stale once it has been behind for the patience, until it is level`() {
         var freshness = Freshness(timeout: .seconds(2))
         func news(_ isLevel: Bool, _ seconds: Int) -> Bool? {
-            freshness.update(isCaughtUp: isLevel, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
+            freshness.update(
+                isCaughtUp: isLevel,
+                at: MonotonicInstant(sinceBoot: .seconds(seconds))
+            )
         }
         #expect(news(false, 1) == nil && news(true, 2) == nil)
         #expect(news(false, 3) == nil && news(false, 4) == nil)

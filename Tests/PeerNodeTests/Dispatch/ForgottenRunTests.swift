@@ -162,10 +162,17 @@ private final class HeldStore: PartialStore {
         items: [ClaimItem]
     ) async throws(StoreError) -> [ClaimOutcome] {
         let outcomes = items.map { item in
-            guard case .scheduledTimes(_, _, let runs, _) = item.subject else { return ClaimOutcome.gone }
+            guard case .scheduledTimes(_, _, let runs, _) = item.subject else {
+                return ClaimOutcome.gone
+            }
             return .won(
                 runs.map { run in
-                    let key = RunKey(job: item.job, scheduledTime: run.scheduledTime, shard: .whole, attempt: 1)
+                    let key = RunKey(
+                        job: item.job,
+                        scheduledTime: run.scheduledTime,
+                        shard: .whole,
+                        attempt: 1
+                    )
                     return Grant(
                         run: run.run,
                         key: key,

@@ -76,7 +76,9 @@ import Vocabulary
         )
         var claims: [Claim] = []
         for action in machine.handle(event, at: now) {
-            if case .loadDefinitions(let id, _) = action { claims += at(seconds, .definitionsLoaded(id, definitions)) }
+            if case .loadDefinitions(let id, _) = action {
+                claims += at(seconds, .definitionsLoaded(id, definitions))
+            }
             if case .claim(let id, let items, _) = action {
                 claims.append(Claim(id: id, jobs: items.map(\.job.text)))
             }
@@ -104,7 +106,11 @@ import Vocabulary
         numbers.map { number in
             Trigger(
                 id: TriggerID(Int64(number)),
-                key: RunKey(job: UID(job), scheduledTime: start, shard: Shard(index: number, of: 99)),
+                key: RunKey(
+                    job: UID(job),
+                    scheduledTime: start,
+                    shard: Shard(index: number, of: 99)
+                ),
                 name: ObjectKey(tenant: String(job.dropLast(2)), kind: .job, name: job),
                 cause: .shard(on: nil),
                 notBefore: start

@@ -148,7 +148,9 @@ import Vocabulary
         var setting = TimerSetting(.after(.seconds(1)), stamp: 99)
         setting.replaces = true
         for options in [TimerChange.Request.set(setting), .cancel] {
-            try node.order(.change([TimerChange(options, key)], revision: node.revision, capacity: 1))
+            try node.order(
+                .change([TimerChange(options, key)], revision: node.revision, capacity: 1)
+            )
             try node.wait(.seconds(2))
         }
         #expect(node.successors == [.epoch, .endOfTime])

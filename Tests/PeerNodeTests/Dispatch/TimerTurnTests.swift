@@ -27,7 +27,13 @@ import Vocabulary
         )
         _ = queues.send(draft, of: job, at: now)
         let key = RunKey(job: job, scheduledTime: now.wall)
-        let grant = Grant(run: RunID("R"), key: key, cause: .after, fence: FencingToken(1), digest: .zero)
+        let grant = Grant(
+            run: RunID("R"),
+            key: key,
+            cause: .after,
+            fence: FencingToken(1),
+            digest: .zero
+        )
         var outcome = TimerOutcome(obstacle, at: now.wall)
         outcome.next = later
         outcome.grants = wins ? [grant] : []

@@ -187,7 +187,11 @@ final class NotifierFixture {
                     outcome: attempt.outcome
                 )
             )
-            let event = NotifierMachine.Event.responded(sender, channel: message.channelKey, attempt)
+            let event = NotifierMachine.Event.responded(
+                sender,
+                channel: message.channelKey,
+                attempt
+            )
             heldAnswers?.append(event)
             return heldAnswers == nil ? event : nil
         }

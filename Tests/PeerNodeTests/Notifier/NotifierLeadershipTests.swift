@@ -96,7 +96,9 @@ import Vocabulary
         var record = NotifierRecord(nil)
         record.node = "n1"
         let channel = { ObjectKey(tenant: $0, kind: .channel, name: $1) }
-        for number in 0..<100 { record.recordHostFailure(at: channel("greedy", "c\(number)"), at: .epoch) }
+        for number in 0..<100 {
+            record.recordHostFailure(at: channel("greedy", "c\(number)"), at: .epoch)
+        }
         let faults = ["greedy", "shop"].map {
             record.hasHostFailure(NodeName("n2"), at: channel($0, "ops"), at: .epoch)
         }
@@ -537,7 +539,9 @@ import Vocabulary
     @Test func `finds a failure of which no event has told, and tells it once`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
         var snapshot = ScanSnapshot()
-        snapshot.failures = [RunEnd(fixture.run(.failed), .finished(.failed), job: NotifierFixture.job)]
+        snapshot.failures = [
+            RunEnd(fixture.run(.failed), .finished(.failed), job: NotifierFixture.job)
+        ]
         fixture.snapshot = { _ in snapshot }
         fixture.pass(seconds: 20)
         #expect(fixture.arrived.count == 1 && fixture.incidents.map(\.count) == [1])

@@ -64,7 +64,11 @@ import Vocabulary
     }
 
     @Test func `is neither a queue that moves, nor what an outage has held up`() {
-        owe { .start(RunKey(job: UID("etl"), scheduledTime: Instant(unixSeconds: $0.unixSeconds / 30))) }
+        owe {
+            .start(
+                RunKey(job: UID("etl"), scheduledTime: Instant(unixSeconds: $0.unixSeconds / 30))
+            )
+        }
         fixture.pass(seconds: 300)
         owe { _ in .kill(RunID("R")) }
         for (isAway, seconds) in [(false, 10), (true, 300), (false, 10)] {

@@ -133,7 +133,12 @@ import Vocabulary
         _ = try await node.store.claim(session, id: RequestID("claim"), items: items)
         var counts: [Int?] = []
         for _ in 1...4 { counts.append(try await healthScan(after: nil).snapshot?.runs.count) }
-        #expect(counts == [HealthScan.pageSize, HealthScan.pageSize, HealthScan.pageSize + 1, HealthScan.pageSize])
+        #expect(
+            counts == [
+                HealthScan.pageSize, HealthScan.pageSize, HealthScan.pageSize + 1,
+                HealthScan.pageSize,
+            ]
+        )
     }
 
     @Test func `plans one look at a job for when its ping can be missing`() async throws {

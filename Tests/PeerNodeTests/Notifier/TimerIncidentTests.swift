@@ -73,7 +73,9 @@ import Vocabulary
             attempt.ending = RunEnding(Reason.relaying("refused"))
             return attempt
         }
-        let found = failures.compactMap { TimerIncident(timers, of: job, failure: $0, at: Self.now) }
+        let found = failures.compactMap {
+            TimerIncident(timers, of: job, failure: $0, at: Self.now)
+        }
         #expect(Set(found.map(\.causes)).count == 2)
         #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")
     }

@@ -29,7 +29,10 @@ enum ForeignImport {
             session.print(report.text(showsAllFields: true))
         } else {
             // Keep stdout to manifests that can be applied, but still report what they omit.
-            session.world.terminal.write(Array(report.text(showsAllFields: false).utf8), to: .errors)
+            session.world.terminal.write(
+                Array(report.text(showsAllFields: false).utf8),
+                to: .errors
+            )
         }
         var code = ExitCode.done
         if isPlan {
@@ -73,7 +76,11 @@ enum ForeignImport {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
         for index in jobs.indices {
-            target.checkConflicts(&jobs[index], of: kind, overwrites: given.has(RotaTable.confirmed))
+            target.checkConflicts(
+                &jobs[index],
+                of: kind,
+                overwrites: given.has(RotaTable.confirmed)
+            )
         }
         jobs.refuseOrphans()
         try await checkByDryRun(about: &jobs, session)

@@ -21,7 +21,9 @@ struct ImportReport {
         func rank(_ job: ImportedJob) -> Int {
             job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0
         }
-        let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap { lines(of: $0, showsAllFields) }
+        let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap {
+            lines(of: $0, showsAllFields)
+        }
         guard !jobs.isEmpty || !usersHint.isEmpty else { return "" }
         let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
         let end = [
@@ -61,11 +63,16 @@ struct ImportReport {
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
         let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
             switch fate {
-            case .refused(let why): (0, path.sanitized, styler.apply(.bad, "refused: ") + why.sanitized)
+            case .refused(let why):
+                (0, path.sanitized, styler.apply(.bad, "refused: ") + why.sanitized)
             case .changed(let kind, let how):
-                (1, path.sanitized, styler.apply(.bad, "changes \(kind.rawValue): ") + how.sanitized)
+                (
+                    1, path.sanitized,
+                    styler.apply(.bad, "changes \(kind.rawValue): ") + how.sanitized
+                )
             case .ignored(let why): (2, path.sanitized, "no effect: " + why.sanitized)
-            case .imported(let target): showsAllFields ? (3, path.sanitized, "→ " + target.sanitized) : nil
+            case .imported(let target):
+                showsAllFields ? (3, path.sanitized, "→ " + target.sanitized) : nil
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }

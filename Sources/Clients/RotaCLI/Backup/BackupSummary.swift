@@ -37,7 +37,8 @@ struct BackupSummary {
                 return "\(count) \(count == 1 ? kind.rawValue : kind.plural)"
             }
         let timers = counts["timers"].map { [$0.counted("timer")] } ?? []
-        let held = objects + timers + Self.historyKinds.map { counts[$0 + "s", default: 0].counted($0) }
+        let held =
+            objects + timers + Self.historyKinds.map { counts[$0 + "s", default: 0].counted($0) }
         let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
         return held.joined(separator: ", ") + (expired ?? "")
     }

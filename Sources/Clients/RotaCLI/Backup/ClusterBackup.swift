@@ -85,7 +85,9 @@ enum ClusterBackup {
         if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
-            session.warn("\(name.sanitized) is not restored: this cluster has its own of that name.")
+            session.warn(
+                "\(name.sanitized) is not restored: this cluster has its own of that name."
+            )
         }
         return .done
     }
@@ -99,7 +101,10 @@ enum ClusterBackup {
             let response: OversizeView
             do throws(Failure) {
                 let page = try file.page(at: offset)
-                response = try await post(Endpoints.checkRestore(Nothing(), passingOn: page), session)
+                response = try await post(
+                    Endpoints.checkRestore(Nothing(), passingOn: page),
+                    session
+                )
             } catch {
                 // A master of release 0.2.0 cannot check.
                 guard error.code == .notFound else { throw error }

@@ -29,7 +29,9 @@ enum CalendarImport {
         let file = given.argument("FILE") ?? ""
         let source = try read(file, session)
         let classifier = try classify(source, given, today: session.today)
-        for text in classifier.unmatched { session.printNote("note: no event has the text \(text.quoted)") }
+        for text in classifier.unmatched {
+            session.printNote("note: no event has the text \(text.quoted)")
+        }
         guard !classifier.isEmpty else {
             throw Failure(
                 .failed,
@@ -39,7 +41,9 @@ enum CalendarImport {
         }
         let existing = try await current(name, session)
         if !classifier.categoryCounts.isEmpty {
-            session.printNote("note: these days are \(classifier.categoryCounts.joined(separator: ", "))")
+            session.printNote(
+                "note: these days are \(classifier.categoryCounts.joined(separator: ", "))"
+            )
             session.printNote("      --exclude-matching takes out those with a text only")
         }
         let days = classifier.days(besides: existing.entries(\.periods).count)
@@ -88,7 +92,11 @@ enum CalendarImport {
         do throws(ICalendarError) {
             source = try ICalendar(parsing: bytes)
         } catch {
-            throw Failure(.failed, "\(file.sanitized) cannot be read", why: error.description.sanitized)
+            throw Failure(
+                .failed,
+                "\(file.sanitized) cannot be read",
+                why: error.description.sanitized
+            )
         }
         for note in source.notes.prefix(shownNotes) { session.printNote("note: \(note)".sanitized) }
         let further = source.notes.count + source.furtherNoteCount - shownNotes

@@ -25,7 +25,8 @@ enum Contexts {
             file.contexts.sorted { $0.key < $1.key },
             value: { redacted($0.key, $0.value) },
             as: { "context/\($0.key)" },
-            ifEmpty: "There are no contexts yet; commands go to \(ClusterContext.standard.urls[0]).\n"
+            ifEmpty:
+                "There are no contexts yet; commands go to \(ClusterContext.standard.urls[0]).\n"
                 + "  Try: rota context add acme --url https://m1:8470"
         ) { TextTable(columns, of: $0) }
         return .done
@@ -131,7 +132,10 @@ enum Contexts {
         return .done
     }
 
-    private static func existingName(_ session: Session, in file: ContextFile) throws(Failure) -> String {
+    private static func existingName(
+        _ session: Session,
+        in file: ContextFile
+    ) throws(Failure) -> String {
         let name = session.invocation.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
         guard name == DevContextFile.contextName, session.world.devCluster() != nil else {

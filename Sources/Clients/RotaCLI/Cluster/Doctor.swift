@@ -32,7 +32,8 @@ enum Doctor {
         }
     }
 
-    private static func checkThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>] {
+    private static func checkThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>]
+    {
         let results = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
             var words = ["doctor"]
             if let folder = session.invocation.text("config-folder") {

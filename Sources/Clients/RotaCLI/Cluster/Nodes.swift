@@ -58,7 +58,12 @@ enum Nodes {
             $0.deadline = end.map(session.times.now.duration(to:))
         }
         let question = Endpoints.drainNode(name, body: body)
-        return try await sendAndReport(question, of: name, done: "drains: it starts nothing more", session)
+        return try await sendAndReport(
+            question,
+            of: name,
+            done: "drains: it starts nothing more",
+            session
+        )
     }
 
     static func undrain(_ session: Session) async throws(Failure) -> ExitCode {
@@ -86,11 +91,17 @@ enum Nodes {
         )
         if lost > 0 { session.printNote("Their processes may live on: end them on its host.") }
         for other in node.sameHostMembers.map(\.text) {
-            session.printNote("Its host still gets keys as \(other.sanitized): rota node rm \(other.sanitized)")
+            session.printNote(
+                "Its host still gets keys as \(other.sanitized): rota node rm \(other.sanitized)"
+            )
         }
-        session.printNote("If others have its disk, change the store's password and the secrets it had.")
+        session.printNote(
+            "If others have its disk, change the store's password and the secrets it had."
+        )
         if node.hadAuthorityKey {
-            session.printNote("It had the authority's key, too: rota-master authority generate --help")
+            session.printNote(
+                "It had the authority's key, too: rota-master authority generate --help"
+            )
         }
         return .done
     }

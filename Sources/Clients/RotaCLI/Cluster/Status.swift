@@ -43,7 +43,10 @@ enum Status {
             .compactMap { $0 }
         let hasTenant = session.api.missingTenantNote == nil
         let isHealthy = incidentCount == 0 && cluster.otherTenants.isEmpty
-        var health = isHealthy ? "all is well" : incidentCount == 0 ? "others need you" : incidentCountText(incidentCount)
+        var health =
+            isHealthy
+            ? "all is well"
+            : incidentCount == 0 ? "others need you" : incidentCountText(incidentCount)
         if !hasTenant { health = "no such tenant" }
         let facts = [
             "\(cluster.aliveNodes) of \(cluster.allNodes) nodes alive", cluster.jobs.counted("job"),
@@ -64,7 +67,9 @@ enum Status {
         in cluster: ClusterView,
         _ session: Session
     ) async -> [RunID: String] {
-        guard cluster.attention.contains(where: { $0.kind == OpenEnum(.failing) }) else { return [:] }
+        guard cluster.attention.contains(where: { $0.kind == OpenEnum(.failing) }) else {
+            return [:]
+        }
         let list = await ifAvailable { try await session.api.get(Endpoints.attention()) }
         var lines: [RunID: String] = [:]
         for item in list?.content.items ?? [] {
@@ -91,7 +96,8 @@ enum Status {
             let hint = item.hint.sanitized.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.sanitized)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
-                + name.rightPadded(to: width) + "  " + session.times.localized(item.summary.sanitized)
+                + name.rightPadded(to: width) + "  "
+                + session.times.localized(item.summary.sanitized)
                 + (annotations.isEmpty ? "" : " (\(annotations))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()

@@ -23,7 +23,8 @@ extension CrontabPlan {
                 return start + styler.apply(.bad, "✕") + " \(reason.sanitized)\n"
             case .job(let name, let summary, let notes):
                 let more = notes.map { "\(margin)  note: \($0.sanitized)\n" }.joined()
-                return start + styler.apply(.good, "→") + " job \(name)  \(summary.sanitized)\n" + more
+                return start + styler.apply(.good, "→") + " job \(name)  \(summary.sanitized)\n"
+                    + more
             }
         }.joined()
     }

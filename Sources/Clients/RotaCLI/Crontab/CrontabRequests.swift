@@ -89,7 +89,9 @@ enum CrontabRequests {
         for job in gone {
             let question = Endpoints.deleteJob(job.name)
             let revision = try await session.api.change(question, ifVersion: job.version).revision
-            session.printNote("job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? ""))
+            session.printNote(
+                "job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? "")
+            )
         }
     }
 

@@ -66,7 +66,9 @@ struct Dev: Sendable {
         let clusterTask = Task { () -> Failure? in
             do throws(Failure) {
                 try await dev.start(alertsAt: alerts.port)
-                try Failure.reading { () throws(SystemError) in try contextFile.publish(dev.plan.context) }
+                try Failure.reading { () throws(SystemError) in
+                    try contextFile.publish(dev.plan.context)
+                }
                 try await dev.printBanner()
             } catch { return Task.isCancelled ? nil : error }
             await dev.restartDeadMembers()
@@ -148,7 +150,9 @@ struct Dev: Sendable {
 
     /// Prints a labelled event while the cluster runs.
     private func printEvent(_ label: String, _ text: String) {
-        session.printNote("\(session.settings.stderrStyler.apply(.warning, label))  \(text.sanitized)")
+        session.printNote(
+            "\(session.settings.stderrStyler.apply(.warning, label))  \(text.sanitized)"
+        )
     }
 
     private func printBanner() async throws(Failure) {

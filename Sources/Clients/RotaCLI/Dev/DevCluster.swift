@@ -56,7 +56,9 @@ struct DevCluster {
                 body: ApplyRequest(manifests)
             )
         ).response
-        let conflicts = dryRun.content.results.filter { $0.action == OpenEnum(.update) }.map(\.title)
+        let conflicts = dryRun.content.results.filter { $0.action == OpenEnum(.update) }.map(
+            \.title
+        )
         guard conflicts.isEmpty else {
             throw Failure(
                 .conflict,

@@ -59,7 +59,10 @@ enum Backfills {
 
     /// Polls a backfill until it finishes, then prints it.
     static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
-        let deadline = Deadline(session.invocation.duration(StartCommands.timeout), session.world.clock)
+        let deadline = Deadline(
+            session.invocation.duration(StartCommands.timeout),
+            session.world.clock
+        )
         var poller = RetryingPoller(session, deadline)
         defer { session.showProgress("") }
         while true {
@@ -101,7 +104,9 @@ enum Backfills {
         ]
         session.print("\n")
         session.print(TextTable(columns, of: Array(items.prefix(shownLimit))))
-        if all.count > shownLimit { session.printNote("Not all instants are listed; -o json has them.") }
+        if all.count > shownLimit {
+            session.printNote("Not all instants are listed; -o json has them.")
+        }
     }
 }
 

@@ -6,7 +6,11 @@ internal import Vocabulary
 
 /// Commands that act on a chain of jobs for one scheduled time.
 enum Chains {
-    static let scheduledTime = TimeOption("at", looking: .back, "Another instant, as in yesterday 03:00")
+    static let scheduledTime = TimeOption(
+        "at",
+        looking: .back,
+        "Another instant, as in yesterday 03:00"
+    )
     static let reason = Option.text("reason", "TEXT", "Why; it stays with the run")
 
     static func graph(_ session: Session) async throws(Failure) -> ExitCode {
@@ -81,8 +85,10 @@ enum Chains {
     ///
     /// - Returns: `nil` while `graph` shows the step as unfinished.
     /// - Throws: If the step failed without a run, or its start was cancelled.
-    static func outcomeWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome?
-    {
+    static func outcomeWithoutRun(
+        of job: String,
+        in graph: GraphView
+    ) throws(Failure) -> StartOutcome? {
         let step = graph.items.first { $0.name == job }
         if step?.isInProgress == true { return nil }
         // A run that the graph shows is an earlier attempt.

@@ -83,7 +83,8 @@ struct GraphRenderer {
             ["\"\(job.name)\" [fillcolor=\"\(job.colour)\"]"]
                 + job.after.map { name, outcome in
                     "\"\(name)\" -> \"\(job.name)\""
-                        + (outcome == Self.defaultOutcome ? "" : " [label=\"\(outcome)\" style=dashed]")
+                        + (outcome == Self.defaultOutcome
+                            ? "" : " [label=\"\(outcome)\" style=dashed]")
                 }
         }
         let all = ["rankdir=LR", "node [shape=box style=\"rounded,filled\"]"] + lines
@@ -100,7 +101,9 @@ struct GraphRenderer {
                 guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
                     continue
                 }
-                let (start, dashes) = (from.x + width, outcome == Self.defaultOutcome ? "none" : "4")
+                let (start, dashes) = (
+                    from.x + width, outcome == Self.defaultOutcome ? "none" : "4"
+                )
                 edges += """
                     <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
                     \(x - 35) \(y + 22) \(x) \(y + 22)" \

@@ -11,7 +11,8 @@ extension PoolSpec: CommandCustomizingSpec {
         noun.summary = "Limits over several jobs"
         noun.example = ("db", ["limit=3"])
         noun.columns = [
-            .field(Self.self, \.limit), usageColumn("RUNNING", \.running), usageColumn("WAITING", \.waiting),
+            .field(Self.self, \.limit), usageColumn("RUNNING", \.running),
+            usageColumn("WAITING", \.waiting),
             .field(Self.self, \.rate),
             ListColumn(.fixed("TIMERS DUE")) { pool in
                 PoolView(lenient: pool.value).status?.timersDueSince.map { "since \($0)" }

@@ -29,7 +29,9 @@ enum JobStats {
         }
         session.print(stats.value, as: "job/\(name)", facts: facts)
         if stats.omitsTimers {
-            session.printNote("The runs of timers are not counted. See: rota timer list \(name.sanitized)")
+            session.printNote(
+                "The runs of timers are not counted. See: rota timer list \(name.sanitized)"
+            )
         }
         return .done
     }
@@ -50,8 +52,14 @@ enum JobStats {
             longest.map { "\(TimeText.elapsed(milliseconds: $0.duration.longest)) on \($0.day)" }
         )
         facts.add("trend", stats.trend.map(describe))
-        facts.add("mean", sparkline(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.elapsed))
-        facts.add("failures", sparkline(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" })
+        facts.add(
+            "mean",
+            sparkline(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.elapsed)
+        )
+        facts.add(
+            "failures",
+            sparkline(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" }
+        )
         if let last = stats.edits.last {
             let edited = Set(stats.edits.map { $0.at.unixSeconds.floorDivided(by: 86_400) })
             let ticks = days.map { edited.contains($0.day.daysSinceEpoch) ? "^" : "·" }.joined()

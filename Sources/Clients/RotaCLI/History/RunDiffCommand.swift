@@ -26,7 +26,9 @@ enum RunDiffCommand {
                     + "Name another: rota run diff \(id.sanitized) OTHER"
             )
         } else if !diff.hasAllLines {
-            session.printNote("The logs were not compared in full. See: rota run logs \(id.sanitized)")
+            session.printNote(
+                "The logs were not compared in full. See: rota run logs \(id.sanitized)"
+            )
         } else if diff.changes.isEmpty, diff.lines.isEmpty {
             session.printNote("Version, node and values are the same, and the log has no new line.")
         }

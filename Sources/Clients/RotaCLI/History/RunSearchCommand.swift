@@ -98,6 +98,8 @@ extension RunView {
     /// Returns the run's id, job, state and start time, sanitized for a terminal.
     func headline(_ times: TimeText) -> String {
         let shardSuffix = shard == Shard.whole.description ? "" : " \(shard)"
-        return [id.text, job + shardSuffix, stateWord, times.relative(claimed)].joined(separator: " · ").sanitized
+        return [id.text, job + shardSuffix, stateWord, times.relative(claimed)].joined(
+            separator: " · "
+        ).sanitized
     }
 }

@@ -44,7 +44,9 @@ enum JobEditing {
                     + "Use --tz, or now: rota job set \(name) \(edit)"
             )
         } else if jobZone == "UTC", let zone = unusedLocalZone(session) {
-            session.printNote("Its times are in UTC, this machine's in \(zone); --tz says otherwise.")
+            session.printNote(
+                "Its times are in UTC, this machine's in \(zone); --tz says otherwise."
+            )
         }
         if session.invocation.has(SpecDocument.once.option), job.status.next == nil {
             session.warn("That time is over, so it will not start. rota job run \(name) starts it.")
@@ -105,7 +107,9 @@ enum JobEditing {
             let change = try await session.api.change(Endpoints.deleteJob(name), ifVersion: version)
             report.add(noun.title(name), "deleted", change)
             if names.count == 1, session.settings.format.isForPeople {
-                session.printNote("  To get it back within 7 days: rota job rollback \(name) \(version)")
+                session.printNote(
+                    "  To get it back within 7 days: rota job rollback \(name) \(version)"
+                )
             }
         }
         return .done

@@ -84,14 +84,20 @@ enum PauseCommands {
             let plannedText = status.plannedPauses.count.counted("planned pause")
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
-                status.plannedPauses.isEmpty ? "" : "; it has \(plannedText), which --planned takes back"
+                status.plannedPauses.isEmpty
+                ? "" : "; it has \(plannedText), which --planned takes back"
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
         }
         for job in jobs {
             session.printWarnings(job.status.warnings, about: noun.title(job.head.name))
         }
         for job in jobs where !job.status.skippedByPause.isEmpty {
-            try await offerToContinue(job.status.skippedByPause, of: job.head.name, isContinuing: isContinuing, session)
+            try await offerToContinue(
+                job.status.skippedByPause,
+                of: job.head.name,
+                isContinuing: isContinuing,
+                session
+            )
         }
         return .done
     }
@@ -103,10 +109,15 @@ enum PauseCommands {
         isContinuing: Bool,
         _ session: Session
     ) async throws(Failure) {
-        let more = interrupted.count > shownLimit ? ["and \(interrupted.count - shownLimit) more"] : []
-        let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(separator: ", ")
+        let more =
+            interrupted.count > shownLimit ? ["and \(interrupted.count - shownLimit) more"] : []
+        let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(
+            separator: ", "
+        )
         let count = interrupted.count.counted("instant")
-        session.printNote("The pause has cut the chain at job/\(job.sanitized) in \(count): \(list)")
+        session.printNote(
+            "The pause has cut the chain at job/\(job.sanitized) in \(count): \(list)"
+        )
         let isWanted =
             isContinuing
             || session.canPrompt && ifSuccessful { try session.confirm("Go on with them") } != nil
@@ -117,7 +128,9 @@ enum PauseCommands {
             }
             guard overtaken < interrupted.count else { return }
             let rest = overtaken == 0 ? "them" : "the rest"
-            return session.printNote("  To go on with \(rest): rota job resume \(job.sanitized) --continue")
+            return session.printNote(
+                "  To go on with \(rest): rota job resume \(job.sanitized) --continue"
+            )
         }
         var failure: Failure?
         var done = 0

@@ -19,7 +19,8 @@ enum ShellOptions {
         if let path = given.text("script") {
             return .script(try AttachedFiles.text(world.input(path), of: path))
         }
-        return given.text("shell").map(Command.line) ?? (arguments.isEmpty ? nil : .program(arguments))
+        return given.text("shell").map(Command.line)
+            ?? (arguments.isEmpty ? nil : .program(arguments))
     }
 
     static func task(_ command: Command, _ given: Invocation) throws(Failure) -> Value {

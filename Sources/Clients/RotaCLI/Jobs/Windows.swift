@@ -97,7 +97,9 @@ enum Windows {
         }
         for warning in window.warnings { session.warn(warning.text.sanitized) }
         if body.catchesUp {
-            session.printNote("Where a regular start meets the catch-up, the job's overlap decides.")
+            session.printNote(
+                "Where a regular start meets the catch-up, the job's overlap decides."
+            )
         }
         return .done
     }

@@ -49,7 +49,8 @@ struct RowFilter {
         }
         let values = rest.dropFirst().split(separator: ",", omittingEmptySubsequences: false)
             .map(String.init)
-        if let choices = columns[index].allowedValues, let invalid = values.first(where: { !choices.contains($0) })
+        if let choices = columns[index].allowedValues,
+            let invalid = values.first(where: { !choices.contains($0) })
         {
             throw Self.invalidTerm("\(key):\(invalid)", choices)
         }

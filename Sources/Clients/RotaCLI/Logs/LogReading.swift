@@ -72,7 +72,9 @@ enum LogReading {
         writer.write(response.content)
         writer.finish()
         let count = response.count
-        if let summary = writer.summary(ofHits: hits.count, of: count) { session.printNote(summary) }
+        if let summary = writer.summary(ofHits: hits.count, of: count) {
+            session.printNote(summary)
+        }
         if count > hits.count, writer.selectedStream != nil {
             let option = session.invocation.flag("stderr") ? "--stderr" : "--stdout"
             session.printNote(

@@ -85,7 +85,9 @@ struct AttachedFiles {
         for step in steps {
             walked.append(step)
             guard files.link(at: walked.joined(separator: "/")) == nil else {
-                throw refusal("\(step.sanitized) is a link, which may lead anywhere. Copy it there.")
+                throw refusal(
+                    "\(step.sanitized) is a link, which may lead anywhere. Copy it there."
+                )
             }
         }
         return walked.joined(separator: "/")

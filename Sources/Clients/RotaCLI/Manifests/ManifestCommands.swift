@@ -132,7 +132,9 @@ extension Invocation {
     func applySet() throws(Failure) -> String? {
         guard let name = text("set") else { return nil }
         guard ObjectKey.isValid(name: name) else {
-            throw .usage("--set is \"\(name.sanitized)\". Write a name of a-z and 0-9, such as shop")
+            throw .usage(
+                "--set is \"\(name.sanitized)\". Write a name of a-z and 0-9, such as shop"
+            )
         }
         return name
     }
@@ -166,7 +168,8 @@ extension AppliedView {
             }
             var line = "  \(sign) \(result.title.sanitized)"
             if let first = result.diff.first, !first.isEmpty {
-                line += String(repeating: " ", count: width - result.title.count + 2) + first.sanitized
+                line +=
+                    String(repeating: " ", count: width - result.title.count + 2) + first.sanitized
             }
             text += line + "\n"
             for more in result.diff.dropFirst() {

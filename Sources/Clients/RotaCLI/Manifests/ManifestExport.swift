@@ -19,8 +19,8 @@ struct ManifestExport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let named = session.invocation.arguments("KIND")
         var export = Self(session: session, applySet: try session.invocation.applySet())
-        for subject in Manifest.Subject.allCases where named.isEmpty || named.contains(subject.kindName)
-        {
+        for subject in Manifest.Subject.allCases
+        where named.isEmpty || named.contains(subject.kindName) {
             do throws(Failure) {
                 try await export.add(subject)
             } catch {

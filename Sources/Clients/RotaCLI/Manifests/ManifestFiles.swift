@@ -93,7 +93,11 @@ struct ManifestFiles {
         }
     }
 
-    private mutating func addManifest(_ manifest: Value, document: Int, of path: String) throws(Failure) {
+    private mutating func addManifest(
+        _ manifest: Value,
+        document: Int,
+        of path: String
+    ) throws(Failure) {
         let isNamed = manifest[.name]?.string != nil || Manifest.Subject(of: manifest) == .tenant
         guard manifest[.kind]?.string != nil, isNamed, manifest[.spec]?.object != nil else {
             throw Failure(
@@ -142,8 +146,11 @@ struct ManifestFiles {
         refusals.removeAll { excused.contains($0.path) }
         skipped.removeAll(where: excused.contains)
         guard !unread.isEmpty else { return }
-        let pruneWarning = session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
-        session.printNote("Brought by jobs, and not taken as manifests\(pruneWarning): \(Self.list(unread))")
+        let pruneWarning =
+            session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
+        session.printNote(
+            "Brought by jobs, and not taken as manifests\(pruneWarning): \(Self.list(unread))"
+        )
     }
 
     /// Explains an invalid manifest; indenting with lookalike spaces puts all fields on one level.

@@ -24,7 +24,8 @@ extension ChannelSpec: CommandCustomizingSpec {
         noun.afterList = { _, session in await Channels.warnOfFailures(session) }
         noun.afterObject = { await Channels.warnIfUnused($0.head.name, $0.spec, $1) }
         noun.ownVerbs = [
-            Verb(Channels.addCommand(noun), action: Channels.add), Verb(test, action: MessageCommands.test),
+            Verb(Channels.addCommand(noun), action: Channels.add),
+            Verb(test, action: MessageCommands.test),
         ]
     }
 }

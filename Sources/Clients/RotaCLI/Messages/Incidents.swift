@@ -42,7 +42,8 @@ enum Incidents {
         try session.list(
             all.filter { $0.listedAs.map(ids.contains) != true },
             as: \.title,
-            ifEmpty: since == nil ? "No incident is open." : "No open incident has begun since then.",
+            ifEmpty: since == nil
+                ? "No incident is open." : "No open incident has begun since then.",
             columns: columns
         )
         return .done
@@ -74,7 +75,8 @@ enum Incidents {
         var report = ChangeReport(of: wanted.count, session)
         defer { report.finish() }
         for (id, about) in wanted {
-            let silence = try await session.api.change(Endpoints.acknowledge(id, body: body)).response
+            let silence = try await session.api.change(Endpoints.acknowledge(id, body: body))
+                .response
             let end = session.times.inFull(silence.until)
             report.add(
                 "incident/\(id)\(about) is acknowledged until \(end)",
@@ -95,7 +97,8 @@ enum Incidents {
         }
     }
 
-    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<IncidentView>] {
+    private static func columns(_ time: @escaping TimeText.Formatter) -> [ListColumn<IncidentView>]
+    {
         [
             ListColumn(.fixed("INCIDENT")) { $0.id },
             ListColumn(.fixed("KIND").of(Incident.Kind.allCases.map(\.word))) { incident in

@@ -151,7 +151,8 @@ enum MessageCommands {
         for attempt in message.attempts {
             let time = session.times.inFull(attempt.began)
             text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(prefixedBy: "")
-            text += attempt.request.lines(prefixedBy: "> ") + attempt.response.lines(prefixedBy: "< ")
+            text +=
+                attempt.request.lines(prefixedBy: "> ") + attempt.response.lines(prefixedBy: "< ")
         }
         if message.attempts.isEmpty { text += message.response.lines(prefixedBy: "") }
         return text + (message.receipt?.status.lines(prefixedBy: "receipt: ") ?? "")

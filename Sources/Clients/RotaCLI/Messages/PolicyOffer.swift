@@ -12,7 +12,8 @@ enum PolicyOffer {
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {
         let release = Release(try await session.api.get(Endpoints.release()).version)
         let isOld = release.map { $0 < ClusterFeature.incidentKinds.since } == true
-        return isOld ? Incident.Kind.legacyStandard + [.nodeDown, .storeTrouble] : Incident.Kind.standard
+        return isOld
+            ? Incident.Kind.legacyStandard + [.nodeDown, .storeTrouble] : Incident.Kind.standard
     }
 
     /// Prints how to widen a default policy from release 0.2.0, unless another covers the gap.

@@ -126,7 +126,9 @@ package enum Noun: Hashable, Sendable {
                 name(of: $0.content)
             }
         case .message:
-            return try await names(Endpoints.messages(), limit: Self.recentLimit) { ($0.id, $0.title) }
+            return try await names(Endpoints.messages(), limit: Self.recentLimit) {
+                ($0.id, $0.title)
+            }
         case .incident:
             return try await api.list(Endpoints.incidents(), limit: limit).flatMap { incident in
                 [incident.id, incident.subject].map {

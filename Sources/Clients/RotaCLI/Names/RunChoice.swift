@@ -38,7 +38,8 @@ package enum RunChoice: CaseIterable, Sendable {
                 throw Failure(
                     .notFound,
                     "The runs of job/\(word.sanitized) belong to its timers. Give the id of one",
-                    next: "rota timer list \(word.sanitized), then rota timer show \(word.sanitized) KEY"
+                    next:
+                        "rota timer list \(word.sanitized), then rota timer show \(word.sanitized) KEY"
                 )
             }
             let run = self == .waiting ? "waiting run" : "run"

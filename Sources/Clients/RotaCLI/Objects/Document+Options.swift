@@ -51,7 +51,9 @@ extension Shape {
     func word(typedAs text: String) -> String? {
         if forms.contains(text), !text.hasSuffix(Self.numberPlaceholder) { return text }
         var parts = text.split(omittingEmptySubsequences: false) { ":=(".contains($0) }
-        guard parts.count == 2, forms.contains(parts[0] + Self.numberPlaceholder) else { return nil }
+        guard parts.count == 2, forms.contains(parts[0] + Self.numberPlaceholder) else {
+            return nil
+        }
         if parts[1].hasSuffix(")") { parts[1].removeLast() }
         guard let number = Int(parts[1]), number > 0 else { return nil }
         return "\(parts[0])(\(number))"

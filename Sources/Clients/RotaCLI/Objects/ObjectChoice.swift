@@ -86,7 +86,9 @@ extension ObjectNoun {
     func titles(_ names: [String]) -> String { names.map(title).listed(atMost: 20) }
 
     /// Returns the error for a selection that matched nothing.
-    func noMatchFailure(_ what: String) -> Failure { Failure(.notFound, what, next: "rota \(word) list") }
+    func noMatchFailure(_ what: String) -> Failure {
+        Failure(.notFound, what, next: "rota \(word) list")
+    }
 
     /// Returns the selected names without duplicates, in the order of `words`.
     ///
@@ -110,7 +112,9 @@ extension ObjectNoun {
             ).filter(
                 pattern.matches
             )
-            guard !found.isEmpty else { throw noMatchFailure("No \(self.word) is called \(word.quoted)") }
+            guard !found.isEmpty else {
+                throw noMatchFailure("No \(self.word) is called \(word.quoted)")
+            }
             chosen += found
         }
         for selector in given {

@@ -102,11 +102,13 @@ struct ObjectDraft {
         let author = object.head.author.isEmpty ? "somebody" : object.head.author.sanitized
         var text = header(object)
         text += "# \(author) has changed it since; what you left alone is as they made it.\n"
-        for line in try conflictLines() where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
+        for line in try conflictLines()
+        where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
             text += line + "\n"
         }
         for conflict in merge.conflicts {
-            text += "\(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n"
+            text +=
+                "\(Self.conflictMarker)\(conflict.describe(author)) Decide, then delete this line.\n"
         }
         // Write the draft first: if the base is not updated, the same merge is simply repeated.
         try session.write(text + Wire.yaml(["spec": merged]), to: path)
@@ -162,7 +164,9 @@ struct SpecMerge {
         let theirs: Value?
 
         /// Whether `line` is an earlier conflict marker for the same field.
-        func hasMarker(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.sanitized): ") }
+        func hasMarker(in line: String) -> Bool {
+            line.hasPrefix("\(ObjectDraft.conflictMarker)\(path.sanitized): ")
+        }
 
         /// Describes the field's value on each side.
         func describe(_ author: String) -> String {

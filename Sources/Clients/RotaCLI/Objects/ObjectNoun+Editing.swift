@@ -33,7 +33,9 @@ extension ObjectNoun {
             name = name ?? manifest[.name]?.string
             // A copy that joined its original's set would be pruned with the next apply.
             for key in [Manifest.Key.set, .pause, .renamedFrom] where manifest[key] != nil {
-                session.warn("\(key.rawValue) is left out; rota apply -f \(path.sanitized) takes it.")
+                session.warn(
+                    "\(key.rawValue) is left out; rota apply -f \(path.sanitized) takes it."
+                )
             }
             var attachments = AttachedFiles(beside: path, in: session.world)
             let written = try attachments.resolve(manifest[.spec] ?? .null)
@@ -175,7 +177,11 @@ extension ObjectNoun {
             throw Failure(.failed, what, next: next)
         }
         if let other = manifest[.kind]?.string, other != word {
-            throw Failure(.failed, "\(path) describes a \(other.sanitized), not a \(word)", next: next)
+            throw Failure(
+                .failed,
+                "\(path) describes a \(other.sanitized), not a \(word)",
+                next: next
+            )
         }
         try Wire.checkNames(in: manifest, from: path, next: "rota apply --check -f \(path)")
         return manifest

@@ -17,7 +17,12 @@ extension ObjectNoun {
         let isFiltered = session.invocation.has(RowFilter.option)
         let limit = isFiltered ? nil : session.invocation.number(RotaTable.limit)
         let all = try await session.api.objects(of: kind, limit: limit ?? .max)
-        let objects = try session.list(all, value: \.value, as: \.head.title, ifEmpty: emptyListMessage) {
+        let objects = try session.list(
+            all,
+            value: \.value,
+            as: \.head.title,
+            ifEmpty: emptyListMessage
+        ) {
             TextTable(columns, of: $0)
         }
         for object in objects {

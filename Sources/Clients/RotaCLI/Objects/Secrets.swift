@@ -95,7 +95,8 @@ extension SecretSpec: CommandCustomizingSpec {
         let arguments = session.invocation.values(noun.edits)
         let description = name(of: \.description) + "="
         let isPlain = arguments.last?.hasPrefix(description) != false
-        guard isPlain, !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
+        guard isPlain,
+            !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
         else {
             throw .usage(
                 "a value is read from standard input, since others can see a command line",

@@ -119,7 +119,10 @@ struct SpecPatch {
     /// client expands it too. `after.b=failed` adds to a name or list; `after={…}` replaces it.
     func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
         let whole = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
-        return Shape.mapping(fields).completing(patch, of: whole.removingShortForms(patch, of: present))
+        return Shape.mapping(fields).completing(
+            patch,
+            of: whole.removingShortForms(patch, of: present)
+        )
     }
 
     /// Parses `null` (removal) and quoted strings in the text fields that 0.2.0 read as JSON.

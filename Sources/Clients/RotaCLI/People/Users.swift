@@ -14,7 +14,9 @@ enum Users {
         ]
         let summary = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
         let title = "\(me.kind.text)/\(me.name)"
-        session.print(session.settings.format.text(of: me.value, as: [title]) ?? summary.sanitized + "\n")
+        session.print(
+            session.settings.format.text(of: me.value, as: [title]) ?? summary.sanitized + "\n"
+        )
         return .done
     }
 
@@ -99,7 +101,9 @@ enum Users {
         session.report(change, revision: nil, object: user.value, as: [title])
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
-        session.printNote("Ended, since they may come from somebody with fewer rights: \(ended.sanitized).")
+        session.printNote(
+            "Ended, since they may come from somebody with fewer rights: \(ended.sanitized)."
+        )
         if let link = user.link, session.settings.format.isForPeople {
             session.print(alone: link, of: user.value, as: title, message: linkHint)
         }
@@ -108,7 +112,12 @@ enum Users {
 
     static func link(_ session: Session) async throws(Failure) -> ExitCode {
         let response = try await session.api.change(Endpoints.linkUser(name(session))).response
-        session.print(alone: response.link, of: response.value, as: title(session), message: linkHint)
+        session.print(
+            alone: response.link,
+            of: response.value,
+            as: title(session),
+            message: linkHint
+        )
         return .done
     }
 

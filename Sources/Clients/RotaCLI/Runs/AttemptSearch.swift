@@ -33,7 +33,9 @@ struct AttemptSearch {
             if let run = firstRun(in: runs) { return run }
             let question = Endpoints.triggers(query: TriggersQuery { $0.job = job })
             guard let page = try await poller.get(question) else { return .unknown }
-            let start = page.items.first { $0.scheduledTime == scheduledTime && $0.attempt >= attempt }
+            let start = page.items.first {
+                $0.scheduledTime == scheduledTime && $0.attempt >= attempt
+            }
             if let start { return .start(start.content) }
             guard covers(page.content) else { return .unknown }
         }

@@ -40,7 +40,9 @@ enum BackfillCommand {
             session.print(text ?? table(plan.content, session))
             return .done
         }
-        if !given.has(RotaTable.confirmed) { session.printNote(table(plan.content, session).trimmed) }
+        if !given.has(RotaTable.confirmed) {
+            session.printNote(table(plan.content, session).trimmed)
+        }
         try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
         options.isDryRun = false
         return try await submit(options, timeCount: plan.items.count, for: name, session)
@@ -109,7 +111,8 @@ enum BackfillCommand {
 
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
     private static func table(_ plan: BackfillView, _ session: Session) -> String {
-        guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime else {
+        guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime
+        else {
             return "job/\(plan.job.sanitized): nothing was due then\n"
         }
         let range = "\(session.times.iso(first)) … \(session.times.iso(last))"

@@ -31,7 +31,9 @@ enum KillCommands {
         }
         let ordered = try await requestKill(of: run.content, session)
         if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
-            session.printNote("That is one part; the others go on. For all: rota kill \(id) --graph")
+            session.printNote(
+                "That is one part; the others go on. For all: rota kill \(id) --graph"
+            )
         }
         guard given.flag("wait") else {
             session.report(
@@ -89,7 +91,10 @@ enum KillCommands {
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
-    private static func warnIfUnconfirmed(of run: Encoded<RunView>, _ session: Session) throws(Failure) {
+    private static func warnIfUnconfirmed(
+        of run: Encoded<RunView>,
+        _ session: Session
+    ) throws(Failure) {
         let isAwaited = session.invocation.flag("wait")
         guard let unconfirmed = UnconfirmedEndWarning(run.content) else { return }
         guard !isAwaited else { throw unconfirmed.failure() }
@@ -117,10 +122,14 @@ enum KillCommands {
             let runs = Endpoints.runsOfJob(job.name, query: query)
             for run in try await session.api.list(runs) where !run.wentWell {
                 let ended = try await StartCommands.waitForEnd(of: run.id, deadline, session)
-                if let unconfirmed = UnconfirmedEndWarning(ended.content) { unconfirmedEnds.append(unconfirmed) }
+                if let unconfirmed = UnconfirmedEndWarning(ended.content) {
+                    unconfirmedEnds.append(unconfirmed)
+                }
             }
         }
-        if let first = unconfirmedEnds.first { throw first.failure(andOthers: unconfirmedEnds.count - 1) }
+        if let first = unconfirmedEnds.first {
+            throw first.failure(andOthers: unconfirmedEnds.count - 1)
+        }
         return .done
     }
 

@@ -134,7 +134,8 @@ enum RunReading {
         for run in runs {
             var row = [
                 Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.stateWord),
-                Cell(run.node.text), Cell(session.times.relative(run.claimed)), Cell(run.durationText),
+                Cell(run.node.text), Cell(session.times.relative(run.claimed)),
+                Cell(run.durationText),
                 Cell(run.exitText),
             ]
             if groupingShards, let shards = run.shards {
@@ -210,7 +211,9 @@ extension RunView {
     var title: String { "run/\(id)" }
 
     /// The run's duration, or a dash.
-    var durationText: String { durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-" }
+    var durationText: String {
+        durationMilliseconds.map { TimeText.elapsed(milliseconds: $0) } ?? "-"
+    }
 
     /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
     var exitText: String {

@@ -173,7 +173,9 @@ enum StartCommands {
             let run = try await waitForEnd(of: id, deadline, session)
             let isShard = run.origin.cause?.isShard == true
             if given.has(follow), isShard {
-                session.printNote("that was one part; the others: rota run list --job \(name) --parts")
+                session.printNote(
+                    "that was one part; the others: rota run list --job \(name) --parts"
+                )
             }
             let isOfChain = given.has(graph) || given.has(Repairs.again)
             if isOfChain || isShard {
@@ -214,7 +216,8 @@ enum StartCommands {
             do throws(Failure) {
                 result =
                     polls % pollsPerCheck == 0
-                    ? try await search.searchRunsAndStarts(&poller) : try await search.searchRuns(&poller)
+                    ? try await search.searchRunsAndStarts(&poller)
+                    : try await search.searchRuns(&poller)
             } catch {
                 guard error.code == .notFound else { throw error }
                 // This throws if the job is deleted; if not, the master is too old to list starts.
@@ -246,7 +249,11 @@ enum StartCommands {
     ) async throws(Failure) -> RunID? {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
-        let search = AttemptSearch(job: run.job, scheduledTime: run.scheduledTime, attempt: number + 1)
+        let search = AttemptSearch(
+            job: run.job,
+            scheduledTime: run.scheduledTime,
+            attempt: number + 1
+        )
         var poller = RetryingPoller(session, deadline)
         var hasPrinted = false
         while true {

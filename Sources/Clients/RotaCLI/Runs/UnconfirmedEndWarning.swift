@@ -15,7 +15,8 @@ struct UnconfirmedEndWarning {
         // A master of release 0.2.0 does not report which lost runs are confirmed.
         let legacy = run.ending == nil ? LegacyEndings.unconfirmedEnd(recordedIn: run.reason) : nil
         let cause = legacy ?? (run.state == .lost ? .nodeSilent : nil)
-        let reported: RunView.Doubt? = run.unconfirmedEnd ?? cause.map { RunView.Doubt($0, on: run.node) }
+        let reported: RunView.Doubt? =
+            run.unconfirmedEnd ?? cause.map { RunView.Doubt($0, on: run.node) }
         guard let unconfirmedEnd = reported else { return nil }
         id = run.id.text.sanitized
         state = run.state.text.sanitized

@@ -24,7 +24,8 @@ enum WaitingStarts {
         let from = try RunReading.startTime(session)
         let end = try session.time(RunReading.end, from: from)
         let filter = { (start: TriggerView) in
-            start.scheduledTime >= from ?? start.scheduledTime && start.scheduledTime <= end ?? start.scheduledTime
+            start.scheduledTime >= from ?? start.scheduledTime
+                && start.scheduledTime <= end ?? start.scheduledTime
                 && terms?(start) != false
         }
         var found: [Encoded<TriggerView>] = []

@@ -53,7 +53,9 @@ enum JobExplainCommand {
         do throws(Failure) {
             return try await session.objectIfAny(.job, word) == nil
         } catch {
-            session.printNote("Jobs cannot be looked up now, so \(word.quoted) is read as a schedule.")
+            session.printNote(
+                "Jobs cannot be looked up now, so \(word.quoted) is read as a schedule."
+            )
             return true
         }
     }

@@ -75,7 +75,8 @@ enum Upcoming {
                 cells.append(session.times.relative(start.scheduledTime).rightPadded(to: 8))
             }
             cells += [
-                start.job.sanitized.rightPadded(to: jobWidth), scheduleText(of: start.content, session).sanitized,
+                start.job.sanitized.rightPadded(to: jobWidth),
+                scheduleText(of: start.content, session).sanitized,
             ]
             session.print("  \(cells.joined(separator: "  "))\n")
         }
@@ -101,7 +102,9 @@ enum Upcoming {
         for query in queries {
             let response = try await soonest(query, session)
             if !response.isComplete { isComplete = false }
-            starts += response.items.filter { seen.insert("\($0.job) \($0.scheduledTime)").inserted }
+            starts += response.items.filter {
+                seen.insert("\($0.job) \($0.scheduledTime)").inserted
+            }
         }
         // A single response is already sorted; merged responses are not.
         if queries.count > 1 { starts.sort { $0.scheduledTime < $1.scheduledTime } }
@@ -140,7 +143,9 @@ enum Upcoming {
                 start.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning),
             ]
             if isWide { row.append(Cell(others.isEmpty ? "-" : others)) }
-            table.rows.append(row + [Cell(start.job, .bold), Cell(scheduleText(of: start, session))])
+            table.rows.append(
+                row + [Cell(start.job, .bold), Cell(scheduleText(of: start, session))]
+            )
         }
         return table
     }

@@ -87,7 +87,9 @@ package final class APIClient: Sendable {
     }
 
     /// Sends a replace request on the condition that the object does not exist yet.
-    func create<Response>(_ question: EndpointRequest<Response>) async throws(Failure) -> Changed<Response> {
+    func create<Response>(
+        _ question: EndpointRequest<Response>
+    ) async throws(Failure) -> Changed<Response> {
         try await change(question, headers: [("If-None-Match", "*")])
     }
 
@@ -296,7 +298,8 @@ package final class APIClient: Sendable {
     ) throws(Failure) -> Encoded<Response> {
         let value = Wire.value(response.body)
         let hasRotaHeader = response.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
-        guard let value, hasRotaHeader || Response.resembles(value) || mayBeEmpty && value == [:] else {
+        guard let value, hasRotaHeader || Response.resembles(value) || mayBeEmpty && value == [:]
+        else {
             throw Failure(
                 .failed,
                 value == nil ? "The master's answer is no JSON" : "The answer is not one of Rota's",

@@ -148,7 +148,8 @@ package struct Failure: Error, Equatable, Sendable {
         // Add the `object` field, to match the output of `apply --check`.
         let titled = written.map { fieldError in
             let path = ProblemView.Fault(lenient: fieldError).pointer.dropFirst("#/".count)
-            return item(at: path).map { fieldError.with(["object": .string($0.title)]) } ?? fieldError
+            return item(at: path).map { fieldError.with(["object": .string($0.title)]) }
+                ?? fieldError
         }
         named.response = response?.with([field: .array(titled)])
         return named

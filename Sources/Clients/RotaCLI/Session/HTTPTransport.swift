@@ -17,7 +17,11 @@ package final class HTTPTransport: APITransport {
     package func send(_ call: APICall) async throws(APITransportError) -> ClientResponse {
         do throws(HTTPClientError) {
             let response = try await client.send(Self.translated(call))
-            return ClientResponse(status: response.status, headers: response.headers, body: response.body)
+            return ClientResponse(
+                status: response.status,
+                headers: response.headers,
+                body: response.body
+            )
         } catch {
             throw Self.translated(error)
         }

@@ -67,7 +67,10 @@ extension Session {
     private func printPreviews(of jobs: [(title: String, preview: ScheduleView)]) {
         if settings.format.isForPeople {
             for (title, preview) in jobs.prefix(Self.previewLimit) {
-                printNote("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".sanitized)
+                printNote(
+                    "  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))"
+                        .sanitized
+                )
             }
             if jobs.count > Self.previewLimit {
                 printNote("  For the other jobs, once saved: rota job list")

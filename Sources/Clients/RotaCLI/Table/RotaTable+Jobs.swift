@@ -56,7 +56,8 @@ extension RotaTable {
                 BackfillCommand.end.option,
                 .number("limit", short: "n", "N", "The oldest N only", in: 1...10_000),
                 .flag("again", "Include instants that have run, or may have run"),
-                BackfillCommand.parallel, .flag("plan", "Only show what would be run"), Backfills.wait,
+                BackfillCommand.parallel, .flag("plan", "Only show what would be run"),
+                Backfills.wait,
                 StartCommands.timeout, confirmed,
             ],
             examples: [
@@ -121,7 +122,9 @@ extension RotaTable {
             "End pauses",
             details: "Names the instants of a chain that have stopped at the paused job.",
             arguments: [someJobs],
-            options: jobSelectors + [PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned],
+            options: jobSelectors + [
+                PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned,
+            ],
             examples: [
                 Example("rota job resume etl/orders", ""),
                 Example(
@@ -231,7 +234,8 @@ extension RotaTable {
                 + "after 20 runs with the text, and says how far it got.",
             arguments: [RunSearchCommand.text],
             options: [
-                RunSearchCommand.job, RunSearchCommand.terms, RunSearchCommand.states, RunReading.failed,
+                RunSearchCommand.job, RunSearchCommand.terms, RunSearchCommand.states,
+                RunReading.failed,
                 RunSearchCommand.node, RunReading.since.option, RunReading.start.option,
                 RunReading.end.option, RunSearchCommand.ignoreCase, limit,
             ],
@@ -274,7 +278,9 @@ extension RotaTable {
         killCommand("kill"),
     ]
 
-    private static let waitOptions: [Option] = [StartCommands.follow, StartCommands.wait, StartCommands.timeout]
+    private static let waitOptions: [Option] = [
+        StartCommands.follow, StartCommands.wait, StartCommands.timeout,
+    ]
 
     private static func killCommand(_ path: String) -> Command {
         Command(

@@ -13,14 +13,18 @@ extension RotaTable {
                 "message send",
                 "Write to people",
                 arguments: [MessageCommands.channel, MessageCommands.messageText],
-                options: [MessageCommands.title, recipients, MessageCommands.key, MessageCommands.wait, timeout],
+                options: [
+                    MessageCommands.title, recipients, MessageCommands.key, MessageCommands.wait,
+                    timeout,
+                ],
                 examples: [Example("rota message send ops 'The shop is open' --wait", "")]
             ),
             .list(
                 "message",
                 "List who was written to, the newest 50 unless told",
                 options: [
-                    MessageCommands.search, MessageCommands.channelFilter, MessageCommands.jobFilter, MessageCommands.stateFilter,
+                    MessageCommands.search, MessageCommands.channelFilter,
+                    MessageCommands.jobFilter, MessageCommands.stateFilter,
                     MessageCommands.start.option,
                 ],
                 examples: [Example("rota message list --state refused", "")]

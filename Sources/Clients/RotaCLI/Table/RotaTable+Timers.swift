@@ -12,7 +12,8 @@ extension RotaTable {
                 + "is, also if it has run or was cancelled.",
             arguments: [Timers.job, Timers.key],
             options: [
-                Timers.delay, Timers.time.option, Timers.payload, StartCommands.parameter, Timers.replace,
+                Timers.delay, Timers.time.option, Timers.payload, StartCommands.parameter,
+                Timers.replace,
                 Timers.latest.option,
             ],
             examples: [Example("rota timer set cancel-order 4711 --in 30m", "")]

@@ -38,7 +38,9 @@ enum Timers {
         "All in this state",
         from: .choices([TimerState.failed, .expired].map(\.word))
     )
-    static let whyOption = Option.text("timer", "KEY", "What has become of this timer").excluding("at")
+    static let whyOption = Option.text("timer", "KEY", "What has become of this timer").excluding(
+        "at"
+    )
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -230,7 +232,8 @@ enum Timers {
             let body = TimerBatchRequest {
                 $0.items = page.items.prefix(left).map { TimerItem(operation, $0.key) }
             }
-            for item in try await session.api.change(Endpoints.changeTimers(job, body: body)).response
+            for item in try await session.api.change(Endpoints.changeTimers(job, body: body))
+                .response
                 .items
             {
                 results[item.result.text, default: 0] += 1

@@ -41,7 +41,8 @@ extension Session {
         let jobZone = spec?[Self.zoneField]?.string ?? "UTC"
         guard let zone = invocation.text(GlobalOption.zone), zone != jobZone,
             patch[Self.zoneField] == nil,
-            let text = patch[JobSpec.scheduleField]?.string, JobEditing.dependsOnZone(schedule: text),
+            let text = patch[JobSpec.scheduleField]?.string,
+            JobEditing.dependsOnZone(schedule: text),
             !text.hasPrefix(Self.oneOffPrefix) || TimeReader.dependsOnZone(text)
         else { return }
         warn(

@@ -33,8 +33,13 @@ struct PeriodOptions: Sendable {
     /// Creates the options; `defaultValue` is the default duration, shown in help.
     init(defaultValue: String? = nil, allowsLaterStart: Bool = false) {
         start =
-            allowsLaterStart ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
-        length = .duration("for", "DURATION", "For how long" + (defaultValue.map { " (\($0))" } ?? ""))
+            allowsLaterStart
+            ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
+        length = .duration(
+            "for",
+            "DURATION",
+            "For how long" + (defaultValue.map { " (\($0))" } ?? "")
+        )
         end = TimeOption("until", looking: .forward, "Or until when, as in 06:00")
     }
 

@@ -72,7 +72,9 @@ package struct TimeText: Sendable {
     }
 
     /// Formats `text` in full if it is an RFC 3339 timestamp, and otherwise returns it unchanged.
-    package func formatIfTimestamp(_ text: String) -> String { Instant(rfc3339: text).map(inFull) ?? text }
+    package func formatIfTimestamp(_ text: String) -> String {
+        Instant(rfc3339: text).map(inFull) ?? text
+    }
 
     /// Returns a master's `sentence` with its timestamps converted to the user's zone.
     package func localized(_ sentence: String) -> String {

@@ -201,7 +201,10 @@ package final class CheckReasons: Catalogue {
     )
     package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
     package let expired = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
-    package let expiresSoon = Sentence<String, Instant>("check-runs-out", "{what} runs out at {end}")
+    package let expiresSoon = Sentence<String, Instant>(
+        "check-runs-out",
+        "{what} runs out at {end}"
+    )
     package let storeFailed = Sentence<String>("check-store-failed", "{error}")
     package let seeStore = PlainSentence(
         "check-see-store",

@@ -72,7 +72,8 @@ extension CheckResult {
             return [.fail(.certificate, Reasons.checks.noCertificate(), fix: fix)]
         }
         // Rota renews its certificates with two thirds of their life left; other tools act later.
-        let margin = manager.settings.ownFiles == nil ? own.lifetime / 2 : min(day * 14, own.lifetime / 4)
+        let margin =
+            manager.settings.ownFiles == nil ? own.lifetime / 2 : min(day * 14, own.lifetime / 4)
         let authorities = manager.trusted.filter(own.isIssued).map {
             validity(
                 of: $0,

@@ -124,7 +124,8 @@ package struct MemberDoctor: Sendable {
         async let ports = ports(of: peerCount)
         let own =
             CheckResult.ofHost(folder: settings.dataFolder)
-            + CheckResult.certificates(client.certificates, at: SystemClock.wall) + monitor.checkResults
+            + CheckResult.certificates(client.certificates, at: SystemClock.wall)
+            + monitor.checkResults
         let unreadable = CheckResult.unreadableEntries(
             store.unreadableEntries?.keys.count ?? 0,
             releases: Set(gossip.members.filter(\.isPresent).map(\.release))

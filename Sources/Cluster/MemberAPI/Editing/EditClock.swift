@@ -31,7 +31,9 @@ package struct EditClock: EditTime {
     }
 
     /// How far most clocks are ahead of this master's.
-    package var correction: Duration { ClockWatch.correction(among: peerOffsets().compactMap(\.self)) }
+    package var correction: Duration {
+        ClockWatch.correction(among: peerOffsets().compactMap(\.self))
+    }
 
     /// The current time according to the majority of clocks.
     package var now: Instant { wall() + correction }

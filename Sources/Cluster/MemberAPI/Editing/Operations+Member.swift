@@ -39,7 +39,9 @@ extension Principal {
             role: role(in: tenant) ?? .reader,
             clusterRole: clusterRole
         )
-        let credentials = [session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" }]
+        let credentials = [
+            session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" },
+        ]
         caller.source = AuditSource(
             name: name,
             address: address,

@@ -40,6 +40,8 @@ struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
 
     /// The commit after which to resume, chosen so that a partly delivered one is read again.
     var nextCommits: EventPosition? {
-        runs.map { EventPosition(epoch: $0.epoch, commit: delivered > 0 ? $0.commit - 1 : $0.commit) }
+        runs.map {
+            EventPosition(epoch: $0.epoch, commit: delivered > 0 ? $0.commit - 1 : $0.commit)
+        }
     }
 }

@@ -128,7 +128,9 @@ final class TopicBody: HTTPBodyStream {
             close(&bytes)
         }
         let isSilent = state.withLock { state in
-            defer { if let resumePoint { state.position.list = max(state.position.list, resumePoint) } }
+            defer {
+                if let resumePoint { state.position.list = max(state.position.list, resumePoint) }
+            }
             return bytes.isEmpty && state.position.list == resumePoint
         }
         return bytes.isEmpty && !isSilent ? bookmark() : bytes

@@ -26,7 +26,9 @@ struct LogLocator {
         if run.values.isMarkedOutcome, case .nodeLoss(let lost) = run.cause {
             throw Problems.logs.logOfLateSuccess(run.id, lost)
         }
-        guard !run.values.isMarkedOutcome else { throw Problems.logs.logOfMark(run.id, run.cause.detail) }
+        guard !run.values.isMarkedOutcome else {
+            throw Problems.logs.logOfMark(run.id, run.cause.detail)
+        }
         let failure: Problem
         do throws(Problem) {
             let own = try await originalLog(of: run)
@@ -105,7 +107,8 @@ struct LogLocator {
         let nodes = proxy.members().aliveNodes
         var further = Self.extraCandidates
         var longest: (log: RemoteLog, page: LogPage)?
-        for name in LogCopyPlacement.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
+        for name in LogCopyPlacement.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit)
+        {
             if longest != nil { further -= 1 }
             guard further >= 0 else { break }
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
@@ -162,7 +165,8 @@ struct LogLocator {
 
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {
         switch error {
-        case .noSuchLog where run.cause.timer != nil && (run.state.isSuccessful || run.state.isOpen):
+        case .noSuchLog
+        where run.cause.timer != nil && (run.state.isSuccessful || run.state.isOpen):
             Problems.logs.logOfSilentTimer(run.id)
         case .noSuchLog where run.cause.timer != nil && run.exit == nil:
             Problems.logs.logOfUnfinishedTimer(run.id, run.node)

@@ -75,7 +75,8 @@ struct RemoteLog: LogReader {
         let isPacked = response.headers.contains { $0.value == LogPage.packedType }
         let page =
             isPacked
-            ? LogPage(packed: response.body) : JSON.parseIfValid(response.body).flatMap(LogPage.init)
+            ? LogPage(packed: response.body)
+            : JSON.parseIfValid(response.body).flatMap(LogPage.init)
         guard let page, Self.isValidPage(page, from: offset) else {
             throw .unavailable("\(address) answered no page of a log")
         }

@@ -100,7 +100,9 @@ package final class CertificateManager: CertificateSource {
                     }
                 }
             }
-            if let lifetime = certificate?.lifetime, lifetime > .zero { pause = min(pause, lifetime / 12) }
+            if let lifetime = certificate?.lifetime, lifetime > .zero {
+                pause = min(pause, lifetime / 12)
+            }
             await Task.pause(for: pause)
         }
     }

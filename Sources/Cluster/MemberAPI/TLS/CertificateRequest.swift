@@ -32,7 +32,8 @@ package struct CertificateRequest: Sendable {
                     within: .seconds(10)
                 )
                 if response.status == 200 { return String(decoding: response.body, as: UTF8.self) }
-                reason = "\(master.name): \((try JSON.parse(response.body))["detail"]?.string ?? "")"
+                reason =
+                    "\(master.name): \((try JSON.parse(response.body))["detail"]?.string ?? "")"
             } catch {
                 reason = "\(master.name): \(error)"
             }

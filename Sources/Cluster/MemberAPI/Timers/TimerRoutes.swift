@@ -169,7 +169,8 @@ package struct TimerRoutes: Sendable {
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
         where state == wanted ?? state {
             let after = start?.state == state ? start?.position : nil
-            let hasAll = try await operations.timers.readTimers(of: job, state, after: after) { timer in
+            let hasAll = try await operations.timers.readTimers(of: job, state, after: after) {
+                timer in
                 page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
             }
             guard hasAll else { break }
@@ -184,7 +185,8 @@ package struct TimerRoutes: Sendable {
     ) async throws(Problem) -> Reply<HookView> {
         let sent = request.call.request
         let delivery = HookDelivery(headers: sent.headers, body: sent.body)
-        guard let outcome = try await operations.timers.deliver(delivery, to: request.path.job) else {
+        guard let outcome = try await operations.timers.deliver(delivery, to: request.path.job)
+        else {
             return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
         }
         guard let timer = outcome.timer else {
@@ -217,8 +219,13 @@ private struct TimerCursor {
             throw .invalidCursor(text)
         }
         self.state = state
-        position = TimerPosition(at: Instant(unixMilliseconds: numbers[1]), keyHash: TimerHash(numbers[2]))
+        position = TimerPosition(
+            at: Instant(unixMilliseconds: numbers[1]),
+            keyHash: TimerHash(numbers[2])
+        )
     }
 
-    var text: String { "\(state.code).\(position.at.unixMilliseconds).\(position.keyHash.rawValue)" }
+    var text: String {
+        "\(state.code).\(position.at.unixMilliseconds).\(position.keyHash.rawValue)"
+    }
 }

@@ -49,9 +49,13 @@ extension TimerRecord {
             case .waiting where started > 0: [messages.timerAwaitsRetry(at, started + 1, wait)]
             case .waiting: [messages.timerWaits(at, wait)]
             case .running:
-                [isStopped ? messages.timerStopped() : nil, next.map { messages.timerFollowed($0.due) }]
+                [
+                    isStopped ? messages.timerStopped() : nil,
+                    next.map { messages.timerFollowed($0.due) },
+                ]
             case .cancelled where hasStarted: [run?.kill == nil ? messages.timerStopped() : nil]
-            case .cancelled: [round == 0 ? messages.timerCancelledEarly(at) : messages.timerCancelled(at)]
+            case .cancelled:
+                [round == 0 ? messages.timerCancelledEarly(at) : messages.timerCancelled(at)]
             case .expired: [messages.timerExpired()]
             case .done, .failed: []
             }

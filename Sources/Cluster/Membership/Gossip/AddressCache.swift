@@ -90,7 +90,8 @@ final class AddressCache: Sendable {
         }
         guard isStale else { return known }
         var found: [SocketAddress] = []
-        for address in await queryResolver(host, port) where address != own && !found.contains(address) {
+        for address in await queryResolver(host, port)
+        where address != own && !found.contains(address) {
             found.append(address)
         }
         return state.withLock { state in

@@ -26,7 +26,8 @@ extension GossipDriver {
 
     /// Reports this peer's time zone data release, and which zones used by jobs it lacks.
     package nonisolated func setZoneData(_ release: String, missing: [String] = []) async {
-        guard reportedStatus.withLock({ $0.zoneRelease != release || $0.missingZones != missing }) else {
+        guard reportedStatus.withLock({ $0.zoneRelease != release || $0.missingZones != missing })
+        else {
             return
         }
         await report(.zoneData(release, missing: missing)) {
@@ -35,7 +36,10 @@ extension GossipDriver {
         }
     }
 
-    private func report(_ event: GossipEvent, updating update: @Sendable (inout ReportedStatus) -> Void) {
+    private func report(
+        _ event: GossipEvent,
+        updating update: @Sendable (inout ReportedStatus) -> Void
+    ) {
         reportedStatus.withLock { update(&$0) }
         handle(event)
     }

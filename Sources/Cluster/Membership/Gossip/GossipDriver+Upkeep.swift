@@ -198,7 +198,12 @@ extension GossipDriver {
         do throws(ReplicaError) { mine = try await list.rowDigests(in: buckets) } catch {
             throw .list(error)
         }
-        guard case .rowDigests(let theirs, let at) = try await sendAudit(.rowDigests(buckets), address) else {
+        guard
+            case .rowDigests(let theirs, let at) = try await sendAudit(
+                .rowDigests(buckets),
+                address
+            )
+        else {
             throw .nonsense
         }
         guard mine.position == position, at == position else { throw .moved }

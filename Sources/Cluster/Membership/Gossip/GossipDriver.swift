@@ -526,7 +526,9 @@ package actor GossipDriver {
             of: frames,
             upTo: budget - PacketCipher.overhead
         )
-        if currentSource?.address == address { currentSource?.bytes -= PacketCipher.overhead + plain.count }
+        if currentSource?.address == address {
+            currentSource?.bytes -= PacketCipher.overhead + plain.count
+        }
         return plain
     }
 

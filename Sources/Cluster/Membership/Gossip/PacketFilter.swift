@@ -98,8 +98,7 @@ struct WarningLimiter {
 
     private var lastWarned: [Subject: MonotonicInstant] = [:]
 
-    mutating func shouldWarn(_ kind: String, of address: String, at now: MonotonicInstant) -> Bool
-    {
+    mutating func shouldWarn(_ kind: String, of address: String, at now: MonotonicInstant) -> Bool {
         lastWarned = lastWarned.filter { $0.value.duration(to: now) < Self.period }
         let subject = Subject(kind: kind, address: address)
         guard lastWarned[subject] == nil, lastWarned.count < Self.limit else { return false }

@@ -49,7 +49,9 @@ struct StreamHandshake: Equatable {
     }
 
     var bytes: [UInt8] {
-        let clusterBytes = (0..<8).map { UInt8(truncatingIfNeeded: cluster >> (56 - 8 * UInt64($0))) }
+        let clusterBytes = (0..<8).map {
+            UInt8(truncatingIfNeeded: cluster >> (56 - 8 * UInt64($0)))
+        }
         return Self.magic + [verdict.rawValue, key.rawValue, 0, 0, 0] + clusterBytes + ephemeral
     }
 

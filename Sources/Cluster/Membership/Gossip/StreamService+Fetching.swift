@@ -135,8 +135,9 @@ extension StreamService {
         }
     }
 
-    private static func receive(over pipe: inout StreamPipe) async throws(SnapshotFetchError) -> StreamReply
-    {
+    private static func receive(
+        over pipe: inout StreamPipe
+    ) async throws(SnapshotFetchError) -> StreamReply {
         do throws(GossipStreamError) {
             let response = try await pipe.receive(limit: StreamCodec.messageLimit)
             do throws(GossipCodecError) { return try StreamCodec.decodeReply(response) } catch {

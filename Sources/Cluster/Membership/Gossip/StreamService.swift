@@ -208,7 +208,9 @@ actor StreamService {
             case .failure(let error):
                 return try await pipe.send(StreamCodec.encode(.refused("\(error)")))
             }
-            if number % Self.chunksPerTimeout == 0 { pipe.setDeadline(makeReadiness(Self.chunkTimeout)) }
+            if number % Self.chunksPerTimeout == 0 {
+                pipe.setDeadline(makeReadiness(Self.chunkTimeout))
+            }
             guard !chunk.isLast else {
                 return try await pipe.send(StreamCodec.encode(.chunk(chunk)))
             }

@@ -55,7 +55,9 @@ package struct EncryptedRing: Equatable, Sendable {
             key: oneTimeKey
         )
         wrappedKeys = recipients.compactMapValues { identity in
-            identity.seal(Array(oneTimeKey.base64.utf8)).map { WrappedKey(identity: identity, box: $0) }
+            identity.seal(Array(oneTimeKey.base64.utf8)).map {
+                WrappedKey(identity: identity, box: $0)
+            }
         }
     }
 
@@ -69,9 +71,13 @@ package struct EncryptedRing: Equatable, Sendable {
         by identity: Identity,
         of name: NodeName
     ) throws(KeyRingError) -> KeyRing? {
-        guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicKey else { return nil }
+        guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicKey else {
+            return nil
+        }
         guard let text = identity.open(wrapped.box),
-            let oneTimeKey = ifValid({ try SecretKey(base64: String(decoding: text, as: UTF8.self)) }),
+            let oneTimeKey = ifValid({
+                try SecretKey(base64: String(decoding: text, as: UTF8.self))
+            }),
             encrypted.count > Sealer.nonceLength,
             let plain = Sealer.open(
                 encrypted[Sealer.nonceLength...],

@@ -86,7 +86,9 @@ extension KeyManager {
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
             let (ring, record) = try await storeRing()
-            let encrypted = record.flatMap { record in ifValid { try EncryptedRing(body: record.body) } }
+            let encrypted = record.flatMap { record in
+                ifValid { try EncryptedRing(body: record.body) }
+            }
             let given = Set(encrypted?.recipients.keys.map { $0 } ?? [])
             let next: KeyRing
             do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }

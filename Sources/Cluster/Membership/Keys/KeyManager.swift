@@ -136,7 +136,9 @@ package final class KeyManager: Sendable {
 
     /// Installs the store's ring if it is newer than ours and was encrypted for us.
     package func fetch() async throws(StoreError) {
-        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted else { return }
+        guard let record = try await store.object(EncryptedRing.key), !record.isDeleted else {
+            return
+        }
         do throws(KeyRingError) {
             let encrypted = try EncryptedRing(body: record.body)
             guard encrypted.cluster == keys.ring.clusterFingerprint else {

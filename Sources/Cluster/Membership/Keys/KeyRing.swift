@@ -88,7 +88,9 @@ package struct KeyRing: Equatable, Sendable {
     /// It keeps nothing secret, but separates clusters on the same machine.
     package init(keyless clusterID: String) {
         let emptyHash = Hashing.blake2b([], length: SecretKey.length, key: [])
-        guard let base = SecretKey(bytes: emptyHash) else { preconditionFailure("32 bytes are a key") }
+        guard let base = SecretKey(bytes: emptyHash) else {
+            preconditionFailure("32 bytes are a key")
+        }
         let key = Hashing.derive(base, purpose: "rota cluster \(clusterID)")
         let entry = Entry(id: .unkeyed, key: key, addedAt: .epoch, author: "")
         self.init(checked: clusterID, 0, [entry], .unkeyed)

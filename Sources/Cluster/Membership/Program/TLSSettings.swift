@@ -76,7 +76,9 @@ package struct TLSSettings: Sendable {
             throw MemberError("--\(given.name) needs --tls-authority. Name the authority's file")
         }
         if let invalid = names.first(where: { !Self.isHost($0) }) {
-            throw MemberError("--tls-name is \(invalid.quoted). Write a name or address without a port")
+            throw MemberError(
+                "--tls-name is \(invalid.quoted). Write a name or address without a port"
+            )
         }
         guard names.count <= Self.hostLimit / 2 else {
             throw MemberError(

@@ -243,7 +243,8 @@ extension HostRule {
             )
         }
         let counts = [
-            ("processes", requested.processes, limits.processes), ("files", requested.files, limits.files),
+            ("processes", requested.processes, limits.processes),
+            ("files", requested.files, limits.files),
         ]
         for case (let name, let requested?, let maximum?) in counts where requested > maximum {
             throw refusal("a limit of \(requested) on \(name)", "write \(maximum) or less")

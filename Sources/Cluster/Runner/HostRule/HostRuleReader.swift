@@ -107,7 +107,9 @@ package struct HostRuleReader {
             line[..<comment].unicodeScalars.first { $0 != " " && $0 != "\t" && $0.isInvisible }
             ?? line[comment...].unicodeScalars.first(where: Self.lineEnds.contains)
         guard let invalid else { return }
-        throw error("there is \(String(invalid).escapingInvisibles) in this line; type the line anew")
+        throw error(
+            "there is \(String(invalid).escapingInvisibles) in this line; type the line anew"
+        )
     }
 
     private mutating func apply(_ first: String, _ values: [String]) throws(HostRuleError) {
@@ -121,7 +123,9 @@ package struct HostRuleReader {
         }
         guard !values.isEmpty else { throw error("\(first) says nothing; \(word.usage)") }
         if word != .serve, word != .tenant, word != .advice,
-            let second = values.dropLast().first(where: { Keyword(rawValue: $0)?.isUnambiguous == true })
+            let second = values.dropLast().first(where: {
+                Keyword(rawValue: $0)?.isUnambiguous == true
+            })
         {
             throw error("\(second) stands behind \(first); begin a new line with it")
         }
@@ -244,7 +248,9 @@ package struct HostRuleReader {
     }
 
     private mutating func parseLimit(_ values: [String]) throws(HostRuleError) {
-        guard values.count == 2 else { throw error("limit takes two words; \(Keyword.limit.usage)") }
+        guard values.count == 2 else {
+            throw error("limit takes two words; \(Keyword.limit.usage)")
+        }
         let name = values[0]
         let value = values[1]
         switch name {

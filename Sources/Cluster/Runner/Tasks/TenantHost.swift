@@ -190,7 +190,8 @@ struct TenantHost: Sendable {
 
 extension SpawnError {
     /// Returns the result of `body`, converting a host refusal to ``forbidden(_:)``.
-    static func forbidding<Answer>(_ body: () throws(HostRefusal) -> Answer) throws(Self) -> Answer {
+    static func forbidding<Answer>(_ body: () throws(HostRefusal) -> Answer) throws(Self) -> Answer
+    {
         do throws(HostRefusal) {
             return try body()
         } catch {

@@ -113,7 +113,12 @@ struct CalendarRoutes: Sendable {
     ) async throws(Problem) -> Reply<CalendarView> {
         var view = try await view(calendar.record)
         view.isDryRun = query.isDryRun
-        return .changed(view, query, status: calendar.status, headers: calendar.record.versionHeaders)
+        return .changed(
+            view,
+            query,
+            status: calendar.status,
+            headers: calendar.record.versionHeaders
+        )
     }
 
     private func remove(

@@ -18,7 +18,11 @@ struct KeyHolders: Sendable {
         let me = master.settings.name
         var responses: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
         let others = master.gossip.members.filter { $0.isPresent && $0.name != me }
-        for (name, response) in await master.client.fetchAll(others, MemberRoute.path, within: timeout) {
+        for (name, response) in await master.client.fetchAll(
+            others,
+            MemberRoute.path,
+            within: timeout
+        ) {
             let held = ifSuccessful { try response.get() }.flatMap {
                 $0.status == 200 ? HeldKeys($0.body) : nil
             }

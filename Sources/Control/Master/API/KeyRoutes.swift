@@ -118,9 +118,10 @@ struct KeyRoutes: Sendable {
         let holders = await KeyHolders.fetch(master)
         let encrypting = holders.mayEncrypt(with: id)
         guard encrypting.isEmpty else {
-            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(extra: [
-                "sealing": .of(encrypting.map(\.text))
-            ])
+            throw Problems.hosts.keyStillEncrypts("\(id)", holders.describe(encrypting)).with(
+                extra: [
+                    "sealing": .of(encrypting.map(\.text))
+                ])
         }
         let changed = try await change(audit: master.audit("key.delete", "\(id)", call)) {
             ring throws(KeyRingError) in

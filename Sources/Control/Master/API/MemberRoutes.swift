@@ -34,10 +34,16 @@ struct MemberRoutes: Sendable {
         var page = request.query
         page.limit = min(page.limit ?? PageLimits.items, max(1, PageLimits.bytes / bytesOfEach))
         let queried = page.slice(of: members, by: \.name.text)
-        let replies = await master.client.fetchAll(queried.items, MemberRoute.path, within: .seconds(2))
+        let replies = await master.client.fetchAll(
+            queried.items,
+            MemberRoute.path,
+            within: .seconds(2)
+        )
         return queried.listing(
             of: queried.items.map { member in
-                let response = ifSuccessful { try JSON.parse(replies[member.name]?.get().body ?? []) }
+                let response = ifSuccessful {
+                    try JSON.parse(replies[member.name]?.get().body ?? [])
+                }
                 var view = ViewpointView(lenient: response ?? .null)
                 view.name = member.name
                 return view

@@ -70,7 +70,9 @@ extension MasterAPI {
                 let vault = master.keys.keys.ring.vault
                 return records.map { record in
                     var view = ObjectView<Spec, ObjectStatus>(record)
-                    if kind.hasEncryptedValues { view.status = ObjectStatus(of: record, for: vault) }
+                    if kind.hasEncryptedValues {
+                        view.status = ObjectStatus(of: record, for: vault)
+                    }
                     return view
                 }
             }.routes

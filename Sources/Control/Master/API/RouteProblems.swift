@@ -124,7 +124,11 @@ package final class RouteProblems: Catalogue {
         "The console has no such file.",
         hint: "Load the page again"
     )
-    package let nameMissing = PlainProblemType("name-missing", .fieldInvalid, "The body has no name.")
+    package let nameMissing = PlainProblemType(
+        "name-missing",
+        .fieldInvalid,
+        "The body has no name."
+    )
     package let writeNameAndSpec = PlainSentence(
         "write-name-and-spec",
         #"write {"name": …, "spec": {…}}"#

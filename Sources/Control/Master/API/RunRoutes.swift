@@ -57,8 +57,10 @@ struct RunRoutes: Sendable {
     }
 
     /// The setting that pruned the job's older runs, such as `keep.runs=100`; `nil` if none were.
-    private func pruningSetting(_ record: ObjectRecord, isFiltered: Bool) async throws(Problem) -> String?
-    {
+    private func pruningSetting(
+        _ record: ObjectRecord,
+        isFiltered: Bool
+    ) async throws(Problem) -> String? {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
         }

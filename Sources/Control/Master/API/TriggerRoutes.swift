@@ -18,7 +18,9 @@ struct TriggerRoutes: Sendable {
             Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelAllForJob),
             Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
-                return view(of: try await master.operations.runs.cancelStart(request.path, as: caller))
+                return view(
+                    of: try await master.operations.runs.cancelStart(request.path, as: caller)
+                )
             },
         ]
     }

@@ -107,12 +107,14 @@ struct WorkerRoutes: Sendable {
                 return worker
             }
         }
-        let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values.compactMap { views in
+        let workers = Dictionary(grouping: reported) { [$0.app, $0.name] }.values.compactMap {
+            views in
             var newest = views.max { $0.lastSeen ?? .epoch < $1.lastSeen ?? .epoch }
             newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
             return newest
         }
-        return try await workers + master.operations.apps.registry.executors(in: tenant).map(WorkerView.init)
+        return try await workers
+            + master.operations.apps.registry.executors(in: tenant).map(WorkerView.init)
     }
 }
 

@@ -47,7 +47,9 @@ struct AttentionRoutes: Sendable {
         }
         let first = failures.sorted { $0.key < $1.key }.prefix(Self.detailLimit).map(\.value)
         let lines = await master.logs.lastLines(of: first)
-        let counts = Dictionary(incidents.entries.map { ($0.incident.id, $0.incident.count) }) { $1 }
+        let counts = Dictionary(incidents.entries.map { ($0.incident.id, $0.incident.count) }) {
+            $1
+        }
         var items = items
         for (index, run) in failures {
             items[index].failuresInARow = items[index].incident.flatMap { counts[$0] }

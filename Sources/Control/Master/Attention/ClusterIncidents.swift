@@ -92,6 +92,9 @@ extension AttentionView {
 extension MasterContext {
     /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
     func notifierIncidents(of tenant: String?) async throws(Problem) -> [NotifierIncident] {
-        try await operations.messages.notifierIncidents(of: tenant, nodesSince: nodeWatch.aliveSince)
+        try await operations.messages.notifierIncidents(
+            of: tenant,
+            nodesSince: nodeWatch.aliveSince
+        )
     }
 }

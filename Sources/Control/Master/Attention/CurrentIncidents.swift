@@ -339,7 +339,8 @@ extension CurrentIncidents {
         let largeGroups = Dictionary(grouping: unschedulable, by: \.entry.ineligibility)
             .filter { $1.count > Self.nameLimit }
         return shown.compactMap { entry, view in
-            guard entry.incident.topic.kind == .noNode, let group = largeGroups[entry.ineligibility] else {
+            guard entry.incident.topic.kind == .noNode, let group = largeGroups[entry.ineligibility]
+            else {
                 return view
             }
             guard group.first?.entry.incident.id == entry.incident.id else { return nil }

@@ -60,8 +60,11 @@ final class NodeWatch: Sendable {
         let watch = MessageRuleCache(master.replica)
         let results = DeliveryResults()
         await withDiscardingTaskGroup { group in
-            await master.monitor.loop("node-watch", every: NotifierMachine.tickInterval, startsAtOnce: true)
-            {
+            await master.monitor.loop(
+                "node-watch",
+                every: NotifierMachine.tickInterval,
+                startsAtOnce: true
+            ) {
                 let members = master.members
                 record(members, at: master.clock.now)
                 guard outageReason != nil || alarm.isActive else { return }

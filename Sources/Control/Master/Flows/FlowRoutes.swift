@@ -26,7 +26,9 @@ struct FlowRoutes: Sendable {
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
             Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
-                guard let scheduledTime = request.query.at else { throw Problems.starts.timeRequired() }
+                guard let scheduledTime = request.query.at else {
+                    throw Problems.starts.timeRequired()
+                }
                 let caller = master.caller(request.call)
                 return SteeredView(
                     jobs: try await master.operations.runs.retryChain(
@@ -48,14 +50,20 @@ struct FlowRoutes: Sendable {
         _ call: Call
     ) async throws(Problem) -> GraphView {
         let graph = try await master.operations.runs.graph(around: name, as: master.caller(call))
-        return try await GraphViewer(master: master, graph: graph).view(around: name, at: scheduledTime)
+        return try await GraphViewer(master: master, graph: graph).view(
+            around: name,
+            at: scheduledTime
+        )
     }
 
     private func grid(
         _ request: APIRequest<String, GridQuery, Nothing>
     ) async throws(Problem) -> GridView {
         let name = request.path
-        let graph = try await master.operations.runs.graph(around: name, as: master.caller(request.call))
+        let graph = try await master.operations.runs.graph(
+            around: name,
+            as: master.caller(request.call)
+        )
         return try await GraphViewer(master: master, graph: graph).grid(
             around: name,
             count: request.query.count

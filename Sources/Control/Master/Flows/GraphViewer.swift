@@ -28,7 +28,12 @@ struct GraphViewer {
             let (steps, isInProgress) = try await steps(of: jobs, at: scheduledTime)
             for (name, step) in zip(chain, steps) {
                 guard let item = items[name] else { continue }
-                items[name] = try await adding(step, at: scheduledTime, isChainActive: isInProgress, to: item)
+                items[name] = try await adding(
+                    step,
+                    at: scheduledTime,
+                    isChainActive: isInProgress,
+                    to: item
+                )
             }
         }
         view.items = graph.order.compactMap { items[$0] }.map(Encoded.init)
@@ -161,7 +166,9 @@ struct GraphViewer {
             }
         )
         guard let step else {
-            item.state = OpenEnum(run.map { .run($0.state) } ?? (isChainActive ? .waiting : .notRun))
+            item.state = OpenEnum(
+                run.map { .run($0.state) } ?? (isChainActive ? .waiting : .notRun)
+            )
             return item
         }
         item.state = OpenEnum(StepState(step, run: run))

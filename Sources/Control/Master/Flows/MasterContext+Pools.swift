@@ -49,7 +49,9 @@ extension MasterContext {
             of: Array(runs.prefix(Self.poolUseLimit))
         )
         var finder = BlockerFinder(self)
-        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted { claimOrder($0) < claimOrder($1) }
+        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted {
+            claimOrder($0) < claimOrder($1)
+        }
         for start in waiting.prefix(Self.poolUseLimit) {
             view.waiting.append(
                 try await finder.view(of: start, isDue: due.contains(start.id), at: clock.now)

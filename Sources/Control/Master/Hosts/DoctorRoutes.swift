@@ -53,7 +53,9 @@ struct DoctorRoutes: Sendable {
     }
 
     /// Runs `find`, and reports a failed read as a finding rather than as an empty result.
-    private func reportingStoreFailure(_ find: () async throws -> [CheckResult]) async -> [CheckResult] {
+    private func reportingStoreFailure(
+        _ find: () async throws -> [CheckResult]
+    ) async -> [CheckResult] {
         do { return try await find() } catch {
             return [.fail(.store, Reasons.checks.storeFailed("\(error)"), fix: Self.storeAdvice)]
         }
@@ -70,7 +72,8 @@ struct DoctorRoutes: Sendable {
         var liveNodes: [NodeName] = []
         let stored = await reportingStoreFailure {
             liveNodes = try await nodesWithLiveSessions()
-            return try await checkStore() + master.notifierIncidents(of: nil).map(CheckResult.of) + checkAlerting()
+            return try await checkStore() + master.notifierIncidents(of: nil).map(CheckResult.of)
+                + checkAlerting()
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {

@@ -72,7 +72,9 @@ struct InvitationRoutes: Sendable {
         )
         let text = invitation.text.shellQuoted
         let roleName = invited.word
-        try await Ledger(master.store).post([.audit(master.audit("invitation.create", roleName, call))])
+        try await Ledger(master.store).post([
+            .audit(master.audit("invitation.create", roleName, call))
+        ])
         master.log.info("invitation.made", ["role": roleName, "by": call.principal.name])
         var view = InvitationView()
         view.text = invitation.text

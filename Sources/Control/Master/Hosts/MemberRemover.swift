@@ -86,8 +86,8 @@ struct MemberRemover: Sendable {
     }
 
     private func sessions() async throws(Problem) -> [LockLease.SessionView] {
-        try await master.withStore { store async throws(StoreError) in try await store.sessions() }.filter
-        { $0.node.name == name }
+        try await master.withStore { store async throws(StoreError) in try await store.sessions() }
+            .filter { $0.node.name == name }
     }
 
     /// Takes over the runs of `dead` sessions, which requires opening a session.

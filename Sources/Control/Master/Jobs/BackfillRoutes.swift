@@ -115,7 +115,8 @@ extension BackfillStatusView {
         let isInProgress = count(of: .waiting) + count(of: .running) > 0
         let hasGaps = count(of: .failed) + count(of: .cut) + count(of: .notRun) > 0
         state = OpenEnum(
-            isInProgress ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
+            isInProgress
+                ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
         )
         items = progress.items.map { found in
             Item { item in

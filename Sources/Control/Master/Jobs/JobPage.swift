@@ -110,7 +110,8 @@ struct JobPage {
     }
 
     /// The JSON of as many `jobs` as fit on the page once their status and runs are added.
-    private func encoded(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
+    private func encoded(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]>
+    {
         let paths = (query.search.fields ?? []).map {
             $0.split(separator: ".").map(String.init)[...]
         }
@@ -156,7 +157,10 @@ extension MasterContext {
 
     func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
         try await withStore { _ async throws(StoreError) in
-            try await lastRuns.all(of: jobs, hasAllEvents: gossip.members.lacking(.runEvents).isEmpty)
+            try await lastRuns.all(
+                of: jobs,
+                hasAllEvents: gossip.members.lacking(.runEvents).isEmpty
+            )
         }
     }
 }

@@ -31,7 +31,9 @@ struct JobRoutes: Sendable {
             return .other(try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job]))
         }
         try await ReadYourWrites.wait(for: call, feed: master.feed)
-        return .other(try await JobPage(master: master, call: call, query: request.query).response())
+        return .other(
+            try await JobPage(master: master, call: call, query: request.query).response()
+        )
     }
 
     private func show(

@@ -53,7 +53,12 @@ struct StartRoutes: Sendable {
         _ = try await operations.jobs.add(name, .object(spec), as: caller)
         let result: Result<StartView, Problem>
         do throws(Problem) {
-            let trigger = try await operations.runs.start(name, expecting: .anything, as: caller, id)
+            let trigger = try await operations.runs.start(
+                name,
+                expecting: .anything,
+                as: caller,
+                id
+            )
             result = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
         } catch { result = .failure(error) }
         _ = try await operations.jobs.remove(name, expecting: .anything, as: caller)

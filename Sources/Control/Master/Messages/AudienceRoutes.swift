@@ -61,7 +61,9 @@ struct AudienceRoutes: Sendable {
         ).items.first
         if rules.policies[key.tenant] == nil {
             let channel = ChannelSpec(lenient: ObjectDocument.spec(of: record) ?? .null)
-            view.suggestedPolicy = PolicySpec.suggested(for: channel, called: key.name).map { SpecTree($0) }
+            view.suggestedPolicy = PolicySpec.suggested(for: channel, called: key.name).map {
+                SpecTree($0)
+            }
         }
         return view
     }

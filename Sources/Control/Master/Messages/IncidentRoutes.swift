@@ -18,7 +18,9 @@ struct IncidentRoutes: Sendable {
             Route(Endpoints.addSilence, .to(.silenceIncidents), silence),
             Route(Endpoints.endSilence, .to(.silenceIncidents)) { request async throws(Problem) in
                 let caller = master.caller(request.call)
-                return SilenceView(try await master.operations.messages.endSilence(request.path, as: caller))
+                return SilenceView(
+                    try await master.operations.messages.endSilence(request.path, as: caller)
+                )
             },
         ]
     }

@@ -34,7 +34,9 @@ struct MessageRoutes: Sendable {
         let query = request.query
         let id = query.run.map { RunID($0.text.uppercased()) }
         var start: Instant?
-        if let id, let run = try await master.operations.editor.tenancy.run(id, of: request.call.tenant) {
+        if let id,
+            let run = try await master.operations.editor.tenancy.run(id, of: request.call.tenant)
+        {
             // An earlier attempt may have written its message, and clocks differ.
             start = min(run.key.scheduledTime, run.claimedAt) - .seconds(3_600)
         }

@@ -105,7 +105,11 @@ struct MessageRuleRoutes: Sendable {
     ) async throws(Problem) -> SimulationView {
         let start = master.clock.now - age
         var view = SimulationView(
-            try await master.operations.messages.simulatePolicies(of: simulated, since: start, as: caller)
+            try await master.operations.messages.simulatePolicies(
+                of: simulated,
+                since: start,
+                as: caller
+            )
         )
         var coverage = AlertCoverage(all)
         let uncovered = try await master.jobs(in: caller.tenant).filter {

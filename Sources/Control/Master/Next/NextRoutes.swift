@@ -101,7 +101,9 @@ struct NextRoutes: Sendable {
                 guard scanned < Self.scanLimit else { return (items, false) }
                 scanned += 1
                 ahead = order.next()
-                guard let found = try await self.row(dueJob, filter, tenant: tenant) else { continue }
+                guard let found = try await self.row(dueJob, filter, tenant: tenant) else {
+                    continue
+                }
                 row = found
             } else {
                 return (items, true)

@@ -56,7 +56,11 @@ struct TenantRoutes: Sendable {
         _ call: Call
     ) async throws(Problem) -> TenantView {
         let caller = master.caller(call)
-        try await master.operations.tenants.update(settings.spec.value, replacing: replacing, as: caller)
+        try await master.operations.tenants.update(
+            settings.spec.value,
+            replacing: replacing,
+            as: caller
+        )
         return try await view(call.tenant)
     }
 

@@ -26,7 +26,10 @@ struct TokenRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> TokenListing {
         let call = request.call
-        let all = try await master.operations.tokens.list(of: call.namedTenant, as: master.caller(call))
+        let all = try await master.operations.tokens.list(
+            of: call.namedTenant,
+            as: master.caller(call)
+        )
         let tokens = request.query.slice(of: all) {
             $0.createdAt.unixMilliseconds.ledgerKey + TokenScope.id(of: $0.key.name)
         }

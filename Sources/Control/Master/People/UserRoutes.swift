@@ -30,7 +30,10 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> UserListing {
         let call = request.call
-        let all = try await master.operations.users.users(of: call.namedTenant, as: master.caller(call))
+        let all = try await master.operations.users.users(
+            of: call.namedTenant,
+            as: master.caller(call)
+        )
         let users = request.query.slice(of: all, by: \.name)
         return users.listing(of: users.items.map(UserView.init))
     }
@@ -59,7 +62,11 @@ struct UserRoutes: Sendable {
         _ request: APIRequest<String, Nothing, UserChangeRequest>
     ) async throws(Problem) -> UserView {
         let caller = master.caller(request.call)
-        let changed = try await master.operations.users.update(request.path, request.body, as: caller)
+        let changed = try await master.operations.users.update(
+            request.path,
+            request.body,
+            as: caller
+        )
         var view = UserView(changed.user)
         view.isUnchanged = changed.isUnchanged
         guard !changed.isUnchanged else { return view }
@@ -93,7 +100,10 @@ struct UserRoutes: Sendable {
     private func signOut(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> Nothing {
-        try await master.operations.users.signOut(user: request.path, as: master.caller(request.call))
+        try await master.operations.users.signOut(
+            user: request.path,
+            as: master.caller(request.call)
+        )
         return Nothing()
     }
 

@@ -28,7 +28,8 @@ struct DurationHistory {
     init(runs: [RunRecord]) {
         self.init(
             runs.compactMap { run -> Sample? in
-                guard run.state == .succeeded, !run.values.isMarkedOutcome, let end = run.finishedAt else {
+                guard run.state == .succeeded, !run.values.isMarkedOutcome, let end = run.finishedAt
+                else {
                     return nil
                 }
                 return Sample(

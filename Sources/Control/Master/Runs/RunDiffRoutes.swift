@@ -23,7 +23,9 @@ struct RunDiffRoutes: Sendable {
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
     ) async throws(Problem) -> RunDiffView {
         let run = try await master.logs.run(of: request.call)
-        guard !run.values.isMarkedOutcome else { throw Problems.routes.diffOfMark(run.id, run.name.name) }
+        guard !run.values.isMarkedOutcome else {
+            throw Problems.routes.diffOfMark(run.id, run.name.name)
+        }
         let other: RunRecord? =
             if let id = request.query.other {
                 try await master.operations.runs.run(

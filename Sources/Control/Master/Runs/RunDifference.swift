@@ -40,7 +40,9 @@ enum RunDifference {
         var normalized: [UInt8] = []
         func addNumber() {
             // Merge separated digits, so that 9, 10.5 and 06:30:00 compare equal.
-            if normalized.dropLast().last == zero, normalized.last.map(".,:-/".utf8.contains) == true {
+            if normalized.dropLast().last == zero,
+                normalized.last.map(".,:-/".utf8.contains) == true
+            {
                 normalized.removeLast()
             }
             if normalized.last != zero { normalized.append(zero) }

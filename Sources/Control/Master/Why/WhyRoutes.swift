@@ -60,7 +60,11 @@ struct WhyRoutes: Sendable {
         (facts.before, facts.after) = (question.before, question.after)
         facts.next = timeline.next(after: now)
         if let span = timeline.span(at: question.at) {
-            facts.calendars = CalendarExplanation.lines(on: question.at, in: span, zones: master.zones)
+            facts.calendars = CalendarExplanation.lines(
+                on: question.at,
+                in: span,
+                zones: master.zones
+            )
         }
         try await addRecords(of: record, to: &facts)
         if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
@@ -74,15 +78,21 @@ struct WhyRoutes: Sendable {
         }
         if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
             let held = clock.isPaused ? first.record : record
-            facts.window = try await master.operations.windows.window(catchingUp: facts.at, of: held)
+            facts.window = try await master.operations.windows.window(
+                catchingUp: facts.at,
+                of: held
+            )
         }
         if job.spec.isFollower {
             facts.chainRoot = (first.record.key.name, steps.contains(question.at))
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
-        facts.refusals = try await master.operations.rejections.refusals(of: record, app: job.spec.task.app)
-            .map(\.summary)
+        facts.refusals = try await master.operations.rejections.refusals(
+            of: record,
+            app: job.spec.task.app
+        )
+        .map(\.summary)
         if job.spec.timers != nil, request.query.at == nil {
             try await addTimers(of: record, to: &facts)
         }
@@ -117,7 +127,9 @@ struct WhyRoutes: Sendable {
         }
         var others = waiting.map(\.key.scheduledTime) + steps
         if let requested {
-            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(\.key.scheduledTime)
+            others += try await runs(job, in: WhyQuestion.matchRange(of: requested)).map(
+                \.key.scheduledTime
+            )
         }
         return WhyQuestion(requested, at: now, along: timeline, besides: others)
     }
@@ -141,7 +153,8 @@ struct WhyRoutes: Sendable {
         var filter = RunFilter()
         filter.job = job
         filter.limit = 1
-        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.scheduledTime).max()
+        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.scheduledTime)
+            .max()
     }
 
     private func stepTimes(
@@ -223,7 +236,11 @@ struct WhyRoutes: Sendable {
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
         facts.skip = try await skip(record.uid, at)
         if facts.skip?.reason == .overlap {
-            facts.overlappingRun = try await overlappingRun(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
+            facts.overlappingRun = try await overlappingRun(
+                record.uid,
+                at,
+                isPooled: facts.job.spec.flow.pool != nil
+            )
         }
         facts.cursor = try await cursor(record.uid)
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
@@ -312,8 +329,11 @@ struct WhyRoutes: Sendable {
 
 extension JobTimeline {
     /// The schedule that was, is or will be in force at `instant`.
-    func scheduleInForce(at time: Instant, of job: Job, in language: Language = .english) -> WhyFacts.EffectiveSchedule
-    {
+    func scheduleInForce(
+        at time: Instant,
+        of job: Job,
+        in language: Language = .english
+    ) -> WhyFacts.EffectiveSchedule {
         guard let span = span(at: time) else {
             return WhyFacts.EffectiveSchedule(schedule: nil, zone: job.spec.timeZone, summary: "")
         }

@@ -116,7 +116,8 @@ package struct AppRegistry: Sendable {
         guard !manualGroups.isEmpty else { return registered }
         try await service.editor.catchUp()
         var decryptor = SecretDecryptor(service.editor.replica, vault: service.fleet.vault)
-        let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values.first?
+        let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values
+            .first?
             .value
         let entered = manualGroups.flatMap { app, group in
             group.addresses.map { address in

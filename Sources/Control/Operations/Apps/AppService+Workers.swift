@@ -107,7 +107,6 @@ extension AppService {
         }
         return found.jobs
     }
-
 }
 
 extension Editor {

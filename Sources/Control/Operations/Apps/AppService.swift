@@ -13,7 +13,9 @@ package struct AppService: OperationService {
     package let editor: Editor
     let rejectionTally: RejectionTally
 
-    var rejectionService: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
+    var rejectionService: RejectionService {
+        RejectionService(editor: editor, rejectionTally: rejectionTally)
+    }
 
     /// Updates the jobs of `app` to match its code in one commit, keeping changes made by users.
     ///
@@ -103,7 +105,9 @@ package struct AppService: OperationService {
         let contested = sets.contested(since: cutoff)
         var plan = CodePlan(app: app, lastDeclared: lastDeclared, moment: await clock.timestamp())
         try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
-        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared)]
+        let next: Value = [
+            "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared),
+        ]
         let isChanged = former?["jobs"] != next["jobs"] || former?["build"] != next["build"]
         let writes =
             LedgerWrite.replace(key, former, by: next)
@@ -112,7 +116,9 @@ package struct AppService: OperationService {
         if !plan.edits.isEmpty {
             do throws(Problem) {
                 _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
-            } catch { throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error }
+            } catch {
+                throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error
+            }
         } else if isChanged || wasContested && contested.isEmpty {
             try await Ledger(store).post(writes)
         } else {
@@ -120,7 +126,12 @@ package struct AppService: OperationService {
         }
         // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
-            rejectionService.recordRefusal(Problems.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
+            rejectionService.recordRefusal(
+                Problems.apps.jobContested(job),
+                from: .declaration,
+                for: app,
+                in: caller.tenant
+            )
         }
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
@@ -247,7 +258,8 @@ private struct CodePlan {
             if let (record, job) = present[name] {
                 try await planChange(job, record, to: specs[name], editor, caller)
             } else if let spec = specs[name] {
-                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
+                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec]
+                else {
                     results.append(Outcome(name, .unchanged, kept: ["deleted"]))
                     continue
                 }
@@ -289,7 +301,9 @@ private struct CodePlan {
             let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var present = job.spec
             // Rota chose the anchor, so do not report it as a user's change.
-            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil { present.rules.bounds.anchor = nil }
+            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil {
+                present.rules.bounds.anchor = nil
+            }
             var merge = SpecMerge(
                 former: lastDeclared[name]?["spec"] ?? [:],
                 next: spec,

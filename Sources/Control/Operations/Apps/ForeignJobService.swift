@@ -11,7 +11,9 @@ package struct ForeignJobService: OperationService {
     package let editor: Editor
     let calendarCache: CalendarCache
 
-    var manifestService: ManifestService { ManifestService(editor: editor, calendarCache: calendarCache) }
+    var manifestService: ManifestService {
+        ManifestService(editor: editor, calendarCache: calendarCache)
+    }
 
     /// The most bytes by which a job's original document may exceed the spec converted from it.
     package static let ignoredBytesLimit = 64 << 10
@@ -46,7 +48,8 @@ package struct ForeignJobService: OperationService {
         if let original { try Self.checkSize(of: original, beside: value) }
         let key = caller.job(name)
         return try await Ledger.retrying { () async throws(Problem) in
-            try await editor.retryingConflicts(fields == nil ? .absent : .anything) { () async throws(Problem) in
+            try await editor.retryingConflicts(fields == nil ? .absent : .anything) {
+                () async throws(Problem) in
                 let present = fields == nil ? nil : try await editor.current(key)
                 let former = try present.map(Editor.decode).flatMap {
                     JobDocument.encodeSpec($0.spec).object
@@ -83,7 +86,8 @@ package struct ForeignJobService: OperationService {
                     as: caller,
                     .once,
                     posting: [
-                        origin.isEmpty ? .remove(originKey) : .put(originKey, JSON.bytes(.object(origin)))
+                        origin.isEmpty
+                            ? .remove(originKey) : .put(originKey, JSON.bytes(.object(origin)))
                     ]
                 )
                 return (try await editor.record(key), job)
@@ -144,7 +148,9 @@ package struct ForeignJobService: OperationService {
         let manifest: Value = [
             "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
         ]
-        return try await manifestService.apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
+        return try await manifestService.apply([manifest], as: caller, .dryRun).steps.compactMap(
+            \.edit
+        )
     }
 
     private func removalOfPassword(
@@ -156,7 +162,9 @@ package struct ForeignJobService: OperationService {
     }
 
     private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
-        guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else { return }
+        guard JSON.bytes(original).count - JSON.bytes(spec).count > ignoredBytesLimit else {
+            return
+        }
         let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
         let largest = sizes.max { $0.value < $1.value }?.key ?? ""
         throw Problems.apps.unreadFieldsTooLarge(

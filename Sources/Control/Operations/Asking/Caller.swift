@@ -57,6 +57,12 @@ package struct Caller: Equatable, Sendable {
     /// Refuses a caller who does not have `permission`.
     package func require(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
-        throw .roleRequired(permission.role, ofCluster: permission.isClusterWide, name, is: role, in: tenant)
+        throw .roleRequired(
+            permission.role,
+            ofCluster: permission.isClusterWide,
+            name,
+            is: role,
+            in: tenant
+        )
     }
 }

@@ -217,7 +217,8 @@ package struct Backup: Sendable {
             var range = part
             range.after = max(key, part.after)
             while range.after < range.before, page.count < Self.entryLimit {
-                let entries = try await service.withStore { [range] store async throws(StoreError) in
+                let entries = try await service.withStore {
+                    [range] store async throws(StoreError) in
                     try await store.ledger(in: range, limit: count)
                 }
                 for entry in entries {

@@ -18,7 +18,6 @@ package struct BackupService: OperationService {
         try caller.require(.restoreCluster)
         return Restore(service: self, caller: caller)
     }
-
 }
 
 /// Writes the store's part of a restore; every step can be repeated, through any master.
@@ -85,7 +84,8 @@ package struct Restore: Sendable {
     ///
     /// - Throws: If its restore has not begun, or is over.
     package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
-        guard let marker = try await service.editor.unfinishedRestore()?.mark, marker.id == id else {
+        guard let marker = try await service.editor.unfinishedRestore()?.mark, marker.id == id
+        else {
             throw Problems.restores.noRestoreInProgress()
         }
         return marker
@@ -259,11 +259,13 @@ extension Problem {
 
 extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
-    func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)? {
+    func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
+    {
         let record = try await tenancy.withStore { store async throws(StoreError) in
             try await store.object(Restore.key)
         }
-        guard let record, let body = JSON.parseIfValid(record.body), let marker = BackupIdentity(body)
+        guard let record, let body = JSON.parseIfValid(record.body),
+            let marker = BackupIdentity(body)
         else { return nil }
         return (marker, record)
     }

@@ -73,7 +73,9 @@ struct AttachedDiff {
                 for index in part.indices {
                     guard linesLeft > 0 else { return lines.append("\(path): and more") }
                     linesLeft -= 1
-                    let text = String(decoding: part[index], as: UTF8.self).truncated(to: Self.lineBytes)
+                    let text = String(decoding: part[index], as: UTF8.self).truncated(
+                        to: Self.lineBytes
+                    )
                     lines.append("\(path):\(index + 1): \(sign) \(text)")
                 }
             }

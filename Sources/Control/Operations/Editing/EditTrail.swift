@@ -105,7 +105,8 @@ package struct EditTrail {
         }
         let isRewritten = old[EncryptedValues.timeField] != new[EncryptedValues.timeField]
         return SpecDiff.lines(from: fields(old), to: fields(new))
-            + (isRewritten && new[EncryptedValues.timeField] != nil ? [SpecDiff.encryptedValueChanged] : [])
+            + (isRewritten && new[EncryptedValues.timeField] != nil
+                ? [SpecDiff.encryptedValueChanged] : [])
     }
 
     private func archiveWrites(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {

@@ -50,10 +50,12 @@ extension Editor {
             do throws(Problem) {
                 return try await commit(
                     linked,
-                    writes + LedgerWrite.replace(key, guardValue, by: .string(RequestID.random.text))
+                    writes
+                        + LedgerWrite.replace(key, guardValue, by: .string(RequestID.random.text))
                 )
             } catch {
-                guard error.kind == .changed, try await Ledger(store).value(key) != guardValue else {
+                guard error.kind == .changed, try await Ledger(store).value(key) != guardValue
+                else {
                     throw error
                 }
                 throw .concurrentChange
@@ -149,7 +151,8 @@ extension Editor {
         }
         var budget = GraphBudget()
         for body in own.compactMap(\.edit.body) { try budget.add(body.count) }
-        return try await linkedJobs(to: named, in: tenant, knowing: known) { record throws(Problem) in
+        return try await linkedJobs(to: named, in: tenant, knowing: known) {
+            record throws(Problem) in
             try budget.add(record.body.count)
         }
     }

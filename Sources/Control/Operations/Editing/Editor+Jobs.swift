@@ -67,7 +67,12 @@ extension Editor {
 
     /// Refuses edits that use a feature which some member's release does not support.
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
-        try requireSupport("{{json.…}}", from: fleet.lacking(.jsonNames), whoCannot: "fill", in: steps) {
+        try requireSupport(
+            "{{json.…}}",
+            from: fleet.lacking(.jsonNames),
+            whoCannot: "fill",
+            in: steps
+        ) {
             $0.hasJSONNames
         }
         let outdated = fleet.lacking(.attachedFiles)
@@ -75,14 +80,25 @@ extension Editor {
             !$0.attached.isEmpty
         }
         let older = fleet.lacking(.serialChains)
-        try requireSupport("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)
+        try requireSupport(
+            "serial",
+            from: older,
+            whoCannot: "read",
+            in: steps,
+            isUsed: \.flow.isSerial
+        )
         try requireSupport("the results of all parts", from: older, whoCannot: "fill", in: steps) {
             $0.hasShardResults
         }
         try requireSupport("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
             $0.timers != nil
         }
-        try requireSupport("fallbacks", from: fleet.lacking(.fallbacks), whoCannot: "read", in: steps) {
+        try requireSupport(
+            "fallbacks",
+            from: fleet.lacking(.fallbacks),
+            whoCannot: "read",
+            in: steps
+        ) {
             $0.hasFallbacks
         }
         try requireSupport(
@@ -202,7 +218,13 @@ extension Editor {
         let outdated = fleet.lacking(.extendedPlaceholders)
         guard !outdated.isEmpty else { return }
         let feature = "fill_names, the local time in a template, or a timer in a message"
-        try requireSupport(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasNewerNames)
+        try requireSupport(
+            feature,
+            from: outdated,
+            whoCannot: "fill",
+            in: steps,
+            isUsed: \.hasNewerNames
+        )
         for (edit, former) in steps
         where edit.key.kind == .template && isNew(edit.body) && !isNew(former?.body) {
             throw Problems.edits.releaseLacksFeature(edit.key.name, feature, outdated, "fill")

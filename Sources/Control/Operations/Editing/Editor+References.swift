@@ -67,7 +67,12 @@ extension Editor {
         let known = Reference.all(in: former?.body ?? [], of: user).map(\.title)
         guard let first = missing.first(where: { !known.contains($0.title) }) else { return }
         let kind = first.kind.rawValue
-        throw Problems.edits.referenceMissing(title, kind, first.name.sanitized, first.kind == .secret)
+        throw Problems.edits.referenceMissing(
+            title,
+            kind,
+            first.name.sanitized,
+            first.kind == .secret
+        )
     }
 
     /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
@@ -89,7 +94,8 @@ extension Editor {
             if let used { found = (user, used) }
         }
         try await catchUp()
-        for kind in ManifestKind.allCases.reversed() where !kinds.isDisjoint(with: kind.referencedKinds) {
+        for kind in ManifestKind.allCases.reversed()
+        where !kinds.isDisjoint(with: kind.referencedKinds) {
             try await replica.forEach(kind.objectKind, in: tenant) {
                 if edits[$0.key] == nil { search($0.body, of: $0.key) }
             }

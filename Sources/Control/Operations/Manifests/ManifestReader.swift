@@ -73,13 +73,15 @@ struct ManifestReader {
                     ? [.init(pointer: "#/items/\(index)", refusal.reason)] : refusal.errors
             } ?? [Problem.Fault]()
         }
-        let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys.sorted()
+        let duplicates = Dictionary(grouping: found, by: \.title).filter { $1.count > 1 }.keys
+            .sorted()
         if !duplicates.isEmpty {
             errors.append(.init(pointer: "#/items", Problems.manifests.namedTwice(duplicates)))
         }
         guard !errors.isEmpty else { return found }
         // If the only errors are version conflicts, the document itself is not invalid.
-        let isVersionConflict = duplicates.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
+        let isVersionConflict =
+            duplicates.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
         throw Problem(
             isVersionConflict ? .changed : .fieldInvalid,
             Problems.edits.nothingApplied(

@@ -72,7 +72,8 @@ extension SpecWithEncryptedValues {
             encrypted = EncryptedValues.encrypt(hidden, for: key, by: vault)
         } else if !missing.isEmpty {
             // A master with a newer key may be able to decrypt what this one cannot.
-            encrypted = present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
+            encrypted =
+                present.flatMap { EncryptedValues(of: $0).ciphertext } ?? Channel.lostCiphertext
             warnings = [Reasons.warnings.cannotDecrypt(missing)]
         }
         warnings += channel.map(Self.ignoredFields) ?? []
@@ -92,7 +93,10 @@ extension SpecWithEncryptedValues {
     }
 
     private static func refusal(of field: String, _ reason: Reason, at pointer: String) -> Problem {
-        Problem(.fieldInvalid, Reasons.validation.singleError(Reasons.validation.atField(field, reason))).at(
+        Problem(
+            .fieldInvalid,
+            Reasons.validation.singleError(Reasons.validation.atField(field, reason))
+        ).at(
             "\(pointer)/\(field)",
             reason
         )

@@ -32,7 +32,12 @@ extension MessageLog {
             let former = found[key]
             var counts = Self.counts(former, at: first.created)
             let used = counts.values.reduce(0, +)
-            try Quota.messages.requireCapacity(for: more, used: used, limit: limit, in: first.tenant)
+            try Quota.messages.requireCapacity(
+                for: more,
+                used: used,
+                limit: limit,
+                in: first.tenant
+            )
             counts["\(Self.minute(of: first.created))", default: 0] += more
             var writes = LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
             writes += LedgerWrite.replace(receipt, nil, by: ["count": .of(more)])

@@ -163,8 +163,11 @@ package struct MessageLog: Sendable {
     }
 
     /// Records a provider's delivery status, ignoring intermediate ones, which may arrive late.
-    package func record(receipt status: String, of id: String, at now: Instant) async throws(Problem)
-    {
+    package func record(
+        receipt status: String,
+        of id: String,
+        at now: Instant
+    ) async throws(Problem) {
         guard
             !["queued", "sending", "sent", "initiated", "ringing", "in-progress"].contains(status),
             let message = try await messages([id]).first
@@ -173,7 +176,8 @@ package struct MessageLog: Sendable {
         receipt.status = status.truncated(to: 60).sanitized
         receipt.received = now
         let isUnanswered =
-            message.isFiringAlert && ["no-answer", "busy", "failed", "undelivered"].contains(status)
+            message.isFiringAlert
+            && ["no-answer", "busy", "failed", "undelivered"].contains(status)
         try await ledger.post(
             [.put(MessageKeys.receipt(id), JSON.bytes(receipt.value))]
                 + (isUnanswered ? [MessageKeys.write(unanswered: message)] : [])

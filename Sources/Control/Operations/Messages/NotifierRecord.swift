@@ -76,7 +76,9 @@ package struct NotifierRecord: Sendable {
 
     /// Records that ``node`` has failed on `channel` because of its own host.
     package mutating func recordHostFailure(at channel: ObjectKey, at now: Instant) {
-        hostFailures = hostFailures.mapValues { $0.filter { $1.duration(to: now) < Self.hostFailureLifetime } }.filter {
+        hostFailures = hostFailures.mapValues {
+            $0.filter { $1.duration(to: now) < Self.hostFailureLifetime }
+        }.filter {
             !$1.isEmpty
         }
         let key = Self.key(of: channel)
@@ -99,7 +101,8 @@ package struct NotifierRecord: Sendable {
 
     /// Whether earlier notifiers failed on `channel` because of their hosts, but this one has not.
     package func hasFailedOnlyElsewhere(at channel: ObjectKey, at now: Instant) -> Bool {
-        hostFailures[Self.key(of: channel)] != nil && !hasHostFailure(NodeName(node), at: channel, at: now)
+        hostFailures[Self.key(of: channel)] != nil
+            && !hasHostFailure(NodeName(node), at: channel, at: now)
     }
 
     private func hasCapacity(for channel: ObjectKey) -> Bool {
@@ -161,7 +164,12 @@ extension NotifierRecord: Document {
         [
             Field("node", \.node, .anyText, help: "Where the courier works."),
             Field("turn", \.nonce, .anyText, help: "What tells this commit from every other."),
-            Field("read", \.checkpoint.readUntil, .instant, help: "Until when events were taken in."),
+            Field(
+                "read",
+                \.checkpoint.readUntil,
+                .instant,
+                help: "Until when events were taken in."
+            ),
             Field("commit", \.commit, .anyInteger, help: "Of the last event."),
             Field("epoch", \.epoch, .anyInteger, help: "Of that commit."),
             Field("paces", \.sendRates, entries, help: "How fast each channel was written to."),

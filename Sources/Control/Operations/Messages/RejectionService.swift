@@ -46,7 +46,9 @@ package struct RejectionService: OperationService {
     package func saveRefusals(under monitor: ActivityMonitor) async {
         await monitor.loop("refusals", every: .seconds(3)) { try await saveRefusals() }
         let failure = await Self.failure(within: .seconds(2)) {
-            while !rejectionTally.pendingBatches().isEmpty, !Task.isCancelled { try await saveRefusals() }
+            while !rejectionTally.pendingBatches().isEmpty, !Task.isCancelled {
+                try await saveRefusals()
+            }
         }
         if let failure { monitor.log.warning("refusals.unsaved", ["error": failure]) }
     }

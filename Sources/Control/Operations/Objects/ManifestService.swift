@@ -74,7 +74,11 @@ package struct ManifestService: OperationService {
             guard caller.maySetTenant else {
                 throw Problems.apps.tokenOnlyForApp(caller.name)
             }
-            writes = try self.tenantService.writes(replacing: settings.stored, by: settings.new, as: caller)
+            writes = try self.tenantService.writes(
+                replacing: settings.stored,
+                by: settings.new,
+                as: caller
+            )
             // The editor admits a tenant that gets a new object.
             let names = Set([caller.tenant]).subtracting(edits.growingTenants)
             switch intent {

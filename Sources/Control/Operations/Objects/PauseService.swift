@@ -168,13 +168,16 @@ package struct PauseService: OperationService {
     ) async throws(Problem) -> [Instant] {
         try await withStore { store async throws(StoreError) in
             let scheduledTimes = try await store.stepInstants(of: job)
-            let steps = try await store.steps(of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) })
+            let steps = try await store.steps(
+                of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) }
+            )
             return zip(scheduledTimes, steps).compactMap { scheduledTime, step in
                 guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
                 let time = step.pausedAt ?? clock.now
                 let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
-                return span.overlaps(near) && !others.contains { $0.contains(time) } ? scheduledTime : nil
+                return span.overlaps(near) && !others.contains { $0.contains(time) }
+                    ? scheduledTime : nil
             }
         }
     }

@@ -37,13 +37,16 @@ package struct SecretService: OperationService {
         }
         // Check this first: a restore that ends during the read may add values that the read
         // missed.
-        guard let isRestoring = await ifSuccessful({ try await editor.restoreProblem() != nil }) else {
+        guard let isRestoring = await ifSuccessful({ try await editor.restoreProblem() != nil })
+        else {
             return others
         }
         var decrypted = await decryptingSecrets(usingSecrets)
         if decrypted.values.contains(where: \.lacksSecrets) {
             try await renewKeys()
-            decrypted = await decryptingSecrets(usingSecrets).filter { !isRestoring || !$1.lacksSecrets }
+            decrypted = await decryptingSecrets(usingSecrets).filter {
+                !isRestoring || !$1.lacksSecrets
+            }
         }
         return others.merging(decrypted) { $1 }
     }

@@ -60,13 +60,16 @@ package struct BackfillProgress: Equatable, Sendable {
                 return Item(scheduledTime: scheduledTime, state: hasBegun ? .running : .waiting)
             }
             guard let last = own.max(by: { $0.id < $1.id }) else {
-                let isUnknown = !unmet.contains(scheduledTime) && mayBeTrimmed && scheduledTime < lastRun
+                let isUnknown =
+                    !unmet.contains(scheduledTime) && mayBeTrimmed && scheduledTime < lastRun
                 return Item(scheduledTime: scheduledTime, state: isUnknown ? .unknown : .notRun)
             }
             if let failure = Self.failure(among: own) {
                 return Item(scheduledTime: scheduledTime, state: .failed, run: failure)
             }
-            let paused = (cut[scheduledTime] ?? []).filter { job in !own.contains { $0.key.job == job } }
+            let paused = (cut[scheduledTime] ?? []).filter { job in
+                !own.contains { $0.key.job == job }
+            }
             guard !paused.isEmpty else {
                 return Item(scheduledTime: scheduledTime, state: .succeeded, run: last)
             }

@@ -27,7 +27,9 @@ struct BackfilledRange {
 
     func writes(for job: ObjectRecord) -> [LedgerWrite] {
         var writer = CompactWriter()
-        for time in [scheduledTimes.lowerBound, scheduledTimes.upperBound, requestedAt] { writer.put(time) }
+        for time in [scheduledTimes.lowerBound, scheduledTimes.upperBound, requestedAt] {
+            writer.put(time)
+        }
         writer.put(Int64(keep.runs))
         writer.put(keep.age)
         writer.put(delay)
@@ -54,7 +56,9 @@ struct BackfilledRange {
     func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
         let shift = timeline.delay(at: scheduledTimes.lowerBound) - delay
         guard shift != .zero else { return nil }
-        return scheduledTimes.lowerBound.advanced(by: shift)...scheduledTimes.upperBound.advanced(by: shift)
+        return scheduledTimes.lowerBound.advanced(
+            by: shift
+        )...scheduledTimes.upperBound.advanced(by: shift)
     }
 }
 

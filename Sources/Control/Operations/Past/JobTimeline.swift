@@ -122,7 +122,8 @@ package struct JobTimeline: Sendable {
     /// Up to `limit` scheduled times in `[start, end]`, oldest first, including paused ones.
     ///
     /// Times before the job was created come from its current schedule.
-    package func scheduledTimes(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
+    package func scheduledTimes(from start: Instant, through end: Instant, limit: Int) -> [Instant]
+    {
         var found: [Instant] = []
         var position = start - .milliseconds(1)
         func collect(_ schedule: Schedule?, through bound: Instant) {

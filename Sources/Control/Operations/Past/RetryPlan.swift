@@ -32,7 +32,9 @@ package struct RetryPlan: Equatable, Sendable {
         for name in graph.order {
             guard let job = graph.members[name]?.job else { continue }
             let needs = job.spec.isFollower ? job.spec.flow.after : [:]
-            let isDownstream = needs.keys.contains { outcomes[$0] != nil && steps[$0]?.isStandalone != true }
+            let isDownstream = needs.keys.contains {
+                outcomes[$0] != nil && steps[$0]?.isStandalone != true
+            }
             guard isDownstream || outcome.jobs.contains(name) else { continue }
             let isMet = needs.allSatisfy { before, wanted in
                 // Assume success for a step that is in progress or no longer retained.
@@ -40,7 +42,8 @@ package struct RetryPlan: Equatable, Sendable {
                 return wanted.isMet(by: outcomes[before] ?? known ?? .succeeded)
             }
             let passesPause =
-                !isDownstream && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
+                !isDownstream
+                && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
             outcomes[name] = .skipped
             guard isMet || !isDownstream else { continue }
             guard passesPause || !graph.isPaused(name, at: now) else {

@@ -77,7 +77,8 @@ extension Accounts {
     ) async throws(Problem) -> LoginSecret {
         var hash: String?
         if let password { hash = try await PasswordHasher.shared.hash(password) }
-        return try await openSession(code.account, source, browser, by: .link) { state throws(Problem) in
+        return try await openSession(code.account, source, browser, by: .link) {
+            state throws(Problem) in
             guard let link = state.login.link, link.id == code.id else { throw Self.spentLink }
             state.login.link = nil
             guard hash != nil else { return }
@@ -107,7 +108,8 @@ extension Accounts {
             let issuer = proof.issuer(in: state.login)
             try admit(&state)
             let secret = LoginSecret(for: account)
-            let lifetime = state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
+            let lifetime =
+                state.user?.subject == nil ? Self.sessionLifetime : Self.providerSessionLifetime
             state.login.sessions.append(
                 Login.Credential(
                     id: secret.id,

@@ -28,11 +28,15 @@ struct JobNameReferences {
             warnings.append(reasons.addressChanges(old, new))
         }
         for (name, patterns) in policies.sorted(by: { $0.key < $1.key })
-        where patterns.contains(where: old.matchesPattern) && !patterns.contains(where: new.matchesPattern) {
+        where patterns.contains(where: old.matchesPattern)
+            && !patterns.contains(where: new.matchesPattern)
+        {
             warnings.append(reasons.leavesPolicy(name, new))
         }
         for silence in silences {
-            guard let pattern = silence.subject, old.matchesPattern(pattern) != new.matchesPattern(pattern) else {
+            guard let pattern = silence.subject,
+                old.matchesPattern(pattern) != new.matchesPattern(pattern)
+            else {
                 continue
             }
             warnings.append(reasons.changesSilence(silence.id, new.matchesPattern(pattern)))

@@ -90,7 +90,9 @@ package struct RenameService: OperationService {
     private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {
-            let code = try await Ledger(store).value(AppService.codeKey(of: app, in: job.key.tenant))
+            let code = try await Ledger(store).value(
+                AppService.codeKey(of: app, in: job.key.tenant)
+            )
             if code?["jobs"]?[name] != nil { throw Problems.renames.declaredByCode(name, app) }
         }
         guard try await editor.originals(of: [job.key]).values.first?["document"] == nil else {

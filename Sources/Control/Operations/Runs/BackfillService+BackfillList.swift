@@ -85,7 +85,8 @@ extension BackfillService {
 
     private func progress(of record: BackfillRecord) async throws(Problem) -> BackfillProgress? {
         guard let first = try await editor.current(record.name), first.uid == record.job,
-            let from = record.starts.first?.scheduledTime, let through = record.starts.last?.scheduledTime
+            let from = record.starts.first?.scheduledTime,
+            let through = record.starts.last?.scheduledTime
         else { return nil }
         let chain = try await chain(of: first)
         let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()

@@ -83,7 +83,8 @@ package struct BackfillService: OperationService {
         // A node of an earlier release would start the next scheduled time anyway.
         options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
-        try await runService.requireQueueCapacity(of: record, for: scheduledTimes.count) { () throws(Problem) in
+        try await runService.requireQueueCapacity(of: record, for: scheduledTimes.count) {
+            () throws(Problem) in
             try await write(scheduledTimes, of: subject, options, nil, caller, .dryRun).count(
                 where: \.isStart
             )
@@ -189,7 +190,11 @@ package struct BackfillService: OperationService {
             throw Problems.starts.noScheduleToBackfill(record.key.name)
         }
         let limit = options.limit ?? BackfillOptions.defaultLimit
-        var found = timeline.scheduledTimes(from: options.from, through: options.to, limit: limit + 1)
+        var found = timeline.scheduledTimes(
+            from: options.from,
+            through: options.to,
+            limit: limit + 1
+        )
         guard found.count > limit, let next = found.popLast() else { return (found, nil) }
         guard options.limit == nil else { return (found, next) }
         throw Problems.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.maximumLimit)
@@ -213,7 +218,9 @@ package struct BackfillService: OperationService {
         for start in stride(from: 0, to: scheduledTimes.count, by: BackfillOrder.limit) {
             var order = BackfillOrder(
                 job: job.record.key,
-                scheduledTimes: Array(scheduledTimes[start..<min(start + BackfillOrder.limit, scheduledTimes.count)]),
+                scheduledTimes: Array(
+                    scheduledTimes[start..<min(start + BackfillOrder.limit, scheduledTimes.count)]
+                ),
                 isRerun: options.isAgain,
                 isDryRun: intent == .dryRun
             )
@@ -221,7 +228,9 @@ package struct BackfillService: OperationService {
             order.id = backfill
             order.uncertainRanges = uncertainRanges
             let period = BackfilledRange(
-                scheduledTimes: scheduledTimes[start]...scheduledTimes[start + order.scheduledTimes.count - 1],
+                scheduledTimes: scheduledTimes[
+                    start
+                ]...scheduledTimes[start + order.scheduledTimes.count - 1],
                 requestedAt: clock.now,
                 keep: job.keep,
                 delay: job.timeline.delay(at: scheduledTimes[start])
@@ -249,7 +258,9 @@ package struct BackfillService: OperationService {
         posting writes: [LedgerWrite],
         as caller: Caller
     ) async throws(Problem) -> [BackfillVerdict] {
-        let span = (order.scheduledTimes.prefix(1) + order.scheduledTimes.suffix(1)).map(\.description)
+        let span = (order.scheduledTimes.prefix(1) + order.scheduledTimes.suffix(1)).map(
+            \.description
+        )
         let entry = audit(
             "job.backfill",
             order.job.name,

@@ -11,7 +11,9 @@ package struct RepairService: OperationService {
     package let editor: Editor
     let calendarCache: CalendarCache
 
-    var backfillService: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
+    var backfillService: BackfillService {
+        BackfillService(editor: editor, calendarCache: calendarCache)
+    }
     var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
 
     /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
@@ -44,7 +46,8 @@ package struct RepairService: OperationService {
         let isInChain =
             run.cause.isShard || ifValid { try Editor.decode(job) }?.links.isEmpty == false
         let diff =
-            ["run: \(run.id)", "instant: \(run.key.scheduledTime)"] + (isAgain ? ["again: true"] : [])
+            ["run: \(run.id)", "instant: \(run.key.scheduledTime)"]
+            + (isAgain ? ["again: true"] : [])
         let writes =
             audit(isInChain ? "chain.retry" : "job.start", run.name.name, by: caller, diff: diff)
             + [
@@ -76,9 +79,18 @@ package struct RepairService: OperationService {
         let outcome: FlowOutcome
         if isWholeChain {
             let first = try await runService.chain(of: id, caller).first
-            try await runService.requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
+            try await runService.requireApprover(
+                toRetry: run.key.scheduledTime,
+                from: first.name,
+                caller
+            )
             let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-            try await requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
+            try await requireNotOvertaken(
+                for: order,
+                from: run.name.name,
+                at: run.key.scheduledTime,
+                caller
+            )
             outcome = try await runService.submit(.dryRun(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
@@ -117,7 +129,12 @@ package struct RepairService: OperationService {
         if case .ping = job.spec.task { throw Problems.starts.pingNotStarted(name) }
         let scheduledTime = run.key.scheduledTime
         try await runService.requireApprover(before: [record], caller)
-        try await runService.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
+        try await runService.requireApprover(
+            toRepeatAfter: [name],
+            in: graph,
+            at: scheduledTime,
+            caller
+        )
         if !options.isForced, !job.links.followers.isEmpty,
             let later = try await overtakingTime(of: name, at: scheduledTime, caller)
         {
@@ -125,7 +142,13 @@ package struct RepairService: OperationService {
         }
         var random = SystemRandomNumberGenerator()
         let markID = RunID.make(at: clock.now, using: &random)
-        var mark = FlowOrder.Mark(record.uid, scheduledTime, as: options.state, markID, by: caller.name)
+        var mark = FlowOrder.Mark(
+            record.uid,
+            scheduledTime,
+            as: options.state,
+            markID,
+            by: caller.name
+        )
         mark.reason = options.reason(by: caller.name)
         mark.results = options.results
         mark.isForced = options.isForced
@@ -161,7 +184,8 @@ package struct RepairService: OperationService {
         let name = run.name.name
         let scheduledTime = run.key.scheduledTime
         guard PingTask(record.body) == nil else { throw Problems.starts.pingNotStarted(name) }
-        let scope: FlowOrder.Rerun.Scope = isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
+        let scope: FlowOrder.Rerun.Scope =
+            isAgain ? .always : run.state.isSuccessful ? .withoutDownstream : .failure
         let order = FlowOrder.Rerun(record.uid, scheduledTime, scope, by: caller.name)
         // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
@@ -178,7 +202,12 @@ package struct RepairService: OperationService {
                 isAgain
                 ? try await runService.graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await runService.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
+            try await runService.requireApprover(
+                toRepeatAfter: [name],
+                in: graph,
+                at: scheduledTime,
+                caller
+            )
         }
         let plan = try await runService.submit(.dryRun(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.shards != nil,
@@ -226,8 +255,11 @@ package struct RepairService: OperationService {
             return try await store.runs(filter)
         }
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
-        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) { return lost }
-        return steps[head] != nil || last.key.scheduledTime == scheduledTime ? nil : last.key.scheduledTime
+        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) {
+            return lost
+        }
+        return steps[head] != nil || last.key.scheduledTime == scheduledTime
+            ? nil : last.key.scheduledTime
     }
 
     /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
@@ -264,10 +296,16 @@ package struct RepairService: OperationService {
         let waiting = try await withStore { store async throws(StoreError) in
             try await store.waitingTriggers(of: run.key.job)
         }
-        return waiting.first { $0.key.scheduledTime == run.key.scheduledTime && $0.key.attempt == attempt }
+        return waiting.first {
+            $0.key.scheduledTime == run.key.scheduledTime && $0.key.attempt == attempt
+        }
             ?? Trigger(
                 id: TriggerID(0),
-                key: RunKey(job: run.key.job, scheduledTime: run.key.scheduledTime, attempt: attempt),
+                key: RunKey(
+                    job: run.key.job,
+                    scheduledTime: run.key.scheduledTime,
+                    attempt: attempt
+                ),
                 name: run.name,
                 cause: .manual(by: caller.name),
                 notBefore: clock.now
@@ -275,11 +313,15 @@ package struct RepairService: OperationService {
     }
 
     /// The retained steps of `scheduledTime`, keyed by job name.
-    func steps(in graph: JobGraph, at scheduledTime: Instant) async throws(Problem) -> [String: FlowStep]
-    {
+    func steps(
+        in graph: JobGraph,
+        at scheduledTime: Instant
+    ) async throws(Problem) -> [String: FlowStep] {
         let members = graph.members.sorted { $0.key < $1.key }
         let steps = try await withStore { store async throws(StoreError) in
-            try await store.steps(of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) })
+            try await store.steps(
+                of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
+            )
         }
         return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
             \.self

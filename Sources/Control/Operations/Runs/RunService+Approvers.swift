@@ -52,11 +52,14 @@ extension RunService {
         guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
             return
         }
-        let plan = try await submit(.dryRun(.retry(uid, scheduledTime, by: caller.name)), of: first).jobs
+        let plan = try await submit(.dryRun(.retry(uid, scheduledTime, by: caller.name)), of: first)
+            .jobs
         let steps = try await repairService.steps(in: graph, at: scheduledTime)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
-        let chain = graph.followers(of: first).filter { graph.chainRoots[$0] == graph.chainRoots[first] }
+        let chain = graph.followers(of: first).filter {
+            graph.chainRoots[$0] == graph.chainRoots[first]
+        }
         for name in [first] + chain {
             guard let spec = graph.members[name]?.job.spec,
                 steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
@@ -101,7 +104,8 @@ extension RunService {
                 pending.insert(name)
             }
         }
-        for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0 {
+        for follower in downstream.subtracting(pending).sorted() where steps[follower]?.attempt != 0
+        {
             repeated.append(try await editor.record(caller.job(follower)))
         }
         try await requireApprover(before: repeated, besides: downstream.union(names), caller)
@@ -111,7 +115,9 @@ extension RunService {
         _ job: ObjectRecord,
         at scheduledTime: Instant?
     ) async throws(Problem) -> Bool {
-        guard let scheduledTime, let step = try await flowStep(of: job, at: scheduledTime) else { return false }
+        guard let scheduledTime, let step = try await flowStep(of: job, at: scheduledTime) else {
+            return false
+        }
         return step.phase == .ended && step.state == .succeeded
     }
 
@@ -143,7 +149,9 @@ extension FlowStep {
         case .ended: !state.isSuccessful
         case .waiting, .passed:
             isStandalone || !spec.isFollower
-                || spec.flow.after.allSatisfy { name, end in upstreamStates[name].map(end.isMet) ?? false }
+                || spec.flow.after.allSatisfy { name, end in
+                    upstreamStates[name].map(end.isMet) ?? false
+                }
         }
     }
 }

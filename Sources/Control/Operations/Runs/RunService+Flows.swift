@@ -13,7 +13,12 @@ extension RunService {
         let (run, first) = try await chain(of: id, caller)
         try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
         let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-        try await repairService.requireNotOvertaken(for: order, from: run.name.name, at: run.key.scheduledTime, caller)
+        try await repairService.requireNotOvertaken(
+            for: order,
+            from: run.name.name,
+            at: run.key.scheduledTime,
+            caller
+        )
         return try await submit(order, "chain.retry", run, caller).jobs
     }
 
@@ -29,7 +34,12 @@ extension RunService {
         try await requireApprover(toRetry: scheduledTime, from: name, caller)
         let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(scheduledTime)"])
         let order = FlowOrder.retry(record.uid, scheduledTime, by: caller.name)
-        try await repairService.requireNotOvertaken(for: order, from: name, at: scheduledTime, caller)
+        try await repairService.requireNotOvertaken(
+            for: order,
+            from: name,
+            at: scheduledTime,
+            caller
+        )
         return try await submit(order, of: name, posting: entry).jobs
     }
 
@@ -174,7 +184,8 @@ extension RunService {
         case .alreadySucceeded?: throw Problems.starts.stepSucceeded(name, subject)
         case .upstreamNotMet?: throw Problems.starts.stepNotReached(name, subject)
         case .chainBusy(let scheduledTime)?: throw Problems.starts.chainBusy(name, scheduledTime)
-        case .overtaken(let scheduledTime)?: throw Problems.starts.timeOvertaken(scheduledTime, name)
+        case .overtaken(let scheduledTime)?:
+            throw Problems.starts.timeOvertaken(scheduledTime, name)
         case nil: break
         }
         if !writes.isEmpty { await fleet.announceStarts() }

@@ -53,7 +53,8 @@ package struct AuditService: OperationService {
             AuditEntry.firstNumber(at: $0 - .seconds(3_600))
         }
         // Only cluster admins may see the entries of a removed tenant with the same name.
-        let removal = caller.may(.governAccess) ? nil : try await editor.tenancy.removal(of: caller.tenant)
+        let removal =
+            caller.may(.governAccess) ? nil : try await editor.tenancy.removal(of: caller.tenant)
         let lowerBound = max(filter.after, oldest ?? 0, removal?.auditNumber ?? 0)
         var page = AuditPage(next: filter.before, head: filter.after)
         var budget = ByteBudget(PageLimits.bytes)
@@ -63,8 +64,7 @@ package struct AuditService: OperationService {
                 try await store.audit(after: lowerBound, before: before, limit: 500)
             }
             for (number, entry) in found {
-                if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry)
-                {
+                if filter.isForAllTenants || entry.tenant == caller.tenant, filter.matches(entry) {
                     let bytes = entry.diff.reduce(0) { $0 + $1.utf8.count }
                     guard page.items.count < filter.limit,
                         budget.spend(bytes) || page.items.isEmpty

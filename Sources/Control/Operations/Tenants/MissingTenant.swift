@@ -19,7 +19,8 @@ extension TenantService {
         let jobs = await ifSuccessful {
             try await editor.replica.page(of: .job, in: name, after: nil, limit: 1)
         }
-        guard jobs?.isEmpty == true, await ifSuccessful({ try await editor.tenancy.exists(name) }) == false
+        guard jobs?.isEmpty == true,
+            await ifSuccessful({ try await editor.tenancy.exists(name) }) == false
         else { return nil }
         let known = (await ifAvailable { try await list() } ?? []).filter {
             ObjectKey.isValid(name: $0)

@@ -37,7 +37,8 @@ package struct Tenancy: Sendable {
         guard !names.isEmpty else { return [] }
         let guardKey = LedgerKind.removalTurn.prefix
         let found = try await ledger.values(
-            [guardKey] + names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
+            [guardKey]
+                + names.flatMap { [LedgerKind.addition.key($0), LedgerKind.removal.key($0)] }
         )
         var writes = [LedgerWrite.expect(guardKey, found[guardKey].map { JSON.bytes($0) })]
         for name in names.sorted() {
@@ -93,7 +94,9 @@ package struct Tenancy: Sendable {
         let removalRevision = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
             let found = try await withStore { () async throws(StoreError) in
-                try await store.objects(of: kind, in: name, limit: 1) { $0.revision > removalRevision }
+                try await store.objects(of: kind, in: name, limit: 1) {
+                    $0.revision > removalRevision
+                }
             }
             if !found.isEmpty { return true }
         }

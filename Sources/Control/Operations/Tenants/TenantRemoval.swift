@@ -65,21 +65,27 @@ extension Tenancy {
 
     /// The runs that match `filter`, excluding those of a removed tenant with the filter's name.
     package func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        let runs = try await withStore { () async throws(StoreError) in try await store.runs(filter) }
+        let runs = try await withStore { () async throws(StoreError) in try await store.runs(filter)
+        }
         guard let tenant = filter.tenant else { return runs }
         return try await excludingRemoved(runs, of: tenant)
     }
 
     /// The object `key` or its tombstone, unless the tombstone belongs to a removed tenant.
     package func objectOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        let record = try await withStore { () async throws(StoreError) in try await store.object(key) }
+        let record = try await withStore { () async throws(StoreError) in
+            try await store.object(key)
+        }
         guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {
             return record
         }
         return removal.hides(record) ? nil : record
     }
 
-    private func excludingRemoved(_ runs: [RunRecord], of tenant: String) async throws(Problem) -> [RunRecord] {
+    private func excludingRemoved(
+        _ runs: [RunRecord],
+        of tenant: String
+    ) async throws(Problem) -> [RunRecord] {
         // No tenant is removed while one of its runs is open.
         guard runs.contains(where: { !$0.state.isOpen }),
             let removal = try await removal(of: tenant)

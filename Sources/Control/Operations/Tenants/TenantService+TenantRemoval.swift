@@ -31,7 +31,8 @@ extension TenantService {
         try await Ledger.retrying { () async throws(Problem) in
             let guards = try await editor.tenancy.writes(removing: name)
             if try await editor.tenancy.removal(of: name)?.isFinished == false { return }
-            if try await !editor.tenancy.exists(name), try await !editor.tenancy.hasTombstones(name) {
+            if try await !editor.tenancy.exists(name), try await !editor.tenancy.hasTombstones(name)
+            {
                 throw Problem.noTenant(name)
             }
             let objects = try await ownedObjects(ofIdleTenant: name)
@@ -57,7 +58,8 @@ extension TenantService {
         for kind in ObjectKind.allCases {
             switch kind.owner {
             case .cluster: break
-            case .tenantSupporting: ownedObjects += try await editor.tenancy.objects(of: kind, ownedBy: name)
+            case .tenantSupporting:
+                ownedObjects += try await editor.tenancy.objects(of: kind, ownedBy: name)
             case .tenantPrimary, .namedInBody:
                 if try await !editor.tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
                     blockers.append((kind.plural, "\(kind.rawValue) list"))

@@ -78,7 +78,10 @@ package struct TokenService: OperationService {
         let known = try await list(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             if let named = known.first(where: { TokenScope($0)?.name == id }) {
-                throw Problems.people.tokenNamedByName(id.sanitized, TokenScope.id(of: named.key.name))
+                throw Problems.people.tokenNamedByName(
+                    id.sanitized,
+                    TokenScope.id(of: named.key.name)
+                )
             }
             throw .noSuch("token", id.sanitized)
         }

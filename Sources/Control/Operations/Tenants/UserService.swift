@@ -132,7 +132,8 @@ package struct UserService: OperationService {
         try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
         switch tokenPolicy {
         case .kept: return try await tokenService.tokens(createdBy: name, as: caller)
-        case .revoked: return revoked + (try await tokenService.removeTokens(createdBy: name, as: caller))
+        case .revoked:
+            return revoked + (try await tokenService.removeTokens(createdBy: name, as: caller))
         }
     }
 
@@ -173,7 +174,9 @@ package struct UserService: OperationService {
 }
 
 extension Caller {
-    fileprivate func canSee(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
+    fileprivate func canSee(_ user: User) -> Bool {
+        may(.governAccess) || user.roles[tenant] != nil
+    }
 
     fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
 

@@ -89,7 +89,9 @@ package struct HookDelivery: Sendable {
         setting.keep = spec.timers?.keep
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
-        if let part = spec.flow.missingParameters(in: given).compactMap({ hook.parameters[$0] }).min() {
+        if let part = spec.flow.missingParameters(in: given).compactMap({ hook.parameters[$0] })
+            .min()
+        {
             throw Problems.timers.hookValueMissing(part.text)
         }
         setting.data.parameters = try spec.inputs(

@@ -70,7 +70,11 @@ final class TimerBatcher: Sendable {
         guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
         let result: Result = await withCheckedContinuation { continuation in
             let isFirst = queues.withLock { queues -> Bool in
-                defer { queues[key, default: []].append(Request(changes: changes, continuation: continuation)) }
+                defer {
+                    queues[key, default: []].append(
+                        Request(changes: changes, continuation: continuation)
+                    )
+                }
                 return queues[key] == nil
             }
             // Use a separate task, so that one caller's cancellation cannot abort the shared
@@ -124,7 +128,10 @@ final class TimerBatcher: Sendable {
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
         let capacity = try await capacity(of: key.tenant)
-        let order = TimerOrder(.change(changes, revision: key.revision, capacity: capacity), of: key.job)
+        let order = TimerOrder(
+            .change(changes, revision: key.revision, capacity: capacity),
+            of: key.job
+        )
         let outcome: TimerOutcome
         do throws(StoreError) {
             outcome = try await editor.store.timers(order, posting: writes)

@@ -38,7 +38,9 @@ extension TimerService {
             }
             return response
         } catch {
-            if let source { rejectionService.recordRefusal(error, from: source, for: job.name, in: job.tenant) }
+            if let source {
+                rejectionService.recordRefusal(error, from: source, for: job.name, in: job.tenant)
+            }
             throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
         }
     }

@@ -14,7 +14,9 @@ package struct TimerService: OperationService {
     let rejectionTally: RejectionTally
     let timerBatcher: TimerBatcher
 
-    var rejectionService: RejectionService { RejectionService(editor: editor, rejectionTally: rejectionTally) }
+    var rejectionService: RejectionService {
+        RejectionService(editor: editor, rejectionTally: rejectionTally)
+    }
 
     /// The number of timers read from the store per page; each may hold 64 KiB.
     private static let timerPageSize = 200
@@ -104,7 +106,9 @@ package struct TimerService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
-        let timer = try await withStore { store async throws(StoreError) in try await store.timer(id) }
+        let timer = try await withStore { store async throws(StoreError) in
+            try await store.timer(id)
+        }
         guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
         return timer
     }

@@ -97,7 +97,8 @@ extension MaintenanceWindow: Document {
     package static let table = FieldTable<Self>([
         Field("id", \.id, .anyText, help: "By which it is taken back.").markedRequired,
         Field("tenant", \.tenant, .anyText, help: "Whose it is.").markedRequired,
-        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.").markedRequired,
+        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.")
+            .markedRequired,
         Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
         Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
         Field("silences", \.silences, .anyStrings, help: "Their ids."),

@@ -95,7 +95,8 @@ extension WindowService {
 
     /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
-        let names = if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
+        let names =
+            if let behind = window.pendingJobs { behind } else { try await jobNames(of: window) }
         var caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
         caller.source = AuditSource(name: window.author, via: "window \(window.id)")
         let all = Set(names)
@@ -124,7 +125,9 @@ extension WindowService {
                     behind.remove(name)
                 } catch {
                     // A transient obstacle must not hide one that needs manual action.
-                    if rest.catchUpFailure.map(Self.isTransient) != false { rest.catchUpFailure = error.reason }
+                    if rest.catchUpFailure.map(Self.isTransient) != false {
+                        rest.catchUpFailure = error.reason
+                    }
                 }
             }
         }
@@ -142,11 +145,19 @@ extension WindowService {
         let history = try await history(of: record, in: window)
         for span in history.spans(owedBy: window) {
             let skipped = history.skippedSpans
-            for scheduledTime in try await pauseService.scheduledTimes(of: record.uid, interruptedIn: span, butNotIn: skipped) {
+            for scheduledTime in try await pauseService.scheduledTimes(
+                of: record.uid,
+                interruptedIn: span,
+                butNotIn: skipped
+            ) {
                 try await requireUnpaused(record, job)
                 try await requireExists(window)
                 do throws(Problem) {
-                    _ = try await runService.retryChain(from: record.key.name, at: scheduledTime, as: caller)
+                    _ = try await runService.retryChain(
+                        from: record.key.name,
+                        at: scheduledTime,
+                        as: caller
+                    )
                 } catch {
                     // This needs manual action, but a later scheduled time may still have its data.
                     guard error.reason.code == SteeredView.overtakenCode else { throw error }
@@ -156,7 +167,10 @@ extension WindowService {
         }
         if let overtaken { throw Problems.windows.overtaken(record.key.name, overtaken) }
         let gap = history.gap(in: window)
-        if !gap.isEmpty, let first = try await pauseService.scheduledTimes(of: record.uid, interruptedIn: gap).first {
+        if !gap.isEmpty,
+            let first = try await pauseService.scheduledTimes(of: record.uid, interruptedIn: gap)
+                .first
+        {
             throw Problems.windows.interruptionUnexplained(record.key.name, first)
         }
         let timeline = try await backfillService.timeline(of: record, job)
@@ -225,7 +239,9 @@ extension WindowService {
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
         guard !job.isPing, !owed.isEmpty || unexplained != nil else { return true }
         try await requireUnpaused(record, job)
-        guard try await isUpstreamDone(record, job, pendingJobs: behind, in: window) else { return false }
+        guard try await isUpstreamDone(record, job, pendingJobs: behind, in: window) else {
+            return false
+        }
         var deferredProblem: Problem?
         for options in owed + [unexplained].compactMap(\.self) {
             let dryRun = try await backfillService.backfill(name, options, as: caller, .dryRun)
@@ -236,7 +252,8 @@ extension WindowService {
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
-                try await backfillService.acceptedAt() >= window.plan.until && verdicts.contains(.starts)
+                try await backfillService.acceptedAt() >= window.plan.until
+                && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Problems.windows.historyUnknown(name, options.from, options.to)
             }

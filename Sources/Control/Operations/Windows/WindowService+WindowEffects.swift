@@ -24,7 +24,8 @@ extension WindowService {
         _ caller: Caller
     ) async throws(Problem) -> [Reason] {
         let name = record.key.name
-        let entersWindow = job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)
+        let entersWindow =
+            job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.covers)
         guard entersWindow || !job.links.followers.keys.allSatisfy(window.covers) else { return [] }
         let graph = try await editor.graph(around: name, tenant: window.tenant)
         let warnings = graph.followers(of: name)
@@ -34,7 +35,9 @@ extension WindowService {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)
-        let interruptions = window.countStarts(in: try await backfillService.timeline(of: head.record, head.job))
+        let interruptions = window.countStarts(
+            in: try await backfillService.timeline(of: head.record, head.job)
+        )
         if window.plan.catchesUp {
             try await runService.requireApprover(before: [record], caller)
             // In a serial chain, each scheduled time overwrites the data of the previous one.
@@ -43,6 +46,7 @@ extension WindowService {
                 throw Problems.windows.tooManyInterruptions(name, interruptions, limit, first)
             }
         }
-        return warnings + (interruptions > 0 ? [Problems.windows.chainStops(first, name, interruptions)] : [])
+        return warnings
+            + (interruptions > 0 ? [Problems.windows.chainStops(first, name, interruptions)] : [])
     }
 }

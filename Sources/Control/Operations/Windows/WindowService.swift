@@ -14,9 +14,13 @@ package struct WindowService: OperationService {
     package let editor: Editor
     let calendarCache: CalendarCache
 
-    var backfillService: BackfillService { BackfillService(editor: editor, calendarCache: calendarCache) }
+    var backfillService: BackfillService {
+        BackfillService(editor: editor, calendarCache: calendarCache)
+    }
     var jobService: JobService { JobService(editor: editor) }
-    var messageService: MessageService { MessageService(editor: editor, calendarCache: calendarCache) }
+    var messageService: MessageService {
+        MessageService(editor: editor, calendarCache: calendarCache)
+    }
     var pauseService: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
     var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
 
@@ -120,7 +124,8 @@ package struct WindowService: OperationService {
         for record in records {
             let job = try Editor.decode(record)
             let starts =
-                job.isPing ? 0 : window.countStarts(in: try await backfillService.timeline(of: record, job))
+                job.isPing
+                ? 0 : window.countStarts(in: try await backfillService.timeline(of: record, job))
             if window.plan.catchesUp { try await requireCatchUp(of: starts, record, caller) }
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
@@ -170,7 +175,8 @@ package struct WindowService: OperationService {
             records.append(record)
         }
         guard fits else { throw Problems.windows.tooLarge() }
-        for name in window.plan.jobs where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
+        for name in window.plan.jobs
+        where !records.contains(where: { $0.key.name.matchesPattern(name) }) {
             throw Problems.windows.nameUnmatched(name.truncated(to: 200).sanitized)
         }
         return records

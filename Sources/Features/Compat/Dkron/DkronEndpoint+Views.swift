@@ -33,7 +33,9 @@ extension DkronEndpoint {
         _ entries: [Entry],
         where isWanted: (Value) -> Bool = { _ in true }
     ) async throws(Problem) -> [Value] {
-        let originals = try await member.operations.foreignJobs.originals(of: entries.map(\.record.key))
+        let originals = try await member.operations.foreignJobs.originals(
+            of: entries.map(\.record.key)
+        )
         let schedules = JobSchedules(
             calendars: member.operations.calendarCache,
             zones: member.operations.editor.zones
@@ -65,7 +67,8 @@ extension DkronEndpoint {
                     "dependent_jobs": try await children(of: job, in: record.key.tenant),
                     "disabled": .bool(job.isDisabledForDkron),
                     "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
-                    "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" } ?? "",
+                    "status": ended.first.map { $0.state.isSuccessful ? "success" : "failed" }
+                        ?? "",
                     "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
                     "error_count": .of(bad.count), "last_error": .of(bad.first?.finishedAt),
                 ])

@@ -184,7 +184,8 @@ struct DkronEndpoint: Endpoint {
 
         for location in order + Set(jobs.indices).subtracting(order).sorted() {
             do throws(Problem) {
-                let leftOut = try await adopt(documents[location].withLowercaseNames, caller).leftOut
+                let leftOut = try await adopt(documents[location].withLowercaseNames, caller)
+                    .leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
                 lines.append("success create \(jobs[location].title)" + note)
             } catch {

@@ -85,7 +85,12 @@ struct XXLJobEndpoint: Endpoint {
         guard token?.utf8.count ?? 0 <= 255 else {
             throw .field("XXL-JOB-ACCESS-TOKEN", Problems.compat.accessTokenTooLong())
         }
-        try await member.operations.apps.registry.register(address, token: token, of: app, as: caller)
+        try await member.operations.apps.registry.register(
+            address,
+            token: token,
+            of: app,
+            as: caller
+        )
     }
 
     /// Forwards each result to its run's node; duplicate or late callbacks are accepted and

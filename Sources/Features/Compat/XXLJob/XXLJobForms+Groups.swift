@@ -18,7 +18,9 @@ extension XXLJobForms {
                     .first
             )
         }
-        let registered = try await member.operations.apps.registry.executors(in: caller.tenant).map(\.app)
+        let registered = try await member.operations.apps.registry.executors(in: caller.tenant).map(
+            \.app
+        )
         let saved = try await member.operations.apps.registry.groups(in: caller.tenant).map(\.key)
         return try await member.operations.apps.registry.numbers(
             of: Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 },
@@ -65,7 +67,9 @@ extension XXLJobForms {
             if let used = jobs.map(\.task.app).first(where: apps.contains) {
                 throw Problems.compat.groupHasJobs(used)
             }
-            for app in apps { try await member.operations.apps.registry.save(nil, of: app, as: caller) }
+            for app in apps {
+                try await member.operations.apps.registry.save(nil, of: app, as: caller)
+            }
         default: throw call.unknownCall
         }
         let known =

@@ -34,7 +34,8 @@ extension XXLJobForms {
             return (entry: entry, row: row)
         }
         found.removeAll { _, row in
-            !Self.matchesNumber(form, "jobGroup", row.count("jobGroup")) || !Self.matchesText(row, form, texts)
+            !Self.matchesNumber(form, "jobGroup", row.count("jobGroup"))
+                || !Self.matchesText(row, form, texts)
                 || status >= 0 && row.count("triggerStatus") != status
         }
         let schedules = JobSchedules(
@@ -46,7 +47,8 @@ extension XXLJobForms {
             let schedule =
                 entry.job.isPaused(at: now)
                 ? nil : try await schedules.schedule(of: entry.record, entry.job)
-            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.scheduledTime
+            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key
+                .scheduledTime
             found[index].row = row.with([
                 "triggerNextTime": .integer(
                     entry.job.next(after: now, by: schedule)?.unixMilliseconds ?? 0
@@ -80,7 +82,8 @@ extension XXLJobForms {
         let rows = try await member.runs(filter).compactMap { run -> Value? in
             let (status, code) =
                 run.state.isOpen ? (3, 0) : run.state.isSuccessful ? (1, 200) : (2, 500)
-            guard let entry = entries[run.key.job], Self.matchesNumber(form, "logStatus", status) else {
+            guard let entry = entries[run.key.job], Self.matchesNumber(form, "logStatus", status)
+            else {
                 return nil
             }
             return [

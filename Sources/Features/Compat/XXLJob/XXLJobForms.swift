@@ -67,7 +67,8 @@ struct XXLJobForms: Sendable {
         let operations = member.operations
         let name = entry.record.key.name
         switch call.path[1] {
-        case "remove", "delete": try await operations.foreignJobs.removeForeignJob(entry.record, as: caller)
+        case "remove", "delete":
+            try await operations.foreignJobs.removeForeignJob(entry.record, as: caller)
         case "start":
             // An error is the only way for the response to say that the job is still paused.
             if let other = try await operations.pauses.setDisabled(false, job: name, as: caller) {
@@ -174,7 +175,8 @@ struct XXLJobForms: Sendable {
         // XXL-JOB ignores unknown form fields, and most forms include an alarm address.
         job.accepted = [.unknown, .alerts]
         if let refusal = job.apiRefusal { throw Problem(.badRequest, .relaying(refusal)) }
-        let leftOut = job.ignoredFields + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
+        let leftOut =
+            job.ignoredFields + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
         // A new job is stopped until it is started.
         _ = try await member.operations.foreignJobs.putForeignJob(
             entry?.record.key.name ?? job.name,

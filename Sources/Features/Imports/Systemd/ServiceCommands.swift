@@ -62,7 +62,11 @@ struct ServiceCommands {
         }
         if it[section + "ExecCondition"] != nil { it.set("shell.skip", [.of(skipCode)]) }
         if it[section + "Type"] != "oneshot" {
-            it.markLost([section + "ExecStartPost"], .timing, "it runs after ExecStart, not beside it")
+            it.markLost(
+                [section + "ExecStartPost"],
+                .timing,
+                "it runs after ExecStart, not beside it"
+            )
             it.markLost(
                 [section + "ExecStop"],
                 .outcome,
@@ -124,7 +128,11 @@ struct ServiceCommands {
         }
         let isSearched = commands.contains { $0.step == step && $0.argv[0].first != "/" }
         if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
-            it.markChanged(path, .variables, "its own PATH now finds the program; write the whole path")
+            it.markChanged(
+                path,
+                .variables,
+                "its own PATH now finds the program; write the whole path"
+            )
         }
         // `!!` is for kernels without ambient capabilities.
         let isPrivileged = commands.contains { command in

@@ -35,7 +35,11 @@ enum SystemdService {
             let texts = (it["service"]?.allStrings ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
             if it["enabled"] == nil, isPersonal {
-                it.markChanged(path, .user, "it runs as root, but looks like a user's unit; write User=")
+                it.markChanged(
+                    path,
+                    .user,
+                    "it runs as root, but looks like a user's unit; write User="
+                )
             }
         }
         let group = it[section + "Group"]?.string.flatMap { text in
@@ -74,7 +78,8 @@ enum SystemdService {
     /// Translates absolute limits; percentages and soft:hard pairs remain reported as differences.
     private static func readLimits(_ it: inout Translation) {
         for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
-            guard let count = ifValid({ try it[section + key]?.wholeNumber(in: 16...1 << 20) }) else {
+            guard let count = ifValid({ try it[section + key]?.wholeNumber(in: 16...1 << 20) })
+            else {
                 continue
             }
             it.map(section + key, as: "shell.limits." + target) { _ in .of(count) }
@@ -104,7 +109,11 @@ enum SystemdService {
                 return .string(DurationText.format(min(most, length ?? most)))
             }
             if isCut {
-                it.markChanged(path, .outcome, "KILL follows TERM after \(DurationText.format(most))")
+                it.markChanged(
+                    path,
+                    .outcome,
+                    "KILL follows TERM after \(DurationText.format(most))"
+                )
             }
         }
         // A oneshot service counts as starting for its whole run; other types start immediately.

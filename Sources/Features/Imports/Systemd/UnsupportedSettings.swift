@@ -143,7 +143,9 @@ enum UnsupportedSettings {
         for section in ["Unit", "service.Unit", "service.Service"] {
             for key in (it[section]?.object ?? [:]).keys {
                 let path = "\(section).\(key)"
-                let rule = rules.first { $0.keys.split(separator: " ").contains { matches(key, $0) } }
+                let rule = rules.first {
+                    $0.keys.split(separator: " ").contains { matches(key, $0) }
+                }
                 guard let rule, let kind = rule.kind else {
                     it.markLost([path], .unknown, Translation.unknown)
                     if let rule { it.ignore([path], rule.text) }

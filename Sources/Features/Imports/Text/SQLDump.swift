@@ -46,7 +46,8 @@ struct SQLDump {
             let verb = tokens.first?.name ?? ""
             let lines = verb == "copy" ? source.copiedLines() : []
             if verb == "use" { database = (tokens.last?.name ?? "") + "." }
-            guard let position = position(ofTableIn: tokens), let name = tokens[position].name else {
+            guard let position = position(ofTableIn: tokens), let name = tokens[position].name
+            else {
                 continue
             }
             let isQualified = position >= 2 && tokens[position - 1] == .symbol(".")
@@ -68,7 +69,9 @@ struct SQLDump {
             }
         }
         for table in tables where ids.keys.count(where: { $0.hasSuffix(table) }) > 1 {
-            throw Untranslatable("this SQL has several tables like \(table); \(Self.narrowingAdvice)")
+            throw Untranslatable(
+                "this SQL has several tables like \(table); \(Self.narrowingAdvice)"
+            )
         }
     }
 
@@ -111,7 +114,9 @@ struct SQLDump {
         // Emulate auto-increment for rows without an id.
         let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
         guard ids[table, default: []].insert(id).inserted else {
-            throw Untranslatable("\(table.prefix(80)) has the id \(id) twice; \(Self.narrowingAdvice)")
+            throw Untranslatable(
+                "\(table.prefix(80)) has the id \(id) twice; \(Self.narrowingAdvice)"
+            )
         }
         lastIDs[table] = max(id, lastIDs[table] ?? 0)
         rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)

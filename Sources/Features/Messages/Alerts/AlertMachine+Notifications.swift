@@ -21,7 +21,9 @@ extension AlertMachine {
     ) -> [(Policy, Range<Int>)] {
         guard incident.pendingListeners.isEmpty, !incident.isHeld else { return [] }
         return (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
-            guard !incident.isAudienceFull || incident.progress[policy.name] != nil else { return nil }
+            guard !incident.isAudienceFull || incident.progress[policy.name] != nil else {
+                return nil
+            }
             return policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
                 (policy, $0)
             }
@@ -117,7 +119,8 @@ extension AlertMachine {
             }
             used[tenant] = bytes + incident.size
             let isOver =
-                incident.closed != nil && incident.pendingListeners.isEmpty && incident.listeners.isEmpty
+                incident.closed != nil && incident.pendingListeners.isEmpty
+                && incident.listeners.isEmpty
             incidents[incident.id] = isOver ? nil : incident
             if isOver {
                 inhibitedAt[incident.id] = nil
@@ -219,7 +222,9 @@ extension AlertMachine {
         if listener.since == alert.created, !alert.mayBeSent {
             incident.listeners.removeAll { $0 == listener }
         }
-        if alert.state == .expired, incident.closed == nil { incident.notifyAgain(listener, at: now) }
+        if alert.state == .expired, incident.closed == nil {
+            incident.notifyAgain(listener, at: now)
+        }
         incidents[id] = incident
         changed[id] = alert.tenant
     }
@@ -312,7 +317,9 @@ extension AlertMachine {
 extension Incident {
     fileprivate mutating func notifyAgain(_ listener: Listener, at now: Instant) {
         rounds += 1
-        pendingListeners.append(Listener(address: listener.address, policy: listener.policy, since: now))
+        pendingListeners.append(
+            Listener(address: listener.address, policy: listener.policy, since: now)
+        )
     }
 
     /// A sort key that puts closed incidents before open ones, regardless of their timestamps.

@@ -143,7 +143,8 @@ extension AlertMachine {
             recover(run.topic(.notStarted), at: end.time)
         }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replaceAuthor
-        let count = isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
+        let count =
+            isReplaced && end.consequence != .shardsPending ? (replaced[run.name] ?? 0) + 1 : nil
         if end.consequence != .shardsPending { replaced[run.name] = count }
         if let count, count >= Self.replacementLimit {
             recordFailure(end, reason: Reasons.incidents.alwaysReplaced(count).text)
@@ -219,7 +220,8 @@ extension AlertMachine {
         }
         guard let known = self[topic] else { return raise(incident, at: end.time) }
         guard incidents[incident.id] == nil, known[.run] != run.id.text,
-            known.failures[end.scheduleKey] ?? .min < fence, known.healthySince ?? .epoch <= end.time
+            known.failures[end.scheduleKey] ?? .min < fence,
+            known.healthySince ?? .epoch <= end.time
         else { return }
         // Count one failure per scheduled time, however many shards fail.
         let isSameTime = run.cause.isShard && known[.instant] == incident[.instant]

@@ -98,7 +98,8 @@ package struct AlertMachine: Sendable {
             former.began.duration(to: now) < Self.flapWindow
         {
             let settleTime = Self.settleTime(afterHealthy: former.ended.duration(to: now))
-            incident.settleTime = former.wasUnstable ? settleTime : min(settleTime, firstSettleLimit)
+            incident.settleTime =
+                former.wasUnstable ? settleTime : min(settleTime, firstSettleLimit)
         }
         if now < storeOutageUntil, topic.kind.isOfJob, topic.kind != .failed {
             incident.cause = Incident.Topic(.storeTrouble, Incident.storeSubject, in: topic.tenant)
@@ -139,7 +140,11 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    private mutating func recordRelapse(_ incident: Incident, facts: [String: String], at now: Instant) {
+    private mutating func recordRelapse(
+        _ incident: Incident,
+        facts: [String: String],
+        at now: Instant
+    ) {
         incidents[incident.id]?.last = max(now, incident.last)
         guard let wellSince = incident.healthySince else { return }
         let settleTime = Self.settleTime(afterHealthy: wellSince.duration(to: now))

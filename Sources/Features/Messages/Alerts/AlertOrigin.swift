@@ -23,7 +23,9 @@ package struct AlertOrigin: Equatable, Sendable {
     package init(name: String?, console: String) {
         cluster =
             name
-            ?? String(Channel.origin(of: console).split(separator: "://").last ?? "").truncated(to: 200)
+            ?? String(Channel.origin(of: console).split(separator: "://").last ?? "").truncated(
+                to: 200
+            )
         self.console = console.utf8.count <= Self.consoleBytes ? console : nil
     }
 

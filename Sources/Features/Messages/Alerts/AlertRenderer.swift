@@ -28,7 +28,8 @@ package struct AlertRenderer {
     }
 
     private func state(_ ending: Incident.Ending, remaining: Incident.Kind?) -> String {
-        ending == .recovered && remaining == nil ? localized("RECOVERED", "已恢复") : localized("CLOSED", "已关闭")
+        ending == .recovered && remaining == nil
+            ? localized("RECOVERED", "已恢复") : localized("CLOSED", "已关闭")
     }
 
     /// The title suffix that says which incident closed.
@@ -127,7 +128,8 @@ package struct AlertRenderer {
         return MessageTemplate(
             TemplateParts(
                 title: "{{state}} {{subject}}: {{reason}}",
-                text: unstable ?? (isKept && incident.topic.kind.inhibitsJobAlerts ? inhibitionNote : nil),
+                text: unstable
+                    ?? (isKept && incident.topic.kind.inhibitsJobAlerts ? inhibitionNote : nil),
                 fields: [
                     localized("Node", "节点"): "{{node}}", localized("Owner", "负责人"): "{{owner}}",
                     localized("Run", "运行"): "{{run}}", localized("Since", "开始于"): "{{since}}",
@@ -165,7 +167,8 @@ package struct AlertRenderer {
     }
 
     /// Renders the closing message for `incident`; `remaining` is another open problem of its job.
-    func closingDocument(of incident: Incident, remaining: Incident.Kind? = nil) -> MessageDocument {
+    func closingDocument(of incident: Incident, remaining: Incident.Kind? = nil) -> MessageDocument
+    {
         let topic = incident.topic
         let end = incident.healthySince ?? incident.closed ?? incident.since
         let lasted = DurationText.format(
@@ -175,12 +178,18 @@ package struct AlertRenderer {
         let text =
             switch ending {
             case .recovered where !topic.kind.isOfJob:
-                localized("It was well again \(lasted) after this was noticed.", "发现后 \(lasted) 恢复。")
+                localized(
+                    "It was well again \(lasted) after this was noticed.",
+                    "发现后 \(lasted) 恢复。"
+                )
             case .recovered where remaining != nil:
                 localized("That is over after \(lasted).", "历时 \(lasted)。")
             case .recovered: localized("It has recovered after \(lasted).", "历时 \(lasted)。")
             case .ended where [.refused, .declarationRefused].contains(topic.kind):
-                localized("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
+                localized(
+                    "It was acknowledged, or replaced by a later request.",
+                    "已被确认，或已被之后的请求取代。"
+                )
             case .ended where topic.kind == .restore: localized("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
                 localized("It was acknowledged. Missed alerts are not sent.", "已被确认。漏发的告警不会补发。")
@@ -234,7 +243,9 @@ package struct AlertRenderer {
                 title: counts.map { "\($1) \($0)" }.joined(separator: ", "),
                 text: text.joined(separator: "\n")
             )
-            merged.document.fields = messages[0].document.fields.filter { originLabels.contains($0.name) }
+            merged.document.fields = messages[0].document.fields.filter {
+                originLabels.contains($0.name)
+            }
             if let overview = alerts.last?.overview, !overview.isEmpty {
                 merged.document.links.append(.init(console, overview))
             }
@@ -251,7 +262,8 @@ package struct AlertRenderer {
         }
         if merged.mayBeSent {
             merged.document.title =
-                merged.document.title.truncated(to: 220) + localized(" (possibly sent before)", "（可能已发送过）")
+                merged.document.title.truncated(to: 220)
+                + localized(" (possibly sent before)", "（可能已发送过）")
         }
         return merged
     }

@@ -10,7 +10,8 @@ extension Incident {
 
     /// The incident's approximate size in a commit, in bytes.
     var size: Int {
-        (codedReason == nil ? 1_000 : 3_000) + audienceSize + pendingListeners.reduce(0) { $0 + $1.size }
+        (codedReason == nil ? 1_000 : 3_000) + audienceSize
+            + pendingListeners.reduce(0) { $0 + $1.size }
     }
 
     /// Whether messages must still be sent, regardless of current policies and silences.

@@ -219,7 +219,12 @@ extension Incident: Document {
         Field("last", \.last, .instant, help: "When it last occurred.")
             .encoded { $0.last != $0.since },
         Field("well", \.healthySince, .instant, help: "Since when its subject is well."),
-        Field("calm", \.settleTime, .duration(in: .zero ... .seconds(86_400)), help: "For how long."),
+        Field(
+            "calm",
+            \.settleTime,
+            .duration(in: .zero ... .seconds(86_400)),
+            help: "For how long."
+        ),
         Field("job", \.job, uidFormat, help: "Its job's uid."),
         Field("paused", \.isPaused, .flag, help: "Whether its job is paused."),
         Field("cause", \.cause, .document(defaults: .blank), help: "What explains it."),
@@ -242,7 +247,11 @@ extension Incident: Document {
             narrowed: { Progress.byPolicy(since: $0.since) }
         ).alwaysEncoded,
         listeners("told", \.listeners, help: "Who hears of its end."),
-        listeners("untold", \.pendingListeners, help: "Whose message of this round is not written yet."),
+        listeners(
+            "untold",
+            \.pendingListeners,
+            help: "Whose message of this round is not written yet."
+        ),
         Field("full", \.isAudienceFull, .flag, help: "Whether somebody was left out."),
     ]
 

@@ -102,7 +102,9 @@ package struct Policy: Sendable {
     private func needsFirstAlert(_ incident: Incident) -> Bool {
         let kind = incident.topic.kind
         if [.failed, .lost].contains(kind), incident.count < spec.failuresInARow { return false }
-        if let recovery = incident.healthySince, incident.mayBeRestart(at: recovery) { return false }
+        if let recovery = incident.healthySince, incident.mayBeRestart(at: recovery) {
+            return false
+        }
         // Ignore problems that occurred before the policy was created.
         let isPast = [.failed, .lost, .notStarted].contains(kind) || incident.healthySince != nil
         return !isPast || incident.last >= created

@@ -33,7 +33,9 @@ package struct PolicySimulation {
             let open = alerts.open.count
             if let next = rest.first, next.end <= now {
                 let run = rest.removeFirst().run
-                alerts.handleEnd(RunEnd(run, consequences[run.id] ?? .unrecorded, job: jobs[run.key.job]))
+                alerts.handleEnd(
+                    RunEnd(run, consequences[run.id] ?? .unrecorded, job: jobs[run.key.job])
+                )
             }
             if open != alerts.open.count || alerts.noticeCount > 0 || now >= nextCheck {
                 queueMessages(at: now, offset)
@@ -90,7 +92,9 @@ extension RunConsequence {
             guard lasts.allSatisfy({ !$0.state.isOpen }),
                 let last = lasts.max(by: { $0.finishedAt ?? .epoch < $1.finishedAt ?? .epoch })
             else { continue }
-            consequences[last.id] = .finished(lasts.first { !$0.state.isSuccessful }?.state ?? last.state)
+            consequences[last.id] = .finished(
+                lasts.first { !$0.state.isSuccessful }?.state ?? last.state
+            )
         }
         return consequences
     }

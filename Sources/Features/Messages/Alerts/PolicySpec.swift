@@ -193,7 +193,10 @@ extension Format<[Incident.Kind]> {
             written.compactMap { word in
                 let kind = Incident.Kind.subscribable.first { $0.rawValue == word }
                 if kind == nil {
-                    location.reportInvalid(.string(word), write: "some of \(names.joined(separator: ", "))")
+                    location.reportInvalid(
+                        .string(word),
+                        write: "some of \(names.joined(separator: ", "))"
+                    )
                 }
                 return kind
             }

@@ -26,7 +26,8 @@ package enum FollowUp: Sendable {
 extension Channel {
     /// The follow-up request, if any, that the response `response` requires for `message`.
     package func followUp(to response: ChannelResponse, for message: Message) -> FollowUp? {
-        if type == .telegram, let chat = response.json["parameters"]?["migrate_to_chat_id"]?.integer {
+        if type == .telegram, let chat = response.json["parameters"]?["migrate_to_chat_id"]?.integer
+        {
             return .resend(telegram(message.document, to: "\(chat)"), toChat: "\(chat)")
         }
         guard type == .pagerduty, message.isTest, outcome(response).outcome == .sent else {

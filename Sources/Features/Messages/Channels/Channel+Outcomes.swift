@@ -28,7 +28,9 @@ extension Channel {
             spec.idPath.map { [$0] } ?? [
                 "sid", "BizId", "CallId", "result.message_id", "dedup_key",
             ]
-        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").truncated(to: 100)
+        attempt.providerID = masking(paths.lazy.compactMap(body.text(at:)).first ?? "").truncated(
+            to: 100
+        )
         return attempt
     }
 
@@ -49,7 +51,9 @@ extension Channel {
         if type == .mail { return (status < 300 ? .sent : status < 500 ? .later : .refused, nil) }
         if status == 429 || body.text("Code").hasPrefix("Throttling") { return (.later, 60) }
         if let verdict = busyVerdict(body) { return verdict }
-        if status == 408 || status >= 500 || body.matches(spec.later) == true { return (.later, nil) }
+        if status == 408 || status >= 500 || body.matches(spec.later) == true {
+            return (.later, nil)
+        }
         guard (200...299).contains(status) else { return (.refused, nil) }
         return (outcome(ofAccepted: response, body), nil)
     }

@@ -112,7 +112,8 @@ extension Channel {
     private func teams(_ document: MessageDocument) -> ChannelRequest {
         var rest = document
         (rest.title, rest.links) = ("", [])
-        let blocks = [(document.title.truncated(to: 500), "bolder"), (text(rest), "default")].filter {
+        let blocks = [(document.title.truncated(to: 500), "bolder"), (text(rest), "default")].filter
+        {
             !$0.0.isEmpty
         }.map { text, weight -> Value in
             [

@@ -57,7 +57,10 @@ package struct Channel: Equatable, Sendable {
     /// Otherwise an editor could send a secret to themselves, or in cleartext over their network.
     /// The raw specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
-        let free = ChannelSpec.table.names(with: .keepsEncryptedValues) + [ChannelSpec.name(of: \.startsTLS)]
+        let free =
+            ChannelSpec.table.names(with: .keepsEncryptedValues) + [
+                ChannelSpec.name(of: \.startsTLS)
+            ]
         func transport(of spec: Value) -> [String: Value]? {
             spec.object?.filter { !free.contains($0.key) }
         }

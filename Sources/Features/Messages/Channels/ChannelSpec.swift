@@ -55,7 +55,8 @@ extension ChannelSpec: Document {
     package static let blank = Self()
 
     /// The fields of all types.
-    package static let table = FieldTable<Self>(commonFields, typeSpecificFields, httpFields).checked(check)
+    package static let table = FieldTable<Self>(commonFields, typeSpecificFields, httpFields)
+        .checked(check)
 
     /// A format that accepts the fields of the spec's type, or only the common ones without a type.
     package static let format: Format<Self> = {
@@ -215,7 +216,13 @@ extension ChannelSpec: Document {
     ]
 
     private static let httpFields: [Field<Self>] = [
-        Field("method", \.method, .oneOfCases, [.keepsEncryptedValues], help: "The request's method.").known(
+        Field(
+            "method",
+            \.method,
+            .oneOfCases,
+            [.keepsEncryptedValues],
+            help: "The request's method."
+        ).known(
             as: "verb"
         ),
         Field(

@@ -57,7 +57,9 @@ package struct Attempt: Equatable, Sendable {
         return attempt
     }
 
-    private static func abridged(_ response: String) -> String { response.truncated(to: 400).oneLine }
+    private static func abridged(_ response: String) -> String {
+        response.truncated(to: 400).oneLine
+    }
 }
 
 extension Attempt: Document {

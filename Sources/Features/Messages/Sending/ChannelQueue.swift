@@ -46,13 +46,17 @@ package struct ChannelQueue: Sendable {
             "starts": .array(starts.map { .integer($0.unixMilliseconds) }),
             "rests_until": .of(pausedUntil),
         ]
-        return lastPhoneAlerts.isEmpty ? sendRate : sendRate.with(["rung": .object(lastPhoneAlerts.mapValues { .of($0) })])
+        return lastPhoneAlerts.isEmpty
+            ? sendRate : sendRate.with(["rung": .object(lastPhoneAlerts.mapValues { .of($0) })])
     }
 
     /// Whether the rate limiter's state has expired, so that it delays no message.
     package func isLimiterIdle(at now: Instant) -> Bool {
-        !Self.isPending(until: pausedUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
-            && !lastPhoneAlerts.values.contains { Self.isPending(until: $0 + Self.phoneBatchWindow, at: now) }
+        !Self.isPending(until: pausedUntil, at: now)
+            && !starts.contains { Self.counts($0, at: now) }
+            && !lastPhoneAlerts.values.contains {
+                Self.isPending(until: $0 + Self.phoneBatchWindow, at: now)
+            }
     }
 
     private static func isPending(until end: Instant, at now: Instant) -> Bool {
@@ -77,7 +81,9 @@ package struct ChannelQueue: Sendable {
         defer { messages.append(message) }
         guard message.isOfIncident, !message.isRefresh, hasFailures else { return [] }
         let orderingKey = message.orderingKey
-        return change(where: { $0.tries > 0 && $0.state == .waiting && $0.orderingKey == orderingKey }) {
+        return change(where: {
+            $0.tries > 0 && $0.state == .waiting && $0.orderingKey == orderingKey
+        }) {
             if $0.wasRefused, $0.alert?.isRecovery != true {
                 $0.state = .refused
             } else {
@@ -106,7 +112,9 @@ package struct ChannelQueue: Sendable {
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
         starts.removeAll { !Self.counts($0, at: now) }
         if !Self.isPending(until: pausedUntil, at: now) { pausedUntil = .epoch }
-        lastPhoneAlerts = lastPhoneAlerts.filter { Self.isPending(until: $1 + Self.phoneBatchWindow, at: now) }
+        lastPhoneAlerts = lastPhoneAlerts.filter {
+            Self.isPending(until: $1 + Self.phoneBatchWindow, at: now)
+        }
         let isTooSoon =
             Self.limitsPerSecond(channel)
             && starts.last.map { now < $0 + .seconds(1) } == true
@@ -151,7 +159,8 @@ package struct ChannelQueue: Sendable {
 
     /// Selects as many alerts for `address` as one digest can name; phones get only a count.
     private func digest(for address: MessageAddress, _ channel: Channel) -> [Int] {
-        var capacity = channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
+        var capacity =
+            channel.type.medium.isPhone ? Int.max : channel.type.textLimit - Self.digestOverhead
         var last: Message.Alert?
         let heads = overtaken.isEmpty ? [] : Set(heads)
         let alerts = messages.indices.filter {
@@ -197,7 +206,8 @@ package struct ChannelQueue: Sendable {
             + messages.filter { blocking.contains($0.id) }
         // A tool that tracks incidents separately needs every closing message, in any order.
         if type?.keepsIncidents != true { overtaken.formUnion(blocking) }
-        let outdated = [.sent, .unknown].contains(attempt.outcome) ? dropClosings(behind: ended) : []
+        let outdated =
+            [.sent, .unknown].contains(attempt.outcome) ? dropClosings(behind: ended) : []
         if attempt.outcome == .sent { retryAfterSuccess(at: now) }
         return ended + outdated
     }
@@ -216,9 +226,13 @@ package struct ChannelQueue: Sendable {
 
     /// The ids of in-flight closing messages that block newer messages about their subjects.
     private var blockingClosings: Set<String> {
-        let newer = Set(messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.orderingKey))
+        let newer = Set(
+            messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.orderingKey)
+        )
         return Set(
-            sending.filter { $0.alert?.isRecovery == true && newer.contains($0.orderingKey) }.map(\.id)
+            sending.filter { $0.alert?.isRecovery == true && newer.contains($0.orderingKey) }.map(
+                \.id
+            )
         )
     }
 

@@ -33,7 +33,9 @@ package struct Mailing {
         rules: MessageRules
     ) throws(TaskTemplate.ValidationError) {
         guard let channel = rules.channel(task.channel, in: tenant) else {
-            throw .init(detail: "there is no channel \(task.channel.sanitized); see rota channel list")
+            throw .init(
+                detail: "there is no channel \(task.channel.sanitized); see rota channel list"
+            )
         }
         guard let template = rules.template(task.template, in: tenant, language: channel.language)
         else {

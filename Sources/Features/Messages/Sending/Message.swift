@@ -246,8 +246,11 @@ package struct Delivery: Equatable, Sendable {
     /// The latest send time on this host's clock, after which another node may be the notifier.
     package var deadline: MonotonicInstant?
 
-    package init(_ message: Message, by channel: Channel, secrets: DecryptedSecrets = DecryptedSecrets())
-    {
+    package init(
+        _ message: Message,
+        by channel: Channel,
+        secrets: DecryptedSecrets = DecryptedSecrets()
+    ) {
         self.message = message
         self.channel = channel
         self.secrets = secrets

@@ -31,7 +31,9 @@ package struct DueStart {
 
     /// Returns the obligation to start by `cutoff`, marked as excused if the wait is intentional.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
-        let eligible = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible)
+        let eligible = Set(
+            Placement(of: key.job, spec, tenant: name.tenant, among: members).eligible
+        )
         let hasFreeSlot = members.contains {
             eligible.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
         }

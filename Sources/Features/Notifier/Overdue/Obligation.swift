@@ -86,7 +86,8 @@ package struct Obligation: Sendable {
     var reason: Reason {
         let texts = Reasons.overdue
         return switch work {
-        case .scheduledTime(let key), .start(let key): texts.start(key.scheduledTime, cause, job.name)
+        case .scheduledTime(let key), .start(let key):
+            texts.start(key.scheduledTime, cause, job.name)
         case .kill(let run): texts.kill(run, job.name)
         case .timeout(let run): texts.timeout(run, job.name)
         case .takeover(let run): texts.takeover(run)

@@ -52,7 +52,8 @@ struct ObligationFinder {
     /// runs.
     mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
-            try await overdueStarts() + overdueSchedules(snapshot.jobs) + repeatedGiveBacks(snapshot.jobs)
+            try await overdueStarts() + overdueSchedules(snapshot.jobs)
+            + repeatedGiveBacks(snapshot.jobs)
             + overdueRuns(snapshot.runs.map(\.run)) + stuckCatchUps() + missingPings(snapshot.jobs)
         return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }

@@ -129,7 +129,12 @@ package struct AttentionView: Payload {
         [
             .always("kind", \.kind, "What sort of trouble it is."),
             .always("job", \.job, "The job that has it; empty if it is of none.", as: "report"),
-            .always("what", \.summary, "The trouble in words.", as: "failed at 2026-12-01T06:00:00Z"),
+            .always(
+                "what",
+                \.summary,
+                "The trouble in words.",
+                as: "failed at 2026-12-01T06:00:00Z"
+            ),
             .coded("what", \.reason),
             .always("hint", \.hint, "What to type next.", as: "rota run logs report"),
             .optional("run", \.run, "The run that has failed, or holds its job up."),
@@ -154,7 +159,11 @@ package struct AttentionView: Payload {
                 "The id of its incident.",
                 as: IncidentView.exampleID
             ),
-            .defaulted("troubles", \.incidentKinds, "The kinds of all its incidents, that one's first."),
+            .defaulted(
+                "troubles",
+                \.incidentKinds,
+                "The kinds of all its incidents, that one's first."
+            ),
             .optional("silence", \.silence, "Who has taken it on, or has asked for quiet."),
             .defaulted("unstable", \.isUnstable, "Whether it comes and goes.", as: true),
             .defaulted("paused", \.isPaused, "Whether its job is paused.", as: true),

@@ -126,7 +126,12 @@ package struct MemberView: Payload {
                 roundTrip.orNull,
                 help: "From this master to it and back."
             ).markedRequired,
-            .always("burden", \.healthScore, "How much it doubts its own health, from 0 to 8.", as: 0),
+            .always(
+                "burden",
+                \.healthScore,
+                "How much it doubts its own health, from 0 to 8.",
+                as: 0
+            ),
             .always(
                 "troubles",
                 \.incidents,

@@ -77,7 +77,9 @@ package struct OpenAPI {
         if let body = endpoint.body {
             // Inlined, because a request must not have additional fields, whereas a response may.
             let schema = components.mapping(of: body.fields)
-                .with(endpoint.traits.contains(.readsRawBody) ? [:] : ["additionalProperties": false])
+                .with(
+                    endpoint.traits.contains(.readsRawBody) ? [:] : ["additionalProperties": false]
+                )
             let content: Value = ["schema": schema, "example": endpoint.bodyType.example ?? [:]]
             members["requestBody"] = ["content": ["application/json": content]]
         }

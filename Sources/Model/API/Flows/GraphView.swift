@@ -35,8 +35,16 @@ package struct GraphView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instant", \.scheduledTime, "What the states are of; null if the chain never began."),
-        .always("instants", \.scheduledTimes, "The last hundred instants of the chain, oldest first."),
+        .always(
+            "instant",
+            \.scheduledTime,
+            "What the states are of; null if the chain never began."
+        ),
+        .always(
+            "instants",
+            \.scheduledTimes,
+            "The last hundred instants of the chain, oldest first."
+        ),
         .always("over", \.isOver, "True if no job of the chain waits or runs at this instant."),
         .always("items", \.items, "The jobs, each behind those that it comes after."),
     ])

@@ -36,7 +36,9 @@ package struct VersionPath: PathParameters {
         self.version = version
     }
 
-    package init(segments: [String]) { self.init(job: segments.first ?? "", version: segments.last ?? "") }
+    package init(segments: [String]) {
+        self.init(job: segments.first ?? "", version: segments.last ?? "")
+    }
 
     package var segments: [String] { [job, version] }
 }

@@ -74,7 +74,11 @@ package struct VerdictView: Payload {
             .always("before", \.before, "The job's instant before this one."),
             .always("after", \.after, "The job's instant after this one."),
             .always("next", \.next, "When the job is next due from now on."),
-            .always("places", \.nodeRanks, "The nodes as they stand now, first the one that claims."),
+            .always(
+                "places",
+                \.nodeRanks,
+                "The nodes as they stand now, first the one that claims."
+            ),
         ]
     )
 }

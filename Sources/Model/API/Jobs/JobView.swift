@@ -166,7 +166,12 @@ package struct PauseView: Payload {
     package static let table = FieldTable<Self>(
         [.always("since", \.since, "When it began.")],
         [
-            Field.defaulted("reason", \.reason, "Why, a line for each part.", as: "moving the disk"),
+            Field.defaulted(
+                "reason",
+                \.reason,
+                "Why, a line for each part.",
+                as: "moving the disk"
+            ),
             Field.defaulted("until", \.until, "When its last part ends; null: when it is resumed."),
             Field.defaulted("parts", \.parts, "The pauses that it is made of, oldest first."),
         ].map { $0.encoded { _ in true } }

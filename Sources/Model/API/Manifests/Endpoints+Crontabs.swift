@@ -42,7 +42,11 @@ package struct CrontabRequest: Payload {
         .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
         .optional("user", \.user, "As whom the commands run."),
         .rejectingNull(
-            .defaulted("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
+            .defaulted(
+                "user_field",
+                \.hasUserField,
+                "Each line names its user, as in /etc/crontab."
+            )
         ),
         .optional(
             selectorField,

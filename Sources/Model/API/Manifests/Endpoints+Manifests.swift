@@ -149,7 +149,8 @@ extension Field where Owner: Payload {
     static func manifests(_ path: Path<[Value]?>, _ help: String) -> Self {
         let example = Manifest(.standard, name: "report", spec: SpecTree<JobSpec>.example.value)
         let format = Format<[Value]>.list(of: .data.described(as: Manifest.inAPI), count: .max)
-        return Self.optional("items", path, help, as: [example.encoded], format: format).markedRequired
+        return Self.optional("items", path, help, as: [example.encoded], format: format)
+            .markedRequired
     }
 }
 

@@ -70,6 +70,10 @@ package struct ChannelUseView: Payload {
         .always("policies", \.policies, "The policies that name it.", as: ["nightly"]),
         .always("jobs", \.jobs, "The first 20 jobs that name it.", as: ["report"]),
         .always("last", \.last, "Its newest message among the tenant's last thousand."),
-        .always("offer", \.suggestedPolicy, "A first policy for it; null if there is one, or none fits."),
+        .always(
+            "offer",
+            \.suggestedPolicy,
+            "A first policy for it; null if there is one, or none fits."
+        ),
     ])
 }

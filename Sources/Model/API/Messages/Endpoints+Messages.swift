@@ -81,7 +81,8 @@ package struct MessagesQuery: Payload {
             [nil, message.state].contains(state)
         else { return false }
         let searchText = searchText.lowercased()
-        return searchText.isEmpty || message.value.allStrings.contains { $0.lowercased().contains(searchText) }
+        return searchText.isEmpty
+            || message.value.allStrings.contains { $0.lowercased().contains(searchText) }
     }
 
     package static let table = FieldTable<Self>(

@@ -149,7 +149,12 @@ extension MessageView {
             .always("at", \.began, "When."),
             .always("node", \.node, "The node that has tried."),
             .always("outcome", \.outcome, "How it has ended."),
-            .defaulted("answer", \.response, "What the provider said, or why it did not.", as: "ok"),
+            .defaulted(
+                "answer",
+                \.response,
+                "What the provider said, or why it did not.",
+                as: "ok"
+            ),
             .optional("pause", \.pause, "For how long the provider wants to be left alone."),
             .defaulted("provider_id", \.providerID, "The provider's id of the message.", as: "SM7"),
             .defaulted(

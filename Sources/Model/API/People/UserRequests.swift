@@ -56,7 +56,8 @@ package struct ProfileRequest: Payload {
 
     private static let text = Format.text(bytes: 254)
     private static let address = text.only("one address, such as ada@example.org") {
-        $0.split(separator: "@").count == 2 && $0 == $0.sanitized && !$0.contains(where: \.isWhitespace)
+        $0.split(separator: "@").count == 2 && $0 == $0.sanitized
+            && !$0.contains(where: \.isWhitespace)
     }
 }
 

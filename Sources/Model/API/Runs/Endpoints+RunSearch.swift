@@ -23,7 +23,12 @@ package struct RunSearchQuery: Payload {
     package static let table = FieldTable<Self>(
         [
             .always("q", \.text, "The text to look for.", as: "error"),
-            .defaulted("letters", \.caseMode, "With `any`, capitals make no difference.", as: "any"),
+            .defaulted(
+                "letters",
+                \.caseMode,
+                "With `any`, capitals make no difference.",
+                as: "any"
+            ),
         ],
         .fields(of: \.runs)
     )

@@ -114,7 +114,11 @@ package struct RunView: Payload {
         [
             .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
             .optional("successor", \.successor, "The run that has taken its Pod over."),
-            .optional("unconfirmed", \.unconfirmedEnd, "Of a single run: why it may still be at work."),
+            .optional(
+                "unconfirmed",
+                \.unconfirmedEnd,
+                "Of a single run: why it may still be at work."
+            ),
             .optional(
                 "trace_id",
                 \.traceID,

@@ -45,7 +45,11 @@ package struct AgendaView: Payload {
             .always(zoneField, \.timeZone, "That of its schedule.", as: "Europe/Berlin"),
             .always("starts", \.starts, "How often it will start."),
             .always("instants", \.scheduledTimes, "The first 50 of those starts."),
-            .always("taken_out", \.suppressedStarts, "How many more there would be without pauses."),
+            .always(
+                "taken_out",
+                \.suppressedStarts,
+                "How many more there would be without pauses."
+            ),
             .always(
                 "usual_ms",
                 \.usualMilliseconds,

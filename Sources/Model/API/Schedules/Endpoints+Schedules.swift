@@ -129,7 +129,9 @@ extension Format<String> {
         return Self(
             JobSpec.shape(ofField: JobSpec.scheduleField),
             read: { value, location in
-                guard let list = value.array, !list.isEmpty else { return text.read(value, location) }
+                guard let list = value.array, !list.isEmpty else {
+                    return text.read(value, location)
+                }
                 return list.map { ($0["cron"] ?? $0).string ?? "" }
                     .joined(separator: Schedule.separator)
             },

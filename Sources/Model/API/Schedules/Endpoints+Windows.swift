@@ -92,7 +92,12 @@ package struct WindowView: Payload {
             .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
             .optional("paused", \.paused, "Its jobs; only when it is planned.", as: ["db/dump"]),
             .defaulted("warnings", \.warnings, "What it does to other jobs; only then too."),
-            .optional("behind", \.jobsToCatchUp, "The jobs still to be caught up.", as: ["db/dump"]),
+            .optional(
+                "behind",
+                \.jobsToCatchUp,
+                "The jobs still to be caught up.",
+                as: ["db/dump"]
+            ),
             .optional("obstacle", \.catchUpFailure, "Why the last try at that was refused."),
         ],
         .fields(of: \.plan)

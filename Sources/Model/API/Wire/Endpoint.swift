@@ -10,7 +10,9 @@ package enum Endpoints {}
 ///
 /// `Path` holds the `{…}` parameters of its pattern. ``Nothing`` marks a part that it does not
 /// have.
-package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Response: Payload>: Sendable {
+package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Response: Payload>:
+    Sendable
+{
     package let descriptor: EndpointDescription
 
     /// Creates an endpoint; ``EndpointDescription`` documents the arguments.
@@ -59,7 +61,10 @@ package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Res
 
 extension Endpoint {
     /// Builds a request that forwards `body` unchanged, including the fields of a later release.
-    package func callAsFunction(_ path: Path, passingOn body: Encoded<Body>) -> EndpointRequest<Response> {
+    package func callAsFunction(
+        _ path: Path,
+        passingOn body: Encoded<Body>
+    ) -> EndpointRequest<Response> {
         EndpointRequest(
             method: descriptor.method,
             path: descriptor.path(with: path.segments),
@@ -71,7 +76,10 @@ extension Endpoint {
 
 extension Endpoint where Path == Nothing {
     /// Builds a request to this endpoint.
-    package func callAsFunction(query: Query = Query(), body: Body = Body()) -> EndpointRequest<Response> {
+    package func callAsFunction(
+        query: Query = Query(),
+        body: Body = Body()
+    ) -> EndpointRequest<Response> {
         self(Nothing(), query: query, body: body)
     }
 }

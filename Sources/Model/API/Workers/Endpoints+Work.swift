@@ -120,7 +120,11 @@ package struct OffersView: Payload {
                 "Its W3C trace context.",
                 as: "00-5b8aa5a2d2c872e8321cf37308d69df2-051581bf3cb55c13-01"
             ),
-            .optional("deaf", \.ifUnresponsive, "End the process if the handler outlasts its grace."),
+            .optional(
+                "deaf",
+                \.ifUnresponsive,
+                "End the process if the handler outlasts its grace."
+            ),
         ])
     }
 
@@ -151,7 +155,12 @@ package struct ReportRequest: Payload {
             .always("run", \.run, "That of the offer."),
             .always("fence", \.fence, "That of the offer.", as: 42),
             .always("state", \.state, "`started` asks whether it may begin.", as: "failed"),
-            .defaulted("why", \.reason, "The reason of a skip or failure.", as: "the ledger is locked"),
+            .defaulted(
+                "why",
+                \.reason,
+                "The reason of a skip or failure.",
+                as: "the ledger is locked"
+            ),
             .optional(
                 "retry_ms",
                 \.retryMilliseconds,
@@ -206,7 +215,12 @@ package struct LeasesView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("beat_ms", \.heartbeatMilliseconds, "When to report again at the latest.", as: 1_800),
+        .always(
+            "beat_ms",
+            \.heartbeatMilliseconds,
+            "When to report again at the latest.",
+            as: 1_800
+        ),
         .always("lease_ms", \.leaseMilliseconds, "From when the report was sent.", as: 5_400),
         .always(
             "runs",

@@ -61,7 +61,9 @@ package struct JobGraph: Sendable {
             members[name]?.job.links.chainRoots[other] = first
             members[other]?.job.links.followers[name] = uid
         }
-        if job.spec.isFollower, let mismatched = upstream.first(where: { chainRoots[$0] != chainRoots[upstream[0]] }) {
+        if job.spec.isFollower,
+            let mismatched = upstream.first(where: { chainRoots[$0] != chainRoots[upstream[0]] })
+        {
             let paths = [upstream[0], mismatched].map { [name] + pathToRoot(from: $0) }
             throw Self.validationError(
                 of: name,
@@ -73,7 +75,8 @@ package struct JobGraph: Sendable {
     }
 
     private func pathToRoot(from name: String) -> [String] {
-        guard chainRoots[name] != name, let next = members[name]?.job.spec.flow.after.keys.min() else {
+        guard chainRoots[name] != name, let next = members[name]?.job.spec.flow.after.keys.min()
+        else {
             return [name]
         }
         return [name] + pathToRoot(from: next)

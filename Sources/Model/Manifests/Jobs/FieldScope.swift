@@ -117,7 +117,9 @@ extension JobSpec {
             members.has(\.schedules) == members.isRead(\.schedules)
         else { return }
         for (row, _, _) in spec.mismatches {
-            if let reason = row.scope.rejection?(spec) { members.location[row.field.name].report(reason) }
+            if let reason = row.scope.rejection?(spec) {
+                members.location[row.field.name].report(reason)
+            }
         }
     }
 

@@ -141,11 +141,15 @@ extension Format<[String: RequiredOutcome]> {
                 // are lost.
                 let text =
                     item.string ?? item.integer.map(String.init) ?? item.bool.map(String.init)
-                let wanted = item.object ?? [text ?? "": .string(RequiredOutcome.succeeded.rawValue)]
+                let wanted =
+                    item.object ?? [text ?? "": .string(RequiredOutcome.succeeded.rawValue)]
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
                     after[name] = word.string.flatMap(RequiredOutcome.init)
                     if !ObjectKey.isValid(name: name) {
-                        location.reportInvalid(item, write: "a job's name, a list, or {JOB: failed}")
+                        location.reportInvalid(
+                            item,
+                            write: "a job's name, a list, or {JOB: failed}"
+                        )
                     } else if after[name] == nil {
                         location.reportInvalid(word, write: "succeeded, failed or ended")
                     }

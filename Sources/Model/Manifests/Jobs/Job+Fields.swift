@@ -117,7 +117,12 @@ extension JobLinks: Document {
     package static let table = FieldTable<Self>([
         Field("after", \.after, uids, help: "The jobs that it comes after."),
         Field("followers", \.followers, uids, help: "The jobs that come after it."),
-        Field("firsts", \.chainRoots, uids, help: "For each job before it, the first of that chain."),
+        Field(
+            "firsts",
+            \.chainRoots,
+            uids,
+            help: "For each job before it, the first of that chain."
+        ),
     ])
 
     private static let uids = Format<[String: UID]>.map(

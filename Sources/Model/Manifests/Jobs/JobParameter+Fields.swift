@@ -7,7 +7,8 @@ extension JobParameter: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("type", \.kind, .enumeration, help: "What its values have to be.").encoded { _ in true },
+        Field("type", \.kind, .enumeration, help: "What its values have to be.").encoded { _ in true
+        },
         Field(
             "description",
             \.description,
@@ -54,7 +55,9 @@ extension JobParameter: Document {
     /// The format that validates this parameter's values.
     fileprivate var values: Format<String> {
         Format.anyScalar.inspected { value, location in
-            if let advice = value.scalarText.flatMap(advice) { location.reportInvalid(value, write: advice) }
+            if let advice = value.scalarText.flatMap(advice) {
+                location.reportInvalid(value, write: advice)
+            }
         }
     }
 
@@ -127,7 +130,10 @@ extension Format<[String: String]> {
             var values: [String: String] = [:]
             for (name, member) in location.sortedMembers(of: value) ?? []
             where member != .null && location.context.collectsErrors {
-                values[name] = (declared?[name] ?? JobParameter()).values.read(member, location[name])
+                values[name] = (declared?[name] ?? JobParameter()).values.read(
+                    member,
+                    location[name]
+                )
             }
             return values
         } write: {
@@ -165,7 +171,9 @@ extension Format<[String]> {
 extension Place {
     /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
     fileprivate func sortedMembers(of value: Value) -> [(key: String, value: Value)]? {
-        if value.object == nil { reportInvalid(value, write: "a mapping by the names of parameters") }
+        if value.object == nil {
+            reportInvalid(value, write: "a mapping by the names of parameters")
+        }
         return value.object?.sorted { $0.key < $1.key }
     }
 }

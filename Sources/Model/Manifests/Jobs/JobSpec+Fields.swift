@@ -9,7 +9,8 @@ extension JobSpec: Document {
     package static let blank = Self(task: .shell(ShellTask(command: "")))
 
     static let rows: [ScopedField<Self>] = [
-        metadataFields, timingFields.then(ScheduleCheck.complete), taskFields, runFields, misfireFields, placementFields, flowFields,
+        metadataFields, timingFields.then(ScheduleCheck.complete), taskFields, runFields,
+        misfireFields, placementFields, flowFields,
         timerFields,
     ].flatMap(\.self)
 
@@ -29,7 +30,9 @@ extension JobSpec: Document {
         .checked(checkTimers)
 
     /// The traits of the timing and placement fields for which a tenant may set defaults.
-    private static let schedulingTraits: Set<FieldTrait> = [.scheduling, .tenantDefault, .declarableByCode]
+    private static let schedulingTraits: Set<FieldTrait> = [
+        .scheduling, .tenantDefault, .declarableByCode,
+    ]
 
     private static let metadataFields: [ScopedField<Self>] = [
         Field(
@@ -257,10 +260,11 @@ extension JobSpec: Document {
     ]
 
     private static let placementFields: [ScopedField<Self>] = [
-        Field("where", \.selector, .document, schedulingTraits, help: "Which nodes may run it.").known(
-            as: "selector"
-        )
-        .honored(by: .all, tasks: .all),
+        Field("where", \.selector, .document, schedulingTraits, help: "Which nodes may run it.")
+            .known(
+                as: "selector"
+            )
+            .honored(by: .all, tasks: .all),
         Field(
             "route",
             \.route,

@@ -12,7 +12,9 @@ extension JobSpec {
         }
         let templates = inputTemplates
         let jsonWarnings = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
-            .flatMap { found in found.template.jsonPlaceholders.compactMap { warning($0, found.field) } }
+            .flatMap { found in
+                found.template.jsonPlaceholders.compactMap { warning($0, found.field) }
+            }
         let nameWarnings = dataWithBraces.flatMap { found -> [Reason] in
             let known = fills(found.template) ? [] : found.template.names
             return known.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
@@ -21,7 +23,8 @@ extension JobSpec {
                 }
         }
         var all =
-            jsonWarnings + (nameWarnings + plainTextWarnings).prefix(Self.nameWarningLimit) + commandWarnings
+            jsonWarnings + (nameWarnings + plainTextWarnings).prefix(Self.nameWarningLimit)
+            + commandWarnings
         // A hook that picks parameters from the body has made use of it.
         if let hook, hook.passesBody, hook.parameters.isEmpty, !takesPayload {
             let field = "\(Self.name(of: \.hook)).\(HookSpec.name(of: \.passesBody))"
@@ -54,7 +57,9 @@ extension JobSpec {
     private var plainTextWarnings: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
-            let path = [FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.defaultValue)]
+            let path = [
+                FlowSpec.name(of: \.parameters), name, JobParameter.name(of: \.defaultValue),
+            ]
             texts.append((path.joined(separator: "."), parameter.defaultValue))
         }
         return texts.flatMap { field, text in
@@ -80,7 +85,9 @@ extension JobSpec {
         if schedule != nil, misfire == .skip, catchUpWindow != Self.blank.catchUpWindow,
             defaults[window] == nil
         {
-            found.append(Reasons.warnings.overriddenByField(window, Self.name(of: \.misfire), "skip"))
+            found.append(
+                Reasons.warnings.overriddenByField(window, Self.name(of: \.misfire), "skip")
+            )
         }
         return found
     }
@@ -108,8 +115,10 @@ extension JobSpec {
         let isFreeText = parameter.map { $0.kind == .text && $0.choices.isEmpty } ?? false
         let escaped = "{{\(TaskTemplate.jsonPrefix)\(name)}}"
         let isExternal =
-            name.hasPrefix(InputName.resultPrefix) || RunVariable(rawValue: name)?.isTimerVariable == true
-        if let parameter, parameter.kind == .number, parameter.choices.isEmpty, !position.isInString,
+            name.hasPrefix(InputName.resultPrefix)
+            || RunVariable(rawValue: name)?.isTimerVariable == true
+        if let parameter, parameter.kind == .number, parameter.choices.isEmpty,
+            !position.isInString,
             parameter.patternAdmits(anyOf: ["007", "07.50", "+1", ".5", "1."])
         {
             return Reasons.warnings.numberInJSON(field, name, "-?(0|[1-9][0-9]*)([.][0-9]+)?")

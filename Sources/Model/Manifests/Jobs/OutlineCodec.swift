@@ -49,7 +49,9 @@ package enum OutlineCodec {
                 hasSpec = true
                 return appendSpec(&scanner, body, to: &outline)
             }
-            guard let isKept = jobFields.isKept(key), let value = scanner.value() else { return false }
+            guard let isKept = jobFields.isKept(key), let value = scanner.value() else {
+                return false
+            }
             if isKept { append(key, body[value], to: &outline) }
             return true
         }
@@ -92,7 +94,9 @@ package enum OutlineCodec {
                     return true
                 }
             }
-            guard let isKept = specFields.isKept(key), let value = scanner.value() else { return false }
+            guard let isKept = specFields.isKept(key), let value = scanner.value() else {
+                return false
+            }
             if isKept { append(key, body[value], to: &spec) }
             return true
         }
@@ -209,7 +213,9 @@ struct FieldScanner {
     }
 
     private mutating func accept(_ character: Unicode.Scalar) -> Bool {
-        guard position < bytes.endIndex, bytes[position] == UInt8(ascii: character) else { return false }
+        guard position < bytes.endIndex, bytes[position] == UInt8(ascii: character) else {
+            return false
+        }
         position += 1
         return true
     }

@@ -28,7 +28,9 @@ struct ScheduleCheck {
         guard let zones = members.location.context.zones else { return }
         let isKnown =
             !members.isRead(\.timeZone)
-            || Self(zones: zones, location: members.location(of: \.timeZone)).isZone(written.timeZone)
+            || Self(zones: zones, location: members.location(of: \.timeZone)).isZone(
+                written.timeZone
+            )
         if isKnown { checkBounds(of: spec, in: zones, MappingMembers(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
         Self(zones: zones, location: members.location(of: \.schedules))

@@ -39,7 +39,8 @@ struct ScheduleList: Sendable {
             let location = members.location[JobSpec.scheduleField][index]
             var parameters: [String: String] = [:]
             if item.object != nil,
-                let given = location.members(of: item, known: Entry.table.known)?[name], given != .null
+                let given = location.members(of: item, known: Entry.table.known)?[name],
+                given != .null
             {
                 parameters = values.read(given, location[name]) ?? [:]
             }

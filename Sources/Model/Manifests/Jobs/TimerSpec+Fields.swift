@@ -115,7 +115,9 @@ extension Format<[HookSelector: String]> {
             HookSelector(name) == nil ? "write " + Format<HookSelector>.advice : nil
         }
         return texts.converted { texts, _ in
-            Dictionary(texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }) { $1 }
+            Dictionary(texts.compactMap { name, text in HookSelector(name).map { ($0, text) } }) {
+                $1
+            }
         } back: {
             Dictionary($0.map { ($0.text, $1) }) { $1 }
         }
@@ -135,7 +137,9 @@ extension JobSpec {
         guard !members.location.context.isStored else { return }
         let location = members.location[spec.task.kind.rawValue]
         guard spec.timers != nil else {
-            if let fact = spec.inputTemplates.flatMap(\.template.runVariables).first(where: \.isTimerVariable) {
+            if let fact = spec.inputTemplates.flatMap(\.template.runVariables).first(
+                where: \.isTimerVariable
+            ) {
                 location.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
             }
             return
@@ -156,7 +160,8 @@ extension JobSpec {
         if let hook = spec.hook { checkHook(hook, of: spec, members) }
     }
 
-    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: MappingMembers<Self>) {
+    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: MappingMembers<Self>)
+    {
         let location = members.location[name(of: \.hook)]
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
             location.report(Reasons.jobs.hookFieldNeedsToken())

@@ -251,8 +251,10 @@ extension SentenceWords {
     }
 
     /// Parses a time; with `mayBeBare`, a number without minutes, am or pm counts as an hour.
-    private mutating func time(in half: ClockTime.DayPeriod? = nil, mayBeBare: Bool = true) -> ClockTime?
-    {
+    private mutating func time(
+        in half: ClockTime.DayPeriod? = nil,
+        mayBeBare: Bool = true
+    ) -> ClockTime? {
         if accept("noon") { return ClockTime(hour: 12, minute: 0, half: .pm) }
         if accept("midnight") {
             return ClockTime(hour: 12, minute: 0, half: half == nil ? .am : .night)

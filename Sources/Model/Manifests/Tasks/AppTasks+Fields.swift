@@ -130,7 +130,10 @@ extension FieldTable {
             .requiring([app, handler])
             .checked { task, members in
                 guard isNamed(members), !AppName.isValid(task[keyPath: app]) else { return }
-                members.location(of: app).reportInvalid(.string(task[keyPath: app]), write: AppName.form)
+                members.location(of: app).reportInvalid(
+                    .string(task[keyPath: app]),
+                    write: AppName.form
+                )
             }
     }
 }
@@ -153,7 +156,8 @@ extension PingTask: Document {
             guard task.schedule != nil, members.has(\.period) else { return }
             members.report(\.period, Reasons.tasks.periodAndSchedule())
         },
-        Field("grace", \.grace, intervalFormat, help: "How much later a ping may come.").encoded { _ in true
+        Field("grace", \.grace, intervalFormat, help: "How much later a ping may come.").encoded {
+            _ in true
         },
         Field(
             "uuid",

@@ -7,7 +7,12 @@ package import Vocabulary
 extension ContainerTask: Document {
     package static let blank = Self(image: .placeholder)
 
-    package static let table = FieldTable<Self>(commandFields, environmentFields, pullFields, exitCodeFields)
+    package static let table = FieldTable<Self>(
+        commandFields,
+        environmentFields,
+        pullFields,
+        exitCodeFields
+    )
 
     /// The task's format: a mapping, or just the image name if no other field is set.
     package static let format = table.format.or(Format<ImageName>.image) {

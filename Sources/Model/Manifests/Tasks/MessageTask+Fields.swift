@@ -102,6 +102,11 @@ extension ApprovalTask: Document {
             .duration(in: Limits.flowWait),
             help: "How long it waits for an answer."
         ),
-        Field("otherwise", \.otherwise, .enumeration, help: "What counts if nobody has answered by then."),
+        Field(
+            "otherwise",
+            \.otherwise,
+            .enumeration,
+            help: "What counts if nobody has answered by then."
+        ),
     ])
 }

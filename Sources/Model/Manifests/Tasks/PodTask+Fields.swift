@@ -46,7 +46,9 @@ extension PodTask: Document {
         )
         .checked { task, members in
             guard let name = task.container, !task.containerNames.contains(name) else { return }
-            let names = task.containerNames.map(\.sanitized).joined(separator: ", ").truncated(to: 200)
+            let names = task.containerNames.map(\.sanitized).joined(separator: ", ").truncated(
+                to: 200
+            )
             members.report(\.container, Reasons.tasks.noSuchContainer(names))
         },
         Field(
@@ -89,7 +91,9 @@ extension PodTask: Document {
         if names.isEmpty || !names.allSatisfy(PodSite.isName) {
             location.report(Reasons.tasks.podWithoutContainers())
         }
-        if spec["restartPolicy"] ?? "Never" != "Never" { location.report(Reasons.tasks.podRestarts()) }
+        if spec["restartPolicy"] ?? "Never" != "Never" {
+            location.report(Reasons.tasks.podRestarts())
+        }
         if !spec.text("nodeName").isEmpty { location.report(Reasons.tasks.podHasNode()) }
     }
 }

@@ -214,7 +214,8 @@ extension Format<[String]> {
                     location.reportInvalid(value, write: "a list of texts such as \(example)")
                     return nil
                 }
-                guard let arguments = list.read(value, location), arguments.count == items.count else {
+                guard let arguments = list.read(value, location), arguments.count == items.count
+                else {
                     return nil
                 }
                 let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }

@@ -29,7 +29,8 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
     /// Returns `text` without redundant slashes, or `nil` if it is not a valid mount path.
     private static func path(_ text: String) -> String? {
         let segments = text.parts(between: "/").filter { !$0.isEmpty }
-        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024, text == text.sanitized,
+        guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024,
+            text == text.sanitized,
             !segments.contains("."), !segments.contains("..")
         else { return nil }
         return "/" + segments.joined(separator: "/")

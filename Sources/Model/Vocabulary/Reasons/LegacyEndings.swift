@@ -24,7 +24,11 @@ package enum LegacyEndings {
 
     /// Infers from a run's reason `text` whether its end is unconfirmed; `task` is `nil` if the job
     /// is gone.
-    static func unconfirmedEnd(ofReason text: String, isLost: Bool, task: TaskSpec?) -> UnconfirmedEnd? {
+    static func unconfirmedEnd(
+        ofReason text: String,
+        isLost: Bool,
+        task: TaskSpec?
+    ) -> UnconfirmedEnd? {
         if let recorded = unconfirmedEnd(recordedIn: text) { return recorded }
         guard isLost, !text.contains("its handler has stopped"), !text.hasPrefix("not started"),
             !text.contains("has given it up")

@@ -33,7 +33,8 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
 
     /// Returns a copy with its text truncated to at most `limit` bytes.
     package func truncated(to limit: Int) -> Self {
-        text.utf8.count > limit ? Self(code: code, values: values, text: text.truncated(to: limit)) : self
+        text.utf8.count > limit
+            ? Self(code: code, values: values, text: text.truncated(to: limit)) : self
     }
 
     /// Returns a copy with `change` applied to its message and to every string in its values.

@@ -43,7 +43,8 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
     func filled(with values: [String: Value]) -> String {
         let steps = segments.flatMap { choices, isOptional in
             choices.first { choice in
-                !isOptional || choice.compactMap(\.name).allSatisfy { values[$0]?.isPresent == true }
+                !isOptional
+                    || choice.compactMap(\.name).allSatisfy { values[$0]?.isPresent == true }
             } ?? []
         }
         return steps.map { step in
@@ -77,7 +78,8 @@ extension Value {
         case .null, .bool: ""
         case .integer(let count) where forms.count == 2: forms[count == 1 ? 0 : 1]
         case .integer, .number, .string, .verbatim: scalarText ?? ""
-        case .array(let entries): entries.map { $0.formatted() }.joined(separator: forms.first ?? ", ")
+        case .array(let entries):
+            entries.map { $0.formatted() }.joined(separator: forms.first ?? ", ")
         case .object: text(Reason.textKey)
         }
     }

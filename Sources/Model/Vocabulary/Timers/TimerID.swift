@@ -38,13 +38,16 @@ package struct TimerID: Hashable, Comparable, Sendable {
     package init(_ key: TimerKey, of job: UID) {
         self.job = job
         self.key = key
-        keyHash = TimerHash(Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits)))
+        keyHash = TimerHash(
+            Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits))
+        )
     }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(keyHash) }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
-        lhs.keyHash == rhs.keyHash ? (lhs.job, lhs.key) < (rhs.job, rhs.key) : lhs.keyHash < rhs.keyHash
+        lhs.keyHash == rhs.keyHash
+            ? (lhs.job, lhs.key) < (rhs.job, rhs.key) : lhs.keyHash < rhs.keyHash
     }
 }
 

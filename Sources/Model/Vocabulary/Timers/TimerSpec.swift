@@ -81,6 +81,7 @@ extension HTTPTask {
 extension String {
     /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
-        TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain == false
+        TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isTimerVariable == true }?.isPlain
+            == false
     }
 }

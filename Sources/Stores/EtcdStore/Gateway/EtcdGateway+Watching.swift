@@ -102,7 +102,11 @@ extension EtcdGateway {
         revisions: ClosedRange<Int64>,
         limit: Int
     ) async -> KeyHistory {
-        let call = await watchRequest(prefix, from: revisions.lowerBound, within: Self.historyTimeout)
+        let call = await watchRequest(
+            prefix,
+            from: revisions.lowerBound,
+            within: Self.historyTimeout
+        )
         guard let call else { return .broken("nobody is signed in") }
         let (responses, continuation) = AsyncStream<WatchResponse>.makeStream()
         return await withTaskGroup(of: Void.self) { group in

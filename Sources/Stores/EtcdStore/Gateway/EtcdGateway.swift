@@ -60,7 +60,8 @@ final class EtcdGateway: Sendable {
     // MARK: Calls
 
     /// Executes `transaction`, and returns its result.
-    func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionResponse {
+    func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionResponse
+    {
         var writer = GatewayWriter(capacity: 4_096)
         writer.write(transaction)
         let effect: Effect = transaction.writes ? .writes : .none
@@ -149,7 +150,8 @@ final class EtcdGateway: Sendable {
         let key = EtcdKey(settings.prefix + "/m/store")
         writer.write(KeyRange(start: key, content: .countOnly))
         do throws(GatewayError) {
-            try await request(endpoint, "/v3/kv/range", writer.bytes) { scanner throws(GatewayParseError) in
+            try await request(endpoint, "/v3/kv/range", writer.bytes) {
+                scanner throws(GatewayParseError) in
                 (try scanner.rangeResponse().header, ())
             }
         } catch {
@@ -192,7 +194,10 @@ final class EtcdGateway: Sendable {
         since before: Int64
     ) throws(GatewayError) {
         let (isOurs, cluster) = state.withLock { state in
-            (state.endpoints.recordSuccess(endpoint, cluster: header.cluster), state.endpoints.cluster)
+            (
+                state.endpoints.recordSuccess(endpoint, cluster: header.cluster),
+                state.endpoints.cluster
+            )
         }
         guard isOurs else {
             throw .refused(

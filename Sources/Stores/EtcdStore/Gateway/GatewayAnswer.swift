@@ -85,7 +85,9 @@ extension GatewayScanner {
             case "succeeded": response.isSuccess = try scanner.flag()
             case "responses":
                 try scanner.list { scanner throws(GatewayParseError) in
-                    if let step = try scanner.operationResponse() { response.responses.append(step) }
+                    if let step = try scanner.operationResponse() {
+                        response.responses.append(step)
+                    }
                 }
             default: break
             }
@@ -117,8 +119,9 @@ extension GatewayScanner {
         return count
     }
 
-    mutating func rangeResponse() throws(GatewayParseError) -> (header: EtcdResponseHeader, answer: RangeResponse)
-    {
+    mutating func rangeResponse() throws(GatewayParseError) -> (
+        header: EtcdResponseHeader, answer: RangeResponse
+    ) {
         var header = EtcdResponseHeader()
         var response = RangeResponse()
         try object { scanner, name throws(GatewayParseError) in

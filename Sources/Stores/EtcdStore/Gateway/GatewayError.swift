@@ -119,7 +119,8 @@ extension GatewayError {
         if mentions("permission denied") {
             return .refused("\(detail). Grant the user readwrite on the store's prefix")
         }
-        if mentions("authentication failed", "user name is empty", "authentication is not enabled") {
+        if mentions("authentication failed", "user name is empty", "authentication is not enabled")
+        {
             return .refused("\(detail). Check user and password in the store's URL")
         }
         if mentions("use of closed network connection", "connection closed") {
@@ -132,7 +133,8 @@ extension GatewayError {
         }
         // etcd rejects these requests before proposing anything.
         if mentions("too many requests") { return .notDone(detail) }
-        if mentions("duplicate key", "too many operations", "key is not provided", "invalid range") {
+        if mentions("duplicate key", "too many operations", "key is not provided", "invalid range")
+        {
             return .refused("\(detail). This is a fault of Rota's; please report it")
         }
         // "request timed out", "leader changed", "server stopped", and whatever else may come.

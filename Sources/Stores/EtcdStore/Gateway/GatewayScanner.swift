@@ -84,7 +84,9 @@ struct GatewayScanner {
             position += 1
         }
         guard position > start else { throw parseError("a number") }
-        guard !isQuoted || accept(UInt8(ascii: "\"")) else { throw parseError("the end of a number") }
+        guard !isQuoted || accept(UInt8(ascii: "\"")) else {
+            throw parseError("the end of a number")
+        }
         guard isNegative else { return value }
         guard value <= UInt64(Int64.max) else { throw parseError("a number of 64 bits") }
         return UInt64(bitPattern: -Int64(value))
@@ -135,7 +137,8 @@ struct GatewayScanner {
         guard position < bytes.count else { throw parseError("a value") }
         switch bytes[position] {
         case UInt8(ascii: "{"): try object { _, _ in }
-        case UInt8(ascii: "["): try list { scanner throws(GatewayParseError) in try scanner.skipValue() }
+        case UInt8(ascii: "["):
+            try list { scanner throws(GatewayParseError) in try scanner.skipValue() }
         case UInt8(ascii: "\""): _ = try rawText()
         default:
             let start = position
@@ -159,7 +162,9 @@ struct GatewayScanner {
         skipSpace()
         guard accept(byte) else { throw parseError(what) }
         depth += 1
-        guard depth <= Self.depthLimit else { throw parseError("less than \(Self.depthLimit) levels") }
+        guard depth <= Self.depthLimit else {
+            throw parseError("less than \(Self.depthLimit) levels")
+        }
     }
 
     private mutating func require(_ byte: UInt8) throws(GatewayParseError) {

@@ -68,13 +68,17 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
         try add([uid], reading.responses, in: &slice)
-        guard let first = order.scheduledTimes.first, let last = order.scheduledTimes.last else { return }
+        guard let first = order.scheduledTimes.first, let last = order.scheduledTimes.last else {
+            return
+        }
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {
             entries throws(StoreError) in
             for entry in entries {
                 let (id, summary) = try closedRun(entry)
-                if first <= summary.scheduledTime, summary.scheduledTime <= last { wanted.append(id) }
+                if first <= summary.scheduledTime, summary.scheduledTime <= last {
+                    wanted.append(id)
+                }
             }
             return true
         }

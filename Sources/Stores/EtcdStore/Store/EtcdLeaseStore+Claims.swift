@@ -143,7 +143,8 @@ extension EtcdLeaseStore {
         if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions(keys)
         if !slice.isInFlow,
-            calendars.all.count + slice.storedJobs.count + Self.jobWidth + 8 <= EtcdTransaction.width
+            calendars.all.count + slice.storedJobs.count + Self.jobWidth + 8
+                <= EtcdTransaction.width
         {
             // Jobs usually share a calendar, so check it once; an edit then retries all of them.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
@@ -186,7 +187,9 @@ extension EtcdLeaseStore {
         }
         let revision = response.header.revision ?? 0
         let lost = cache.remember(jobs, form.steps(of: response, after: beat.count), at: revision)
-        if lost.count < jobs.count || form.alwaysBeats { attempt.dedupKey = (dedupKeys[0], revision) }
+        if lost.count < jobs.count || form.alwaysBeats {
+            attempt.dedupKey = (dedupKeys[0], revision)
+        }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
 
@@ -303,7 +306,8 @@ extension EtcdLeaseStore {
         var wanted = runs
         var calendars: [ObjectKey] = []
         for item in items {
-            guard let stored = slice.storedJobs[item.job], let gate = stored.gate, let cursor = stored.cursor
+            guard let stored = slice.storedJobs[item.job], let gate = stored.gate,
+                let cursor = stored.cursor
             else { continue }
             switch item.subject {
             case .trigger(let id, run: _): triggers.append(keys.waiting(id, of: item.job))

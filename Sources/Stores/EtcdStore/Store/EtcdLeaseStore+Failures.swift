@@ -16,7 +16,8 @@ extension EtcdLeaseStore {
     private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
         // Reading a few jobs is faster than querying etcd's history.
         let probe = KeyRange.all(under: keys.jobs, limit: min(50, settings.pageSize), .keysOnly)
-        guard try await read([probe]).responses[0].hasMore, let changes = try await unindexedChanges()
+        guard try await read([probe]).responses[0].hasMore,
+            let changes = try await unindexedChanges()
         else {
             return Set(try await allJobs().filter { $0.value.isLive(in: tenant) }.keys)
         }

@@ -187,7 +187,9 @@ extension EtcdLeaseStore {
             while true {
                 let wanted = min(batch, limit - lost.count)
                 var slice = try await load(openRunsOf: dead, limit: wanted + spared.count)
-                let living = try await read([.one(keys.liveSession(session)), .one(keys.deadSession(dead))])
+                let living = try await read([
+                    .one(keys.liveSession(session)), .one(keys.deadSession(dead)),
+                ])
                 try decoding("session \(session)") { () throws(UnreadableValue) in
                     try slice.add(session: session, living.responses[0].entries.first)
                     if session != dead || slice.sessions[dead] == nil {
@@ -266,7 +268,9 @@ extension EtcdLeaseStore {
         return try await withTurn("end of \(session)") { turn throws(StoreError) in
             while true {
                 var slice = try await load(openRunsOf: session, limit: batch)
-                let states = try await read([.one(keys.liveSession(session)), .one(keys.deadSession(session))])
+                let states = try await read([
+                    .one(keys.liveSession(session)), .one(keys.deadSession(session)),
+                ])
                 guard let entry = (states.responses[0].entries + states.responses[1].entries).first
                 else {
                     throw .sessionLost

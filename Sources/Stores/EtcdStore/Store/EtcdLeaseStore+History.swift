@@ -44,8 +44,12 @@ extension EtcdLeaseStore {
                     ]
                 )
             )
-            if let entry = response.ranges.first?.entries.first { return try adoptIdentity(entry.value) }
-            if let foreign = response.ranges.last?.entries.first { throw foreignDataError(foreign.key) }
+            if let entry = response.ranges.first?.entries.first {
+                return try adoptIdentity(entry.value)
+            }
+            if let foreign = response.ranges.last?.entries.first {
+                throw foreignDataError(foreign.key)
+            }
             let created = IdentityValue(
                 id: RunID.make(at: gateway.clock, using: &random).text
             )
@@ -199,7 +203,10 @@ extension EtcdLeaseStore {
                     .put(keys.head, slice.headValue(of: model).bytes),
                     .put(keys.sessionCount, countBytes(model.counters.sessions)),
                     .put(keys.counters, counters.bytes),
-                    .put(keys.ledger(HistoryAcceptance.key), model.ledger[HistoryAcceptance.key] ?? []),
+                    .put(
+                        keys.ledger(HistoryAcceptance.key),
+                        model.ledger[HistoryAcceptance.key] ?? []
+                    ),
                     .delete(keys.accepting),
                 ]
             )

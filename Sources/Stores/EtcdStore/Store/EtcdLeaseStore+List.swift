@@ -40,7 +40,9 @@ extension EtcdLeaseStore {
         _ id: RequestID,
         head: HeadValue
     ) async throws(StoreError) -> ChangeBatch {
-        let gone = StoreError.compacted(oldest: Revision(epoch: head.epoch, sequence: head.prunedThrough))
+        let gone = StoreError.compacted(
+            oldest: Revision(epoch: head.epoch, sequence: head.prunedThrough)
+        )
         // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
@@ -71,7 +73,9 @@ extension EtcdLeaseStore {
             try slice.add(head: keys.head, first.responses[0])
         }
         try add(counters: first.responses[1], in: &slice)
-        if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) { return kept }
+        if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
+            return kept
+        }
         for (name, response) in zip(names, first.responses[4...]) {
             try decoding("\(name)") { () throws(UnreadableValue) in
                 try slice.add(object: name, at: keys.object(name), response)

@@ -99,7 +99,8 @@ extension EtcdLeaseStore {
         try await ready()
         let jobRanges = jobs.map { KeyRange.all(under: keys.job($0)) }
         let first = try await read(
-            jobRanges + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
+            jobRanges
+                + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
         )
         var slice = slice()
         try add(jobs, first.responses, in: &slice)

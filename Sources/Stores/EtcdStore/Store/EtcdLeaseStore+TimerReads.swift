@@ -13,9 +13,10 @@ extension EtcdLeaseStore {
         case .all(let after, let limit):
             guard limit > 0 else { return [] }
             let start = after.map { EtcdKey(keys.timer($0).bytes + [0]) }
-            entries = try await read([.all(under: keys.timers, from: start, limit: limit)]).responses[
-                0
-            ].entries
+            entries = try await read([.all(under: keys.timers, from: start, limit: limit)])
+                .responses[
+                    0
+                ].entries
         case .page(let job, let state, let after, let limit):
             guard limit > 0 else { return [] }
             let start = after.map { EtcdKey(keys.queueKey($0, of: job, state).prefixEnd) }

@@ -157,7 +157,9 @@ extension EtcdLeaseStore {
         _ ids: [TimerID],
         _ slice: EtcdSlice
     ) -> [KeyCondition] {
-        var conditions = (ids.map(keys.timer) + [keys.ledger(HistoryAcceptance.key)]).map(slice.unchanged)
+        var conditions = (ids.map(keys.timer) + [keys.ledger(HistoryAcceptance.key)]).map(
+            slice.unchanged
+        )
         conditions.append(
             .modified(keys.gate(order.job), at: slice.storedJobs[order.job]?.gateRevision ?? 0)
         )
@@ -208,8 +210,10 @@ private struct TimerSelection {
         at now: Instant,
         preferringOwn: Bool
     ) -> [TimerID] {
-        let due = page.filter { claim.claimableTime(at: TimerPosition(at: $0.at, keyHash: $0.id.keyHash)) <= now }
-            .map(\.id)
+        let due = page.filter {
+            claim.claimableTime(at: TimerPosition(at: $0.at, keyHash: $0.id.keyHash)) <= now
+        }
+        .map(\.id)
         let own = due.filter { claim.lanes.has($0.keyHash) }
         let taken = Set((preferringOwn && !own.isEmpty ? own : due).prefix(max(0, limit)))
         page.removeAll { taken.contains($0.id) }

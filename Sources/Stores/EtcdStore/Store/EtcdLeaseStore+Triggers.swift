@@ -154,7 +154,8 @@ extension EtcdLeaseStore {
         }
         let order = jobs.sorted()
         let jobReads = order.map { KeyRange.all(under: keys.job($0)) }
-        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: revision).responses
+        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: revision)
+            .responses
         for (uid, response) in zip(order, responses) {
             try decoding("job \(uid)") { () throws(UnreadableValue) in
                 try slice.add(job: uid, response)

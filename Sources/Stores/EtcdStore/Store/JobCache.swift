@@ -95,7 +95,9 @@ struct JobCache {
         }
         guard let generation = jobs[write.job]?.generation else { return }
         if runs.count >= Self.limit { runs = [:] }
-        for run in write.opened { runs[run.record.id] = CachedRun(run: run, generation: generation) }
+        for run in write.opened {
+            runs[run.record.id] = CachedRun(run: run, generation: generation)
+        }
         for run in write.closed { runs[run] = nil }
     }
 

@@ -62,7 +62,8 @@ extension EtcdSlice {
         to after: StoreModel,
         _ keys: StoreKeys
     ) -> JobWrite {
-        guard let stored = storedJobs[uid], var cursor = stored.cursor, let job = after.jobs[uid]?.cursor
+        guard let stored = storedJobs[uid], var cursor = stored.cursor,
+            let job = after.jobs[uid]?.cursor
         else { preconditionFailure("job \(uid) was changed and not read") }
         var write = JobWrite(
             job: uid,

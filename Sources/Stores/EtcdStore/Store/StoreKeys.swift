@@ -169,7 +169,9 @@ struct StoreKeys: Sendable {
         return EtcdKey(timerQueue(of: uid, state).bytes + rest.utf8)
     }
     func queueKey(of timer: TimerRecord) -> EtcdKey {
-        EtcdKey(queueKey(timer.position, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
+        EtcdKey(
+            queueKey(timer.position, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8
+        )
     }
 
     /// The timer that a key under ``timers(_:)`` names.
@@ -179,7 +181,10 @@ struct StoreKeys: Sendable {
     }
 
     /// The timer and the time that a key under ``timerQueue(of:_:)`` names.
-    func queueEntry(_ key: EtcdKey, of uid: UID) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
+    func queueEntry(
+        _ key: EtcdKey,
+        of uid: UID
+    ) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
         let rest = key.bytes.dropFirst(timerQueue(of: uid, .waiting).bytes.count)
         let time = try lastNumber(EtcdKey(Array(rest.prefix(16))))
         let name = TimerKey(String(decoding: rest.dropFirst(34), as: UTF8.self))

@@ -95,7 +95,9 @@ extension EtcdLeaseStore {
         var steps: [KeyOperation] = [.put(reservation, Reservation.bytes(for: contested))]
         var first: (key: EtcdKey, since: MonotonicInstant)?
         while true {
-            let entries = try await sendPreparation(steps + [.read(reservationRange)]).flatMap(\.entries)
+            let entries = try await sendPreparation(steps + [.read(reservationRange)]).flatMap(
+                \.entries
+            )
             let ahead = turn.reservations(before: contested, among: entries.map(Reservation.init))
             guard let next = ahead.first, entries.contains(where: { $0.key == reservation }) else {
                 return
@@ -113,7 +115,8 @@ extension EtcdLeaseStore {
     /// Deletes the call's reservation; a leftover one delays others once, by
     /// ``EtcdSettings/reservationTimeout``.
     private func release(_ turn: Turn) async {
-        guard let reservation = turn.reservation, ifSuccessful({ try reachability.check() }) != nil else {
+        guard let reservation = turn.reservation, ifSuccessful({ try reachability.check() }) != nil
+        else {
             return
         }
         await bestEffort {

@@ -74,7 +74,9 @@ package struct ActivityHealth: Sendable {
 
     private func streak(of activity: Activity, at now: MonotonicInstant) -> Streak? {
         guard let streak = streaks[activity] else { return nil }
-        if case .storeCall = activity, streak.last.duration(to: now) > Self.failureExpiry { return nil }
+        if case .storeCall = activity, streak.last.duration(to: now) > Self.failureExpiry {
+            return nil
+        }
         return streak
     }
 }

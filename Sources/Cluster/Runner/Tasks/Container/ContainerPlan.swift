@@ -70,7 +70,9 @@ struct ContainerPlan: Sendable {
 
     private var interactive: String { "--interactive=\(task.input != nil)" }
 
-    private func podman(_ arguments: String...) -> ChildCommand { Podman.command(arguments, as: user) }
+    private func podman(_ arguments: String...) -> ChildCommand {
+        Podman.command(arguments, as: user)
+    }
 
     /// The `create` command; variables' values stay out of its arguments, which any user can read.
     private func creation(from image: String) -> ChildCommand {

@@ -99,7 +99,8 @@ struct ExecutorCall: Sendable {
         )
     }
 
-    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorResponse {
+    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorResponse
+    {
         let url = executor.address + (executor.address.hasSuffix("/") ? "" : "/") + path
         var call = HTTPCall(
             method: "POST",

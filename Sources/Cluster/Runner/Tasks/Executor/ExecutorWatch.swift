@@ -43,7 +43,9 @@ struct ExecutorWatch {
         activeAt = now
     }
 
-    mutating func recordKillAccepted(at now: MonotonicInstant) { killAcceptedAt = killAcceptedAt ?? now }
+    mutating func recordKillAccepted(at now: MonotonicInstant) {
+        killAcceptedAt = killAcceptedAt ?? now
+    }
     mutating func endGrace(at now: MonotonicInstant) { graceEndedAt = graceEndedAt ?? now }
 
     /// Whether the run ends without its callback.

@@ -114,7 +114,8 @@ struct HTTPPlan {
         }
         guard !redirect.isDowngrade else {
             throw Refusal(
-                message: "HTTP \(status) leads from https to http, where everybody could read along; "
+                message:
+                    "HTTP \(status) leads from https to http, where everybody could read along; "
                     + "it was not followed"
             )
         }
@@ -160,7 +161,9 @@ struct HTTPPlan {
 
 /// Guesses the media type of a timer's payload, since a webhook's headers are not stored.
 private func mediaType(of payload: String) -> String {
-    guard JSON.parseLeniently(Array(payload.utf8)) == nil, !payload.isEmpty else { return "application/json" }
+    guard JSON.parseLeniently(Array(payload.utf8)) == nil, !payload.isEmpty else {
+        return "application/json"
+    }
     let isForm =
         payload.contains("=")
         && payload.allSatisfy { $0.isASCII && !$0.isWhitespace && !"<>{}\"".contains($0) }

@@ -88,7 +88,9 @@ extension Sender {
             var second = call(request)
             second.mail = envelope
             // Skip the deadline: the attempt began in time, and a hung handshake always exceeds it.
-            return attempt(of: await perform(second)).prefixing("in clear, since STARTTLS has failed")
+            return attempt(of: await perform(second)).prefixing(
+                "in clear, since STARTTLS has failed"
+            )
         }
 
         private func sendUnlessLate(_ call: HTTPCall) async -> Attempt {

@@ -123,7 +123,9 @@ package struct PodAPI: Sendable {
 
     /// Adds the Pod's last warning event, if Rota may list events; only they show mount failures.
     private func withWarning(_ response: PodResponse) async -> PodResponse {
-        guard case .done(let pod) = response, PodState(pod).waitsWithoutReason else { return response }
+        guard case .done(let pod) = response, PodState(pod).waitsWithoutReason else {
+            return response
+        }
         let selector = TaskTemplate.escapedForURL(
             "type=Warning,involvedObject.uid=" + PodState(pod).uid
         )

@@ -93,7 +93,11 @@ struct PodMachine: Sendable {
     }
 
     /// Handles the response to the call `request`.
-    mutating func handle(_ response: PodResponse, to request: Call, at now: MonotonicInstant) -> [Action] {
+    mutating func handle(
+        _ response: PodResponse,
+        to request: Call,
+        at now: MonotonicInstant
+    ) -> [Action] {
         pod = nil
         switch (request, response) {
         case (_, .done(let document)):
@@ -110,7 +114,9 @@ struct PodMachine: Sendable {
         case (_, .refused(let why)), (_, .unanswered(let why)):
             if case .expire = request { failedExpiries += 1 }
             if case .openGate = request, response == .unanswered(why) { mayStart = true }
-            if !mayStart, isKilled || isOverdue(at: now) { return reportWait("") + [.end(unstarted(why))] }
+            if !mayStart, isKilled || isOverdue(at: now) {
+                return reportWait("") + [.end(unstarted(why))]
+            }
             if request != .read, request != .create { refusedSince = refusedSince ?? now }
             // Hand over only once, or nodes that share an account would pass it around forever.
             let killRefusedSince = isKilled && !isAdopted ? refusedSince : nil

@@ -95,11 +95,13 @@ package struct PodState: Equatable, Sendable {
             return .overdue(exit, overdue)
         }
         let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
-        let isEvictedUndated = pod.status.evictedAt == nil && pod.status.statusReason.code == .evicted
+        let isEvictedUndated =
+            pod.status.evictedAt == nil && pod.status.statusReason.code == .evicted
         if let disruption, isEvictedUndated || cuts.contains(where: { $0 <= end.time }) {
             return .limited(exit, Reasons.endings.podFailed(disruption))
         }
-        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.statusReason.code) else {
+        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.statusReason.code)
+        else {
             return .exit(exit)
         }
         return .limited(exit, Reasons.endings.podFailed(end.statusReason.text))
@@ -114,7 +116,9 @@ package struct PodState: Equatable, Sendable {
 
     private var failedStep: PodDocument.Container? { steps.first { $0.end?.exitCode ?? 0 != 0 } }
 
-    private var overdue: Duration? { pod.status.statusReason.code == .deadlineExceeded ? deadline : nil }
+    private var overdue: Duration? {
+        pod.status.statusReason.code == .deadlineExceeded ? deadline : nil
+    }
 
     /// Why something other than Rota ended the Pod.
     private var disruption: String? {

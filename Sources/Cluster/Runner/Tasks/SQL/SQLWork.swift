@@ -87,7 +87,9 @@ struct SQLWork {
         repeat {
             if statement.header.isEmpty {
                 rows += statement.changedRows ?? 0
-                if let count = statement.changedRows { hooks.addNote(Self.rows(count) + " changed") }
+                if let count = statement.changedRows {
+                    hooks.addNote(Self.rows(count) + " changed")
+                }
             } else if wantsTable {
                 table = try RowTable.read(statement, limit: task.rowLimit, hooks)
                 rows += table.count - 1
@@ -189,7 +191,9 @@ struct SQLWork {
             guard let guardRow, case .isDone(guardRow.run)? = try guardRow.find(on: session) else {
                 return
             }
-            hooks.addNote("the database had committed a part by itself: nobody knows what took effect")
+            hooks.addNote(
+                "the database had committed a part by itself: nobody knows what took effect"
+            )
             try guardRow.remove(on: session)
         } catch {
             hooks.addNote("if its row has stayed in rota_guard, a retry will do nothing: \(error)")
