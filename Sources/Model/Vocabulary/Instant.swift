@@ -4,7 +4,7 @@
 ///
 /// A run's scheduled time is an `Instant`, as is every time shown to users. Liveness decisions must
 /// use ``MonotonicInstant`` instead.
-package struct Instant: InstantProtocol {
+package struct Instant: Hashable, Comparable, Sendable {
     package let unixMilliseconds: Int64
 
     package init(unixMilliseconds: Int64) {
@@ -31,6 +31,9 @@ package struct Instant: InstantProtocol {
     package func duration(to other: Self) -> Duration {
         .milliseconds(other.unixMilliseconds - unixMilliseconds)
     }
+
+    package static func + (time: Self, duration: Duration) -> Self { time.advanced(by: duration) }
+    package static func - (time: Self, duration: Duration) -> Self { time + (.zero - duration) }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
         lhs.unixMilliseconds < rhs.unixMilliseconds

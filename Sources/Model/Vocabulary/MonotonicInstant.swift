@@ -19,6 +19,9 @@ package struct MonotonicInstant: InstantProtocol, Hashable, Sendable {
         other.sinceBoot - sinceBoot
     }
 
+    package static func + (time: Self, duration: Duration) -> Self { time.advanced(by: duration) }
+    package static func - (time: Self, duration: Duration) -> Self { time + (.zero - duration) }
+
     package static func < (lhs: Self, rhs: Self) -> Bool {
         lhs.sinceBoot < rhs.sinceBoot
     }
