@@ -593,7 +593,7 @@ export default {
   'seal-beside-stored-url': '能设置 url 中密钥的人可以把此值发给自己；请把它也存为密钥，并写 secret:NAME',
 
   // What the courier has left out.
-  'incident-refused': '存储拒绝了大小为 {size} 的事件；其他信使可能再次通知',
+  'incident-refused': '存储拒绝了大小为 {size} 的事件；其他通知器可能再次通知',
   'message-refused': '存储拒绝了大小为 {size} 的消息；消息仍会发出，但日志只保留一部分',
   'patrol-fails': '未能检查延迟的启动和故障节点：{error}',
   'too-many-recipients': '策略为 {subject} 指定的收件人过多；部分收件人不会收到通知',
@@ -665,14 +665,14 @@ export default {
   'not-bearer': 'Authorization 请求头不是 Bearer TOKEN 的形式。',
   'token-malformed': '这不是令牌：令牌以 rota_ 开头，以校验和结尾。',
   'tokens-unreadable': '此成员暂时无法读取令牌列表。',
-  'token-unknown': '此处不认识该令牌；它已被撤销，或属于其他集群。',
+  'token-unknown': '无法识别该令牌；它已被撤销，或属于其他集群。',
   'token-expired': ['令牌已于 {end} 到期。', '请联系管理员：rota token create'],
   'rights-ended': '此请求等待期间，其令牌、会话或角色已失效。它所请求的修改可能已经生效。',
   'token-for-app': ['此令牌属于应用 {app}：只能访问任务 {app}/… 及其运行。', '请指明其中之一；此类令牌不能列出、批量应用或安排维护窗口'],
   'share-used-up': ['{who}在此成员上已有 {count} 个{use}，达到了其份额。', '请关闭一些，或改用其他成员'],
   'streams-open': '打开的订阅、日志、轮询或等待',
   'requests-under-way': '进行中的请求',
-  followers: '跟随者',
+  followers: '实时订阅',
   'party-caller': '{caller} ',
   'party-tenant': '租户 {tenant} ',
   'party-pings': '这些心跳的地址',
@@ -998,7 +998,7 @@ export default {
   'all-drained': '所有节点均已排空，任务无法启动',
   'no-sessions': '存储未续期任何节点的会话，任务无法启动：存储已满、只读或无法连接',
   'events-lost': '存储删除了尚未读取的事件，{at} 之前失败的运行可能没有告警：请检查这些运行和存储的剩余空间',
-  'courier-stalled': '告警和消息均无法发出：信使自 {since} 起未记录任何内容',
+  'courier-stalled': '告警和消息均无法发出：通知器自 {since} 起未记录任何内容',
 
   // What needs somebody.
   'job-failing': '{at} 的运行{state:word}[[，{exit}]]',
