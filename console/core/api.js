@@ -14,7 +14,7 @@ const keys = new RequestKeys();
 export class Problem extends Error {
   /** @param {Mapping} answer */
   constructor(answer = {}) {
-    super(answer.detail ?? t`The master does not answer.`);
+    super(answer.detail ?? t`The master is not responding.`);
     /** @type {number} */ this.status = answer.status ?? 0;
     /** @type {Coded} */ this.reason = { code: answer.code, values: answer.values, text: this.message };
     /** @type {string} */ this.hint = answer.hint ?? '';
@@ -94,7 +94,7 @@ export async function send(method, route, body, { query, version, accept, once }
   if (Math.abs(skew - clock.skew) > 3000) clock.skew = skew;
   // Whoever waits for this answer would take the next step in the other tenant.
   if (query?.tenant === undefined && tenant() !== askedIn)
-    throw new Problem({ detail: t`The page has left ${askedIn}, so nothing more is done there.` });
+    throw new Problem({ detail: t`You switched away from tenant ${askedIn}, so any remaining steps were cancelled.` });
   return accept || !text ? text : JSON.parse(text);
 }
 

@@ -59,7 +59,10 @@ async function reviewObject({ kind, plural }, { name, spec, base }) {
     t`Save these changes?`,
     () => [
       current.version !== base.version &&
-        h('p.banner', t`${current.updated_by} has changed it meanwhile. This is what you change in that version.`),
+        h(
+          'p.banner',
+          t`${current.updated_by} saved a newer version while you were editing. Your changes are shown against that version.`,
+        ),
       difference(found),
     ],
     t`Save`,
@@ -105,7 +108,7 @@ function objectEditor(editing, base) {
       h(
         'form.card',
         { onsubmit: () => reviewObject(editing, draft) },
-        base?.set && h('p.banner', t`It is in the set ${base.set}, whose next apply may undo your changes.`),
+        base?.set && h('p.banner', t`This belongs to set ${base.set}. The next apply may overwrite your changes.`),
         !base &&
           input(t`Name`, 'name', { required: true, draft: draft.name, oninput: event => rename(event.target.value) }),
         show(main),

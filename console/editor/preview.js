@@ -58,6 +58,6 @@ export const showPreview = preview =>
         startList(preview, preview.paused),
         scheduleNotes(preview),
         preview.others.length > 0 &&
-          h('p.quiet', t`In the same minute as ${preview.others.join(', ')}. Jitter spreads them.`),
+          h('p.quiet', t`Starts in the same minute as ${preview.others.join(', ')}. Add jitter to spread the load.`),
       ]
-    : h('p.quiet', t`It has no schedule.`);
+    : h('p.quiet', t`No schedule.`);

@@ -58,7 +58,7 @@ function reconcile(draft, base, current) {
   const option = (/** @type {number} */ name, /** @type {string} */ value, /** @type {string} */ label) =>
     checkbox(label, { type: 'radio', name, value, required: true });
   ask(
-    t`${current.updated_by} has changed this job meanwhile`,
+    t`${current.updated_by} changed this job while you were editing`,
     () => [
       difference(changes(old, theirs)),
       clashes.map(({ path, before, after }, index) =>

@@ -13,29 +13,29 @@ const kindTexts = () => ({
   lost: t`a run is lost`,
   'not-started': t`a job does not start`,
   overdue: t`work is overdue`,
-  refused: t`a webhook or ping is refused`,
-  'declaration-refused': t`a declaration of jobs is refused`,
+  refused: t`a webhook or ping is rejected`,
+  'declaration-refused': t`a job declaration is rejected`,
   late: t`a start is late`,
   'too-long': t`a run takes too long`,
-  'no-node': t`no node may run a job`,
+  'no-node': t`a job has no eligible node`,
   'no-worker': t`an app has no worker`,
-  approval: t`an approval waits`,
+  approval: t`an approval is pending`,
   timers: t`timers fail or are late`,
   unreadable: t`a job cannot be read`,
   succeeded: t`a job succeeds`,
   killed: t`a run is killed`,
   'node-down': t`a node is down`,
-  'runner-silent': t`a runner does not answer`,
+  'runner-silent': t`a runner is not responding`,
   'session-lost': t`a node loses its session`,
   'clock-off': t`a clock is wrong`,
-  'list-diverged': t`a member's jobs differ`,
+  'list-diverged': t`a member's job list is out of sync`,
   'disk-full': t`a disk is full`,
-  'ends-late': t`ends are not recorded`,
-  'check-failed': t`a check of a member fails`,
+  'ends-late': t`run results are not recorded`,
+  'check-failed': t`a member fails a health check`,
   'store-trouble': t`the store fails`,
   'channel-trouble': t`a channel fails`,
-  'member-trouble': t`a member is unwell`,
-  'courier-trouble': t`alerts are held up`,
+  'member-trouble': t`a member is unhealthy`,
+  'courier-trouble': t`alerts are delayed`,
   'value-missing': t`a secret has no value`,
   restore: t`a restore is unfinished`,
 });
@@ -69,7 +69,7 @@ export function policyTexts({ when, channel = '…', to, escalate = [], jobs, ow
     kinds.length > 3
       ? t`${kinds[0]}, or in ${kinds.length - 1} other cases`
       : kinds.reduce((text, kind) => (text ? t`${text} or ${kind}` : kind), '');
-  let sentence = t`When ${cause}, tell ${addressText(channel, to)}`;
+  let sentence = t`When ${cause}, notify ${addressText(channel, to)}`;
   for (const level of escalate)
     sentence = t`${sentence}; ${length(level.after)} later, ${addressText(level.channel ?? channel, level.to)}`;
   const conditions = [
@@ -77,8 +77,8 @@ export function policyTexts({ when, channel = '…', to, escalate = [], jobs, ow
     owner && t`Owned by ${owner}`,
     labels && t`Labelled ${asList(labels).join(', ')}`,
     after > 1 && t`After ${after} failures in a row`,
-    quiet && t`Quiet ${quiet}`,
-    repeat && t`Again every ${length(repeat)}`,
+    quiet && t`Quiet hours ${quiet}`,
+    repeat && t`Repeats every ${length(repeat)}`,
   ];
   return { sentence, conditions: conditions.filter(Boolean).join(' · ') };
 }

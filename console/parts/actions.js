@@ -112,7 +112,7 @@ const pause = jobs =>
     () => [
       named(jobs),
       input(t`Reason`, 'reason'),
-      input(t`From (optional; needs an end)`, 'from', { type: 'datetime-local' }),
+      input(t`From (optional; requires an end time)`, 'from', { type: 'datetime-local' }),
       input(t`Until (optional)`, 'until', { type: 'datetime-local' }),
     ],
     t`Pause`,
@@ -167,7 +167,7 @@ const endPauses = (jobs, reasons, done) =>
  */
 export function resume(jobs) {
   const reasons = [...new Set(jobs.flatMap(pausesOf).map(part => part.reason))];
-  if (!reasons.length) return notify([t`It is not paused now.`, ' ', link(t`Windows`, 'schedule')]);
+  if (!reasons.length) return notify([t`The job is not currently paused.`, ' ', link(t`Windows`, 'schedule')]);
   if (reasons.length < 2) return endPauses(jobs, reasons, count => t`Resumed ${count}`);
   const choice = (/** @type {string} */ reason, /** @type {number} */ index) =>
     checkbox(
@@ -180,11 +180,11 @@ export function resume(jobs) {
     );
   return ask(
     t`Resume ${subject(jobs)}`,
-    () => [h('p', t`Which pauses are over? A job starts again when it has none left.`), reasons.map(choice)],
+    () => [h('p', t`Select the pauses to end. A job resumes when it has no pauses left.`), reasons.map(choice)],
     t`Resume`,
     ticked => {
       const over = reasons.filter((_, index) => index in ticked);
-      if (!over.length) throw new Problem({ detail: t`Tick the pauses that are over.` });
+      if (!over.length) throw new Problem({ detail: t`Select at least one pause to end.` });
       return endPauses(jobs, over, count => t`Ended pauses of ${count}`);
     },
   );
@@ -236,7 +236,7 @@ export function rename({ name: old, version }) {
   const title = t`Rename ${old}`;
   const content = () => [
     input(t`New name`, 'name', { value: old, required: true }),
-    h('p', t`It keeps its runs, logs and timers. Its followers are changed with it.`),
+    h('p', t`Runs, logs and timers are kept. Downstream jobs are updated to use the new name.`),
   ];
   return ask(title, content, t`Continue`, async ({ name }) => {
     const trial = await send('POST', route, { name }, { version, query: { dry_run: true } });
@@ -254,8 +254,9 @@ export const remove = (jobs, then = () => {}) =>
     t`Delete ${subject(jobs)}`,
     () => [
       named(jobs),
-      h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`),
-      jobs.some(job => job.spec.timers) && h('p', t`A job's timers are deleted with it, and Undo brings none back.`),
+      h('p', t`Active runs will continue. Undo restores a job, but not its run history.`),
+      jobs.some(job => job.spec.timers) &&
+        h('p', t`Deleting a job also deletes its timers. Undo does not restore them.`),
     ],
     t`Delete`,
     () =>

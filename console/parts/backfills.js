@@ -14,7 +14,7 @@ function backfillLines(plan) {
   const { starts, items, serial, paused, paused_followers = [], preconditions = [] } = plan;
   const instants = items.filter(({ outcome }) => outcome === 'start' || outcome === 'start-again');
   return [
-    h('p.lead', t`${starts} of ${items.length} due times will run`),
+    h('p.lead', t`${starts} of ${items.length} scheduled times will run`),
     h(
       'p.quiet',
       namesText(
@@ -22,10 +22,11 @@ function backfillLines(plan) {
         starts,
       ),
     ),
-    serial !== undefined && h('p', t`Each goes through the jobs after it too.`),
-    preconditions.length > 0 && h('p', t`Each runs only if these have ended as it needs: ${preconditions.join(', ')}`),
+    serial !== undefined && h('p', t`Downstream jobs will also run for each scheduled time.`),
+    preconditions.length > 0 &&
+      h('p', t`Each run starts only if these jobs finished with the required outcome: ${preconditions.join(', ')}`),
     paused_followers.length > 0 &&
-      h('p.banner', t`These are paused, and are passed over: ${paused_followers.join(', ')}`),
+      h('p.banner', t`Paused jobs that will be skipped: ${paused_followers.join(', ')}`),
     paused && h('p.banner', t`The job is paused`),
     ...warnings({ warnings_coded: plan.warnings }),
   ];
@@ -46,9 +47,9 @@ export function backfill(name) {
   ask(
     t`Backfill ${name}`,
     () => [
-      input(t`Begins`, 'from', props(present - DAY)),
+      input(t`Start time`, 'from', props(present - DAY)),
       input(t`Until`, 'to', props(present)),
-      checkbox(t`Also those that have run`, { name: 'again' }),
+      checkbox(t`Include times that already ran`, { name: 'again' }),
     ],
     t`Show what will run`,
     async ({ from, to, again }) => {
@@ -68,9 +69,9 @@ export function backfill(name) {
 /** @param {API.BackfillStatus} backfill */
 const cancelBackfill = ({ id }) =>
   ask(
-    t`Take this backfill back?`,
-    () => h('p', t`What has not begun does not start. Runs under way go on.`),
-    t`Take back`,
+    t`Cancel this backfill?`,
+    () => h('p', t`Pending runs will not start. Active runs will continue.`),
+    t`Cancel backfill`,
     () => send('POST', path`backfills/${id}:cancel`),
   );
 
@@ -91,7 +92,7 @@ export const backfillCard = backfills =>
       ],
       may('operator') && [
         '',
-        item => item.state === 'running' && button(t`Take back`, () => cancelBackfill(item)),
+        item => item.state === 'running' && button(t`Cancel backfill`, () => cancelBackfill(item)),
         '.tight',
       ],
     ]),

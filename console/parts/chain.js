@@ -114,11 +114,13 @@ export function chainButtons({ over, items }) {
       () => send('POST', path`runs/${run.id}/tree:${verb}`),
     );
   const retry = async () =>
-    steer(t`Retry what failed`, 'retry', planLines(await get(path`runs/${run.id}/retry-plan`, { graph: true })));
+    steer(t`Retry failed jobs`, 'retry', planLines(await get(path`runs/${run.id}/retry-plan`, { graph: true })));
   return [
     !over &&
-      button(t`Kill all`, () => steer(t`Kill all`, 'kill', h('p', t`These end, or do not start: ${namesText(going)}`))),
-    items.some(({ state = '' }) => wentWrong(state)) && button(t`Retry what failed`, retry),
+      button(t`Kill all`, () =>
+        steer(t`Kill all`, 'kill', h('p', t`These jobs will be killed or will not start: ${namesText(going)}`)),
+      ),
+    items.some(({ state = '' }) => wentWrong(state)) && button(t`Retry failed jobs`, retry),
   ];
 }
 

@@ -10,11 +10,11 @@ function trendText({ version, percent }) {
   const size = Math.abs(percent);
   if (version === null)
     return percent > 0
-      ? t`In the last week it took ${size} % longer.`
-      : t`In the last week it took ${size} % less time.`;
+      ? t`Duration is up ${size}% in the last week.`
+      : t`Duration is down ${size}% in the last week.`;
   return percent > 0
-    ? t`It takes ${size} % longer since version ${version}.`
-    : t`It takes ${size} % less time since version ${version}.`;
+    ? t`Duration is up ${size}% since version ${version}.`
+    : t`Duration is down ${size}% since version ${version}.`;
 }
 
 /**
@@ -23,8 +23,8 @@ function trendText({ version, percent }) {
  */
 export function durationChart(job, { days, edits, usual_ms: usual, trend, omits_timers }) {
   const runs = days.reduce((sum, day) => sum + day.runs, 0);
-  const omission = omits_timers && h('p.quiet', t`The runs of timers are not counted here.`);
-  if (!runs) return omission || h('p.quiet', t`No run has ended in these days.`);
+  const omission = omits_timers && h('p.quiet', t`Timer runs are not included.`);
+  if (!runs) return omission || h('p.quiet', t`No finished runs in this period.`);
   const top = Math.max(1, ...days.map(day => day.duration_ms.max));
   const column = (/** @type {API.Totals} */ { day, runs, failures, duration_ms: { mean, max } }) => {
     const versions = edits.filter(edit => edit.at.startsWith(day)).map(edit => edit.version);
@@ -46,7 +46,7 @@ export function durationChart(job, { days, edits, usual_ms: usual, trend, omits_
   return [
     h(
       'p',
-      usual !== null && t`It usually takes ${lengthText(usual)}.`,
+      usual !== null && t`Usually takes ${lengthText(usual)}.`,
       ' ',
       trend && h('b', trendText(trend)),
       ' ',

@@ -30,7 +30,7 @@ const acknowledge = troubles =>
     t`Acknowledge`,
     () => [
       h('p', namesText(troubles.map(({ job, name, what, what_coded }) => job || name || sentence(what_coded ?? what)))),
-      h('p.quiet', t`Reminders and escalation stop for a day. Others see that you have it.`),
+      h('p.quiet', t`Reminders and escalation stop for a day. Others will see that you acknowledged it.`),
       input(t`Reason`, 'reason'),
     ],
     t`Acknowledge`,
@@ -50,8 +50,8 @@ const silence = subject =>
   ask(
     t`Silence ${subject}`,
     () => [
-      h('p', t`No new alert about it is sent in that time. It keeps running.`),
-      input(t`For how long`, 'for', { value: '2h', required: true }),
+      h('p', t`No new alerts are sent during the silence. Runs are not affected.`),
+      input(t`Duration`, 'for', { value: '2h', required: true }),
       input(t`Reason`, 'reason'),
     ],
     t`Silence`,
@@ -64,7 +64,7 @@ const silence = subject =>
  */
 export function endSilence({ id, subject, reason }) {
   const end = () => send('DELETE', path`silences/${id}`).then(refresh);
-  if (subject) return ask(t`End the silence of ${subject}?`, () => reason && h('p', reason), t`End the silence`, end);
+  if (subject) return ask(t`End the silence for ${subject}?`, () => reason && h('p', reason), t`End silence`, end);
   return end();
 }
 
@@ -81,15 +81,15 @@ function noticeText({ channel, to, at, state, message }) {
 function summary({ approval, last, count = 0, since, what, what_coded, unstable, paused, well_since, not_run }) {
   const inARow = count > 1 && t`${count} times in a row`;
   const parts = [
-    approval ? t`Waits for approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
+    approval ? t`Awaiting approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
     approval && t`the deadline is ${distanceText(approval.deadline, true)}`,
     last && distance(last.finished ?? last.claimed),
     inARow,
     inARow && since && t`since ${timeText(since)}`,
-    not_run && t`${jobsText(not_run)} after it did not run`,
+    not_run && t`${jobsText(not_run)} downstream did not run`,
     unstable && t`Unstable`,
     paused && t`Paused`,
-    well_since && [t`Well again`, ' ', distance(well_since)],
+    well_since && [t`Recovered`, ' ', distance(well_since)],
   ];
   return parts.filter(Boolean).map((part, index) => [index > 0 && ' · ', part]);
 }
@@ -108,10 +108,10 @@ export function troubleStory(trouble) {
       quiet &&
         h(
           'b',
-          quiet.incident ? t`${quiet.by} has it` : t`Silenced by ${quiet.by}`,
+          quiet.incident ? t`Acknowledged by ${quiet.by}` : t`Silenced by ${quiet.by}`,
           quiet.reason && `: ${quiet.reason}`,
         ),
-      notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`Nobody has been told`,
+      notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`No one has been notified`,
     ),
   ];
 }
@@ -140,7 +140,7 @@ export function troubleActions(trouble) {
       ? answerButtons(run)
       : [
           last && !isAsking && button(t`Retry`, () => startAgain(last)),
-          quiet && button(quiet.incident ? t`Hand it back` : t`End the silence`, () => endSilence(quiet)),
+          quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
           !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
           !quiet && subject && button(t`Silence`, () => silence(subject)),
         ];
@@ -148,7 +148,7 @@ export function troubleActions(trouble) {
     '.row.actions',
     lead(trouble),
     may('operator') && steering(),
-    isAsking && primaryLink(t`Waits for approval`, 'job', job),
+    isAsking && primaryLink(t`Awaiting approval`, 'job', job),
   );
 }
 
@@ -185,7 +185,7 @@ function foldedRow(troubles) {
     'li.folded',
     { key: `${Boolean(first.silence)} ${first.said}`, 'data-taken': Boolean(first.silence) },
     troubleIcon(first),
-    h('.grow', h('b', t`${troubles.length} jobs have failed with the same line`), lastLine(first.said)),
+    h('.grow', h('b', t`${troubles.length} jobs failed with the same last log line`), lastLine(first.said)),
     may('operator') &&
       !first.silence &&
       h(

@@ -77,10 +77,10 @@ export function loadStrip(pick) {
       h(
         'p.quiet',
         total
-          ? t`Starts: ${total}. The most within ${lengthText(step)} are ${peak.starts}, from ${timeText(peak.from)}.`
+          ? t`Scheduled runs: ${total}. Peak: ${peak.starts} in ${lengthText(step)}, starting ${timeText(peak.from)}.`
           : complete && t`Nothing is due.`,
         ' ',
-        !complete && t`There are more jobs than could be counted.`,
+        !complete && t`Counts are incomplete because there are too many jobs.`,
       ),
     ];
   };

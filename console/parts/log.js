@@ -190,12 +190,12 @@ export class Log {
               ),
           !held.end &&
             !this.#problem &&
-            empty(held.isComplete ? t`It has printed nothing.` : t`Nothing printed so far.`),
+            empty(held.isComplete ? t`No output.` : t`No output yet.`),
         ),
         (held.start > 0 || held.next < held.end) &&
           h('input', {
             type: 'range',
-            'aria-label': t`Place in the log`,
+            'aria-label': t`Position in the log`,
             step: 'any',
             draft: (100 * (this.#rows[this.#top]?.o ?? 0)) / held.end,
             onchange: ({ target }) =>

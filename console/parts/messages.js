@@ -30,7 +30,7 @@ export const messageTable = (messages, namesJob = true) =>
     [
       t`Message`,
       ({ id, title, channel, to }) => [
-        h('a.name.said', { href: address('message', id) }, title || t`Its text is not kept`),
+        h('a.name.said', { href: address('message', id) }, title || t`Message text not stored`),
         h('small', addressText(channel, to)),
       ],
     ],
@@ -77,7 +77,7 @@ export async function testChannel(name, to, note) {
   const { items } = await send('POST', path`channels/${name}:test`, { to });
   const hasArrived = items.every(({ state }) => state === 'sent');
   refresh();
-  ask(hasArrived ? t`${name} has taken the test` : t`${name} has not taken the test`, () => [
+  ask(hasArrived ? t`${name} accepted the test message` : t`${name} did not accept the test message`, () => [
     hasArrived && note,
     items.map(item => (item.attempts.length ? item.attempts.map(tryReport) : deliveryLine(item))),
     !hasArrived && may('editor') && link(t`Edit ${name}`, 'channel', name),
@@ -94,7 +94,7 @@ async function addFirstChannel(type, url) {
   /** @type {API.ChannelUse} */
   const { offer } = await get(path`channels/${type}/use`);
   if (offer) await applyObject('policy', type, offer);
-  await testChannel(type, undefined, offer && h('p', t`From now on it is told whenever work is not done.`));
+  await testChannel(type, undefined, offer && h('p', t`This channel is now notified when a job fails or does not run.`));
 }
 
 /** Returns what draws the one box of a tenant without a channel. */
@@ -109,9 +109,9 @@ export function firstChannel() {
     h(
       'form.card.first',
       { onsubmit: () => addFirstChannel(type, url) },
-      h('h2', t`Nobody is told when a job fails.`),
+      h('h2', t`No one is notified when a job fails.`),
       may('editor') && [
-        input(t`Paste the address of a chat's webhook`, 'url', {
+        input(t`Paste a chat webhook URL`, 'url', {
           type: 'url',
           required: true,
           placeholder: 'https://hooks.slack.com/services/…',
@@ -125,8 +125,8 @@ export function firstChannel() {
               [...Object.keys(CHATS), 'webhook'].map(word => [word]),
             ),
           ),
-        h('p.quiet', t`It gets a test now, and an alert whenever work is not done.`),
-        h('.row', h('button.primary', t`Add and test`), link(t`Mail, pagers and telephones`, 'channel')),
+        h('p.quiet', t`Rota sends a test message now, and an alert when a job fails or does not run.`),
+        h('.row', h('button.primary', t`Add and test`), link(t`Set up email, pager or phone`, 'channel')),
       ],
     );
 }

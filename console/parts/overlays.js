@@ -64,7 +64,7 @@ export function undoLast() {
 export function reveal(title, secret, note) {
   ask(
     title,
-    () => [h('p', t`It is shown only this once.`), h('pre', secret), note],
+    () => [h('p', t`Copy this now. It will not be shown again.`), h('pre', secret), note],
     t`Copy`,
     () => navigator.clipboard.writeText(secret),
   );

@@ -18,7 +18,7 @@ const FAILURES_LISTED = 20;
 export function partsCard(run, parts) {
   const failed = parts.filter(part => wentWrong(part.state));
   const square = (/** @type {Run} */ part) => {
-    const title = `${t`Part ${part.shard}`} · ${outcomeText(part)}`;
+    const title = `${t`Shard ${part.shard}`} · ${outcomeText(part)}`;
     return h(`a.mark.${tone(part.state)}`, {
       href: address('run', part.id),
       title,
@@ -27,11 +27,11 @@ export function partsCard(run, parts) {
     });
   };
   return card(
-    t`Parts`,
+    t`Shards`,
     [
       failed.length > 0 &&
         table(failed.slice(0, FAILURES_LISTED), [
-          [t`Part`, part => part.shard, '.tight'],
+          [t`Shard`, part => part.shard, '.tight'],
           [t`Outcome`, part => h('.line', icon(part.state), link(outcomeText(part), 'run', part.id))],
           [t`Node`, part => part.node, '.wide'],
         ]),
@@ -47,7 +47,7 @@ const changeLabel = ({ kind, name }) =>
     version: t`Version`,
     node: t`Node`,
     parameter: t`Parameter ${name}`,
-    given: t`Given ${name}`,
+    given: t`Upstream result ${name}`,
     result: t`Result ${name}`,
   })[kind] ?? kind;
 
@@ -59,7 +59,7 @@ const changeLabel = ({ kind, name }) =>
 export const differenceCard = (run, { other, changes, edits, lines, lines_complete }) =>
   other &&
   card(
-    t`What differs from the last good run`,
+    t`Changes since the last successful run`,
     [
       !changes.length && h('p.quiet', t`No difference was found in version, node or values.`),
       facts([

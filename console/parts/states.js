@@ -14,14 +14,14 @@ import { link, sentence, table, time } from './elements.js';
 const STATES = {
   succeeded: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Succeeded`],
   running: ['busy', 'M6.5 5v6l4.5-3z', () => t`Running`],
-  'needs-approval': ['held', 'M6 6a2 2 0 1 1 2 2v1M8 11.5v.1', () => t`Waits for approval`],
+  'needs-approval': ['held', 'M6 6a2 2 0 1 1 2 2v1M8 11.5v.1', () => t`Awaiting approval`],
   failed: ['bad', 'M5 5l6 6M11 5l-6 6', () => t`Failed`],
   'timed-out': ['bad', 'M8 4v4.5h3.5', () => t`Timed out`],
   lost: ['bad', 'M8 4v4.5M8 11.5v.1', () => t`Lost`],
   killed: ['held', 'M5.5 5.5h5v5h-5z', () => t`Killed`],
   paused: ['held', 'M6 5v6M10 5v6', () => t`Paused`],
   skipped: ['quiet', 'M5 8h6', () => t`Nothing to do`],
-  returned: ['quiet', 'M11 8H5l2.5-2.5', () => t`Handed on`],
+  returned: ['quiet', 'M11 8H5l2.5-2.5', () => t`Handed over`],
   'not-run': ['quiet', 'M5 11l6-6', () => t`Not run`],
   waiting: ['quiet', 'M4.5 8v.1M8 8v.1M11.5 8v.1', () => t`Waiting`],
   done: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Done`],
@@ -59,7 +59,7 @@ export function jobState({ status: { open_runs, ping_started, paused, last } }) 
 export const runState = run => (run.approval ? 'needs-approval' : run.state);
 /** @param {Mapping} parts How many there are, have ended and have failed. */
 export const partsText = ({ count, ended, failed }) =>
-  failed ? t`${failed} of ${count} parts failed` : t`${ended} of ${count} parts ended`;
+  failed ? t`${failed} of ${count} shards failed` : t`${ended} of ${count} shards finished`;
 /**
  * In milliseconds, so far.
  * @param {BriefRun} run
@@ -80,19 +80,19 @@ function isLostWithWorker({ reason_coded: reason }) {
  */
 export function outcomeText(run) {
   const [length, value] = [lengthText(lengthOf(run)), run.exit?.value];
-  if (run.marked?.run === run.id) return t`Done by hand by ${run.marked.by}`;
-  if (run.approval && !run.kill) return t`Waits for approval`;
+  if (run.marked?.run === run.id) return t`Marked as done by ${run.marked.by}`;
+  if (run.approval && !run.kill) return t`Awaiting approval`;
   if (run.state === 'running') return run.kill ? t`Being killed by ${run.kill.by}` : t`Running for ${length}`;
   if (run.state === 'succeeded') return t`Succeeded in ${length}`;
-  if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
+  if (run.state === 'timed-out') return t`Timed out after ${length}`;
   if (run.state === 'skipped') return t`Nothing to do`;
-  if (run.state === 'returned') return run.pod ? t`Handed on` : t`Given back`;
-  if (run.state === 'lost' && isLostWithWorker(run)) return t`Lost with its worker`;
-  if (run.state === 'lost') return t`Lost with its node ${run.node}`;
+  if (run.state === 'returned') return run.pod ? t`Handed over` : t`Returned`;
+  if (run.state === 'lost' && isLostWithWorker(run)) return t`Lost on its worker`;
+  if (run.state === 'lost') return t`Lost on node ${run.node}`;
   if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;
   if (run.exit?.kind === 'http') return t`Failed with HTTP ${value} after ${length}`;
-  if (run.exit?.kind === 'signal') return t`Ended by signal ${value} after ${length}`;
-  return run.exit ? t`Failed with exit ${value} after ${length}` : t`Failed after ${length}`;
+  if (run.exit?.kind === 'signal') return t`Terminated by signal ${value} after ${length}`;
+  return run.exit ? t`Failed with exit code ${value} after ${length}` : t`Failed after ${length}`;
 }
 
 /**
@@ -109,17 +109,17 @@ export function outcomeLink(run, isFolded = true) {
 export function causeText(run, isFolded = false) {
   /** @type {Record<string, string>} */
   const texts = {
-    schedule: t`Its schedule`,
-    manual: t`${run.cause_detail}, by hand`,
-    retry: t`A retry`,
-    after: t`The jobs before it`,
-    part: isFolded && run.parts ? t`In parts` : t`Part ${run.shard}`,
-    'catch-up': t`Catching up`,
-    'node-loss': t`A lost or returned attempt`,
-    queued: t`Its turn in the queue`,
+    schedule: t`Job schedule`,
+    manual: t`${run.cause_detail} (manual)`,
+    retry: t`Retry`,
+    after: t`Upstream jobs`,
+    part: isFolded && run.parts ? t`Sharded run` : t`Shard ${run.shard}`,
+    'catch-up': t`Catch-up`,
+    'node-loss': t`Retry of a lost or returned attempt`,
+    queued: t`Queue`,
     replacement: t`Replacing a run`,
-    backfill: t`A backfill`,
-    timer: t`The timer ${run.cause_detail}`,
+    backfill: t`Backfill`,
+    timer: t`Timer ${run.cause_detail}`,
   };
   return texts[run.cause] ?? run.cause;
 }
@@ -170,17 +170,17 @@ export const stateLegend = states => states.map(state => h('span', h(`i.mark.${t
  */
 export const deliveryLooks = () => ({
   waiting: ['waiting', t`Waiting`],
-  sending: ['running', t`Being sent`],
+  sending: ['running', t`Sending`],
   sent: ['succeeded', t`Sent`],
   refused: ['failed', t`Refused`],
   expired: ['expired', t`Expired`],
-  unknown: ['warning', t`Perhaps sent`],
+  unknown: ['warning', t`Possibly sent`],
   withdrawn: ['cancelled', t`Withdrawn`],
 });
 
 /** @param {API.Message['state'] | API.MessageTry['outcome']} state */
 export const deliveryLook = state =>
-  state === 'later' ? ['warning', t`Not taken`] : (deliveryLooks()[state] ?? ['new', state]);
+  state === 'later' ? ['warning', t`Not accepted`] : (deliveryLooks()[state] ?? ['new', state]);
 
 /**
  * A job's schedule in words, with its zone where the reader's clocks differ.

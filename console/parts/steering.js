@@ -17,16 +17,16 @@ export async function begin(route, body = {}, query = {}) {
   const start = await send('POST', route, body, { query: { wait: '3s', ...query }, once: true });
   const { run, instant, job: name } = start;
   if (run) go('run', run);
-  else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
+  else notify([t`The run is waiting to start.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
   if (start.warnings) notify(warnings({ warnings_coded: start.warnings }));
 }
 
 /** @param {Pick<API.RetryPlan, 'jobs' | 'parts' | 'following' | 'paused'>} plan */
 export const planLines = ({ jobs, parts, following, paused }) => [
-  h('p', jobs.length ? t`These run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
-  parts !== undefined && h('p', t`Only the parts that have failed: ${parts}`),
-  following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
-  paused.length > 0 && h('p', t`These are paused, and are passed over: ${paused.join(', ')}`),
+  h('p', jobs.length ? t`Will run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
+  parts !== undefined && h('p', t`Failed shards only: ${parts}`),
+  following.length > 0 && h('p', t`Followed by: ${following.join(', ')}`),
+  paused.length > 0 && h('p', t`Paused jobs that will be skipped: ${paused.join(', ')}`),
 ];
 
 /**
@@ -40,7 +40,7 @@ export async function startAgain(run) {
   const plan = await get(path`runs/${run.id}/retry-plan`, { again });
   if (!again && !plan.following.length && !plan.paused.length) return begin(route);
   ask(
-    t`Run ${run.job} once more for the same due time?`,
+    t`Run ${run.job} again for the same scheduled time?`,
     () => [h('p', time(run.instant)), planLines(plan)],
     t`Start`,
     () => begin(route, {}, { again }),
@@ -61,7 +61,7 @@ async function answer(id, verb, label) {
     `${label}: ${job}`,
     () => [
       approval?.question && h('p', approval.question),
-      facts([[t`Due`, time(instant)], ...values, [t`Who may answer`, approval?.by.join(', ')]]),
+      facts([[t`Due`, time(instant)], ...values, [t`Approvers`, approval?.by.join(', ')]]),
       input(t`Reason`, 'reason'),
     ],
     label,

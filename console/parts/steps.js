@@ -31,7 +31,8 @@ export async function perform(steps, done, counted = jobsText) {
   );
   if (!outcomes.length) throw problems[0];
   const back = outcomes.filter(outcome => outcome instanceof Function);
-  const refused = problems.length > 0 && h('small.bad', t`${problems.length} refused: ${sentence(problems[0].reason)}`);
+  const refused =
+    problems.length > 0 && h('small.bad', t`${problems.length} rejected: ${sentence(problems[0].reason)}`);
   notify(
     [done(counted(outcomes.length)), refused],
     back.length ? () => perform(back, jobs => t`Undone for ${jobs}`) : undefined,

@@ -30,7 +30,7 @@ export async function lastLines(run) {
  */
 export function excerpt(run, lines) {
   const shown = lines.filter(line => pieces(line.l).some(({ text }) => text.trim()));
-  if (!shown.length) return h('p.quiet', t`It has printed nothing.`);
+  if (!shown.length) return h('p.quiet', t`No output.`);
   return h(
     '.excerpt',
     shown.map(line =>

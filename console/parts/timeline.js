@@ -112,13 +112,13 @@ export function timeline() {
     h(
       '.row.legend',
       stateLegend(['succeeded', 'failed', 'killed', 'running']),
-      h('span', h('i.coming'), t`To come`),
-      h('span', t`Jobs that run, start next, or ran last`),
+      h('span', h('i.coming'), t`Upcoming`),
+      h('span', t`Running, upcoming and recent jobs`),
       link(t`All runs`, 'runs'),
     );
   return () =>
     card(
-      t`Around now`,
+      t`Timeline`,
       loaded(rows, value => (value.length ? [chart(value), legend()] : empty(t`There are no jobs yet.`))),
       switcher(
         SPANS.map(minutes => [String(minutes), lengthText(minutes * MINUTE)]),

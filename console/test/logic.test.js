@@ -147,7 +147,7 @@ test('a policy reads as a sentence', () => {
     ],
   };
   deepEqual(policyTexts(spec), {
-    sentence: 'When a job fails or a run is lost, tell finance; 15 min later, pager; 1 h later, finance (ada)',
+    sentence: 'When a job fails or a run is lost, notify finance; 15 min later, pager; 1 h later, finance (ada)',
     conditions: 'Only billing/* · After 2 failures in a row',
   });
   for (const kind of objects.policy.when.words) notEqual(kindText(kind), kind);

@@ -81,11 +81,11 @@ function removeUser({ name, roles, cluster_role }, route) {
     t`Delete ${name}`,
     () => [
       listing(
-        t`These roles end:`,
+        t`These roles will be removed:`,
         rights.map(([where, role]) => rightText(role, where)),
       ),
       h('p', t`This cannot be undone.`),
-      checkbox(t`Also take back the tokens that this user has made`, { name: 'revoke', value: '1' }),
+      checkbox(t`Also revoke tokens created by this user`, { name: 'revoke', value: '1' }),
     ],
     t`Delete`,
     async ({ revoke }) => {
@@ -95,8 +95,8 @@ function removeUser({ name, roles, cluster_role }, route) {
       ask(t`Deleted ${name}`, () =>
         listing(
           revoke
-            ? t`These tokens that ${name} has made are taken back:`
-            : t`These tokens that ${name} has made still work:`,
+            ? t`These tokens created by ${name} were revoked:`
+            : t`These tokens created by ${name} are still valid:`,
           tokens.map(token => `${token.name} · ${token.id} · ${rightText(token.role, token.tenant)}`),
         ),
       );
@@ -107,17 +107,17 @@ function removeUser({ name, roles, cluster_role }, route) {
 /** @param {Mapping} [user] */
 const roleFields = user => [
   roleField(t`Role in ${tenant()}`, 'role', user ? user.roles[tenant()] : 'reader'),
-  mayOnCluster('admin') && roleField(t`Role in the whole cluster`, 'cluster_role', user?.cluster_role),
+  mayOnCluster('admin') && roleField(t`Cluster role`, 'cluster_role', user?.cluster_role),
   h(
     'small',
-    t`Readers look. Operators also start, pause and kill. Editors also change jobs. Admins also manage people.`,
+    t`Readers can view. Operators also start, pause and kill. Editors also edit jobs. Admins also manage users.`,
   ),
 ];
 
 const invite = () =>
   ask(
     t`Invite a user`,
-    () => [input(t`Name`, 'name', { required: true }), input(t`Mail`, 'mail', { type: 'email' }), roleFields()],
+    () => [input(t`Name`, 'name', { required: true }), input(t`Email`, 'mail', { type: 'email' }), roleFields()],
     t`Invite`,
     async values => reveal(t`Send this link to ${values.name}`, (await send('POST', 'users', withNulls(values))).link),
   );
@@ -141,7 +141,7 @@ function editUser(user) {
     t`Save`,
     async values => {
       const { link } = await send('PATCH', route, withNulls(values));
-      if (link) return reveal(t`With these rights, ${user.name} needs a new password. Send this link`, link);
+      if (link) return reveal(t`This role change requires a new password. Send this link to ${user.name}`, link);
     },
   );
 }
@@ -152,7 +152,7 @@ const addToken = () =>
     () => [
       input(t`Name`, 'name', { required: true }),
       roleField(t`Role`, 'role', 'reader', [...ROLES, 'worker']),
-      input(t`Ends after (optional)`, 'ttl', { placeholder: '90d' }),
+      input(t`Expires after (optional)`, 'ttl', { placeholder: '90d' }),
       input(t`Only for this app (optional)`, 'app'),
       mayOnCluster('admin') && checkbox(t`All tenants`, { name: 'tenant', value: '*' }),
     ],
@@ -169,11 +169,11 @@ export function access() {
       t`Users`,
       loaded(users, items =>
         !items.length
-          ? empty(t`There are none.`)
+          ? empty(t`Nothing to show.`)
           : table(items, [
               [t`Name`, user => [h('b', user.name), h('small', user.mail)]],
               [t`Role in ${tenant()}`, user => roleText(user.roles[tenant()])],
-              [t`Role in the whole cluster`, user => roleText(user.cluster_role), '.wide'],
+              [t`Cluster role`, user => roleText(user.cluster_role), '.wide'],
               ['', user => button(t`Edit`, () => editUser(user)), '.tight'],
             ]),
       ),
@@ -183,7 +183,7 @@ export function access() {
       t`Tokens`,
       loaded(tokens, items =>
         !items.length
-          ? empty(t`There are none.`)
+          ? empty(t`Nothing to show.`)
           : table(items, [
               [t`Name`, token => [h('b', token.name), h('small', token.id)]],
               [
@@ -198,7 +198,7 @@ export function access() {
                 ({ last_used: use }) => (use ? [distance(use.at), h('small', use.address)] : '–'),
                 '.wide',
               ],
-              [t`Ends`, token => (token.expires ? distance(token.expires) : '–'), '.wide'],
+              [t`Expires`, token => (token.expires ? distance(token.expires) : '–'), '.wide'],
               ['', token => button(t`Delete`, () => remove(token.name, path`tokens/${token.id}`)), '.tight'],
             ]),
       ),

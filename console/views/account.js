@@ -32,7 +32,7 @@ export const preferences = () =>
       field(
         t`Theme`,
         select({ name: 'theme', value: localStorage.theme }, [
-          ['', t`As the system`],
+          ['', t`System default`],
           ['light', t`Light`],
           ['dark', t`Dark`],
         ]),
@@ -82,7 +82,7 @@ export function account() {
             '',
             ({ id }) =>
               id === place.me.session
-                ? t`This one`
+                ? t`Current session`
                 : button(t`Sign out`, () => send('DELETE', path`sessions/${id}`).then(refresh)),
             '.tight',
           ],

@@ -34,7 +34,7 @@ export function audit() {
       h(
         '.card',
         !items.length
-          ? empty(t`There are none.`)
+          ? empty(t`Nothing to show.`)
           : table(items, [
               [t`Who`, entry => [h('b', entry.by), h('small', time(entry.at))], '.fixed'],
               [

@@ -28,8 +28,8 @@ import { ask, notify } from '../parts/overlays.js';
 const fields = () => [
   ['description', t`Description`],
   ['weekdays', t`Weekdays`, 'list', 'mon, tue, wed, thu, fri'],
-  ['include', t`Also these days`, 'lines', '2027-02-06'],
-  ['exclude', t`Without these days`, 'lines', '12-24..12-26'],
+  ['include', t`Include dates`, 'lines', '2027-02-06'],
+  ['exclude', t`Exclude dates`, 'lines', '12-24..12-26'],
   ['periods', t`Periods`, 'lines', '2026-12-20T18:00..2027-01-03T06:00'],
 ];
 
@@ -62,7 +62,7 @@ export function calendars() {
               [t`Name`, ({ name }) => link(name, 'calendar', name)],
               [t`Description`, ({ spec }) => spec.description],
             ])
-          : empty(t`A calendar keeps jobs to workdays, or away from holidays.`),
+          : empty(t`Use a calendar to limit jobs to workdays or skip holidays.`),
       ),
     ),
   ];
@@ -101,17 +101,17 @@ const addHolidays = (spec, change) =>
   ask(
     t`Add holidays`,
     () => [
-      input(t`An iCalendar file`, 'file', { type: 'file', accept: '.ics,text/calendar' }),
-      input(t`Or its address`, 'url', { type: 'url', placeholder: 'https://' }),
+      input(t`iCalendar file`, 'file', { type: 'file', accept: '.ics,text/calendar' }),
+      input(t`Or iCalendar URL`, 'url', { type: 'url', placeholder: 'https://' }),
       field(
-        t`Its events`,
+        t`Event dates`,
         select({ name: 'days_off' }, [
-          ['1', t`Take days out`],
-          ['0', t`Put days in`],
+          ['1', t`Exclude from calendar`],
+          ['0', t`Include in calendar`],
         ]),
       ),
     ],
-    t`Read`,
+    t`Import`,
     async ({ file, url, days_off }) => {
       const found = await send('POST', 'calendars:read', url ? { url } : { text: await new Blob([file]).text() }, {
         query: { days_off },
@@ -172,7 +172,7 @@ export function calendar(name) {
           shownYear(),
           loaded(days, value => [
             squares(value),
-            h('p.quiet', t`Filled squares are in the calendar: ${value.items.length} days.`),
+            h('p.quiet', t`Days in this calendar (highlighted): ${value.items.length}`),
           ]),
           turn(-1),
           turn(1),

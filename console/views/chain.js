@@ -51,10 +51,10 @@ async function loadChain(name) {
 /** @param {Run} run */
 const markDone = run =>
   ask(
-    t`Was ${run.job} done by hand?`,
+    t`Mark ${run.job} as done?`,
     () => [
       time(run.instant),
-      h('p', t`It counts as succeeded, without results, and the jobs after it start.`),
+      h('p', t`The run will count as succeeded, with no results, and downstream jobs will start.`),
       input(t`Reason`, 'reason'),
     ],
     t`Mark as done`,
@@ -69,13 +69,13 @@ const markDone = run =>
 async function goOn(name, at, following) {
   /** @type {Job} */
   const { status } = await get(path`jobs/${name}`);
-  if (status.paused) return ask(t`Go on from here`, () => h('p', t`${name} is still paused. Resume it first.`));
+  if (status.paused) return ask(t`Continue from here`, () => h('p', t`${name} is still paused. Resume it first.`));
   ask(
-    t`Go on from here`,
+    t`Continue from here`,
     () => [
       time(at),
-      h('p', t`${name} starts.`),
-      following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
+      h('p', t`${name} will start.`),
+      following.length > 0 && h('p', t`Followed by: ${following.join(', ')}`),
     ],
     t`Start`,
     () => send('POST', path`jobs/${name}/graph:retry`, undefined, { query: { at } }),
@@ -89,7 +89,7 @@ async function goOn(name, at, following) {
  * @param {(repair: Repair) => void} offer
  */
 function stepButtons({ name, run, state = 'not-run', cut_at }, at, steps, offer) {
-  if (!run) return cut_at && button(t`Go on from here`, () => goOn(name, at, followersOf(steps, name)), '.primary');
+  if (!run) return cut_at && button(t`Continue from here`, () => goOn(name, at, followersOf(steps, name)), '.primary');
   if (run.approval) return answerButtons(run.id);
   if (state === 'running' || state === 'waiting') return null;
   const again = state === 'succeeded' || undefined;
@@ -193,7 +193,7 @@ export function chain(name) {
       [
         ['', t`Graph`],
         ['grid', t`Grid`],
-        ['bars', t`Bars`],
+        ['bars', t`Gantt`],
       ],
       choice('as'),
       as => pick({ as }),

@@ -34,8 +34,8 @@ const testButton = ({ name, spec }) =>
     ask(
       t`Test ${name}`,
       () => [
-        h('p', t`A real message is sent, by the channel as it is saved.`),
-        input(t`Recipients`, 'to', { placeholder: asList(spec?.to).join(', ') || t`The channel's own` }),
+        h('p', t`This sends a real message using the channel's saved settings.`),
+        input(t`Recipients`, 'to', { placeholder: asList(spec?.to).join(', ') || t`Channel default` }),
       ],
       t`Send`,
       ({ to }) => testChannel(name, to ? listOf(to) : undefined),
@@ -51,7 +51,7 @@ const lastDelivery = ({ last }) =>
         deliveryLine(last),
         h('small', distance(last.attempts.at(-1)?.at ?? last.created)),
       )
-    : h('span.quiet', t`None lately`);
+    : h('span.quiet', t`No recent messages`);
 
 /** @param {API.ChannelUse & { name: string }} use */
 const usersOf = ({ name: channel, policies, jobs }) =>
@@ -60,7 +60,7 @@ const usersOf = ({ name: channel, policies, jobs }) =>
     policies.map(name => link(t`Policy ${name}`, 'policy', name)),
     jobs.map(jobLink),
     !policies.length && [
-      h('span.held', t`No policy sends alerts there.`),
+      h('span.held', t`No policy uses this channel.`),
       may('editor') && linkButton(t`New policy`, 'policy', '', { channel }),
     ],
   );
@@ -79,7 +79,7 @@ export function channels() {
   const pages = pager(list);
   const first = firstChannel();
   const lacks = (/** @type {string[]} */ fields = []) =>
-    fields.length > 0 && h('small.bad', t`It sends nothing until these are written again: ${fields.join(', ')}`);
+    fields.length > 0 && h('small.bad', t`This channel cannot send until you re-enter: ${fields.join(', ')}`);
   return () => [
     heading(t`Channels`, may('editor') && primaryLink(t`New channel`, 'channel')),
     loaded(list, ({ items }) =>
@@ -113,7 +113,7 @@ export const channel = name =>
     plural: 'channels',
     newTitle: t`New channel`,
     beside({ base }) {
-      if (!base) return () => h('p.quiet', t`Alerts go there once a policy names it.`);
+      if (!base) return () => h('p.quiet', t`Add this channel to a policy to receive alerts.`);
       /** @type {Live<API.ChannelUse>} */
       const use = new Live(() => get(path`channels/${name}/use`));
       return () =>

@@ -21,7 +21,7 @@ const checkTexts = () => ({
   clock: t`Clock`,
   tzdata: t`Time zones`,
   store: t`Store`,
-  replica: t`Copy of the jobs`,
+  replica: t`Job list replica`,
   certificate: t`Certificate`,
   session: t`Session`,
   runner: t`Runner`,
@@ -29,7 +29,7 @@ const checkTexts = () => ({
   cgroups: t`Control groups`,
   disk: t`Disk`,
   traces: t`Traces`,
-  courier: t`Sending of alerts`,
+  courier: t`Alert delivery`,
 });
 
 /** @param {API.Finding} finding */
@@ -74,15 +74,16 @@ const addHost = () =>
           ['master', t`Master`],
         ]),
       ),
-      h('p.quiet', t`Whoever has the invitation can join the cluster until it ends.`),
+      h('p.quiet', t`Anyone with the invitation can join the cluster until it expires.`),
     ],
     t`Invite`,
     async values => {
       /** @type {API.Invitation} */
       const { command, expires, one_host } = await send('POST', 'cluster/invitations', values);
       reveal(t`Run this on the new host`, command, [
-        expires && h('p', t`It holds until ${timeText(expires)}.`),
-        one_host && h('p.banner', t`No other host reaches this cluster's store. A fleet needs PostgreSQL or etcd.`),
+        expires && h('p', t`Valid until ${timeText(expires)}.`),
+        one_host &&
+          h('p.banner', t`Other hosts cannot reach this cluster's store. Use PostgreSQL or etcd for multiple hosts.`),
       ]);
     },
   );
@@ -105,7 +106,7 @@ export function checks() {
         '.card',
         passed.length < items.length
           ? findingTable([...failed, ...warned])
-          : h('p.line', icon('succeeded'), t`Every check has passed.`),
+          : h('p.line', icon('succeeded'), t`All checks passed.`),
         h(
           'details',
           h('summary', t`Passed`, h('span.chip', passed.length)),

@@ -25,7 +25,7 @@ async function tryOut(draft) {
   const { run: id } = await send('POST', 'runs', { spec: draft.spec });
   if (!id)
     throw new Problem({
-      detail: t`No node has taken the run. Check where the job may run, and whether its pool is full.`,
+      detail: t`No node picked up the run. Check which nodes the job can run on, and whether its pool is full.`,
     });
   const [run, log] = [new Live(() => get(path`runs/${id}`), ['run']), new Log(id, true)];
   return () =>
@@ -108,7 +108,7 @@ function form(draft, change, check) {
       h(
         'div',
         kind === 'message' && fold([t`Rows from SQL`, tasks.sql.fields]),
-        fold([t`More about the task`, fields.slice(main)]),
+        fold([t`More task options`, fields.slice(main)]),
         sections.map(fold),
       ),
     ];
@@ -179,7 +179,7 @@ function editor(draft) {
       h(
         '.stack.beside',
         card(t`Next starts`, loaded(preview, showPreview)),
-        h('p.quiet', link(t`Policies say who is told when it fails.`, 'policies')),
+        h('p.quiet', link(t`Set up failure alerts in Policies.`, 'policies')),
       ),
     ),
     trial(),
@@ -206,7 +206,7 @@ export function edit(name) {
     loaded(source, found => [
       name &&
         found.set &&
-        h('p.banner', t`This job is in the set ${found.set}, whose next apply may undo your changes.`),
+        h('p.banner', t`This job belongs to set ${found.set}. The next apply may overwrite your changes.`),
       (draw ??= begin(found))(),
     ]),
   ];

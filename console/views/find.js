@@ -52,13 +52,13 @@ export function find() {
     () => [
       h('input', {
         'aria-label': t`Find`,
-        placeholder: t`A job, a node, a page, or the id of a run or incident`,
+        placeholder: t`Job, node, page, run ID or incident ID`,
         oninput,
       }),
       loaded(found, hits =>
         hits.length
           ? hits.map(({ label, kind, href }) => h('.heading', h('a.name', { href }, label), h('small', kind)))
-          : h('p.quiet', t`Nothing was found.`),
+          : h('p.quiet', t`No results.`),
       ),
     ],
     t`Open`,

@@ -14,12 +14,12 @@ import { notify } from '../parts/overlays.js';
 
 /** @returns {import('../editor/fields.js').Field[]} */
 const fields = () => [
-  ['text', t`Paste what crontab -l prints`, 'code', '30 2 * * * /opt/backup.sh'],
-  ['prefix', t`Before each name`, 'text', 'web1/'],
+  ['text', t`Paste the output of crontab -l`, 'code', '30 2 * * * /opt/backup.sh'],
+  ['prefix', t`Name prefix`, 'text', 'web1/'],
   ['time_zone', t`Time zone`, ['UTC', ...Intl.supportedValuesOf('timeZone')]],
   ['where', t`Nodes or tags; empty for any node`],
   ['user', t`User`],
-  ['user_field', t`Each line names its user`, 'flag'],
+  ['user_field', t`Lines include a user field`, 'flag'],
 ];
 
 /** @param {string} action */
@@ -39,7 +39,7 @@ export function importCrontab() {
   };
   const apply = async () => {
     const { items } = await send('POST', 'import:crontab', plan.value.body);
-    notify(t`Imported ${jobsText(items.length)}. Take the lines out of cron, or they run twice.`);
+    notify(t`Imported ${jobsText(items.length)}. Remove the lines from your crontab, or they will run twice.`);
     go('jobs', '', { sort: '-updated' });
   };
   /** @param {Mapping} line */
@@ -61,7 +61,7 @@ export function importCrontab() {
             [t`Line`, line => h('code', line.text)],
             [t`Job`, outcome],
           ]),
-          value.refused > 0 && h('span.bad', t`Lines left out: ${value.refused}`),
+          value.refused > 0 && h('span.bad', t`Lines skipped: ${value.refused}`),
           value.items.length > 0 && button(t`Import ${jobsText(value.items.length)}`, apply, '.primary'),
         ),
     ),

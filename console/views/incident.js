@@ -49,7 +49,7 @@ export function incident(id) {
             h('.card', troubleStory(trouble), troubleActions(trouble)),
             run &&
               card(
-                t`The end of its log`,
+                t`Last log lines`,
                 loaded(tail, lines => excerpt(run, lines ?? [])),
               ),
           ]

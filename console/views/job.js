@@ -74,7 +74,7 @@ function history(job, versions) {
           distance(old.updated),
           old.diff.length
             ? h('small', h('code', old.diff.join('\n')))
-            : h('small', old.version === 1 ? t`First version` : t`No setting has changed`),
+            : h('small', old.version === 1 ? t`First version` : t`No settings changed`),
         ],
       ],
       may('editor') && ['', ({ old }) => since(old).length > 0 && button(t`Restore`, () => restore(old)), '.tight'],
@@ -119,12 +119,12 @@ const actions = job => [
 function audienceLine({ items }) {
   const told = (/** @type {API.AudienceItem} */ { policy, channel, to, after_ms: delay, failures }) => {
     const who = addressText(channel, to);
-    const when = delay ? t`${who} after ${lengthText(delay)}` : failures > 1 ? who : t`${who} at once`;
-    return link(failures > 1 ? t`${when}, from ${failures} failures in a row` : when, 'policy', policy);
+    const when = delay ? t`${who} after ${lengthText(delay)}` : failures > 1 ? who : t`${who} immediately`;
+    return link(failures > 1 ? t`${when}, on ${failures} or more failures in a row` : when, 'policy', policy);
   };
   return items.length
     ? items.map((item, index) => [index > 0 && ' · ', told(item)])
-    : h('a.held', { href: address('channels') }, t`Nobody is told`);
+    : h('a.held', { href: address('channels') }, t`No one is notified`);
 }
 
 /**
@@ -143,7 +143,7 @@ function introduction(job, audience) {
     ),
     job.unreadable && h('.refusal', job.unreadable),
     warnings(job.status),
-    job.set && h('p.quiet', t`Applied from files, with the set ${job.set}`),
+    job.set && h('p.quiet', t`Applied from files in set ${job.set}`),
     paused &&
       h(
         'p.banner',
@@ -168,14 +168,14 @@ function introduction(job, audience) {
 function pingCard({ spec, uid }, members) {
   const watcher = members.find(({ state, tags }) => state === 'alive' && 'rota.pings' in tags);
   if (!watcher)
-    return h('p.banner', t`No member takes pings, so nobody watches this job. Start a node with ${'--compat ping'}.`);
+    return h('p.banner', t`No member accepts pings, so this job is not monitored. Run a node with ${'--compat ping'}.`);
   const line = `curl -m 10 --retry 5 ${memberURL(watcher, location.protocol)}/ping/${spec.ping.uuid ?? uid}/$?`;
   return (
     spec.ping.uuid !== 'hidden' &&
     card(
-      t`After the work, run this`,
+      t`Run this when your task finishes`,
       h('pre', line),
-      button(t`Copy the line`, () => navigator.clipboard.writeText(line)),
+      button(t`Copy command`, () => navigator.clipboard.writeText(line)),
     )
   );
 }
@@ -185,7 +185,7 @@ const approvalBanner = ({ id, approval }) =>
   approval &&
   h(
     '.heading.banner',
-    link(approval.question || t`Waits for approval`, 'run', id),
+    link(approval.question || t`Awaiting approval`, 'run', id),
     may('operator') && h('.row', answerButtons(id)),
   );
 
@@ -261,11 +261,11 @@ export function job(name) {
           '.stack',
           runs.length > 0 && chart(),
           card(
-            t`Last runs`,
+            t`Recent runs`,
             runs.length
               ? runTable(runs)
               : empty(
-                  job.spec?.timers ? link(t`Its runs are listed with their timers`, 'timers', name) : t`Not run yet`,
+                  job.spec?.timers ? link(t`See Timers for this job's runs`, 'timers', name) : t`Not run yet`,
                 ),
             link(t`All runs`, 'runs', '', { job: name }),
           ),

@@ -63,7 +63,7 @@ function jobTable(jobs, chosen, filterBy) {
         ),
     ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],
-    [t`Last runs`, job => bars(foldedBriefs(job.status)), '.wide'],
+    [t`Recent runs`, job => bars(foldedBriefs(job.status)), '.wide'],
     [
       t`Next start`,
       ({ status: { next, paused } }) =>

@@ -28,8 +28,8 @@ function unloaded() {
   listen('gap', () => feed.lostAt || location.reload());
   return () => [
     heading(
-      t`The master does not answer.`,
-      button(t`Load the page again`, () => location.reload()),
+      t`The master is not responding.`,
+      button(t`Reload page`, () => location.reload()),
     ),
   ];
 }
@@ -39,7 +39,7 @@ async function open() {
   arrive();
   const visit = ++visits;
   const entry = new Map(allowedViews()).get(place.view);
-  const notice = VIEWS.has(place.view) ? t`Your role does not allow this.` : t`There is no such page.`;
+  const notice = VIEWS.has(place.view) ? t`Your role does not allow this.` : t`Page not found.`;
   const title = trail(place.view).map(titleOf).find(Boolean);
   document.title = [place.name || title, 'Rota'].filter(Boolean).join(' · ');
   content = () =>
@@ -117,7 +117,7 @@ const frame = names => [
       h(
         'p.banner',
         { role: 'alert' },
-        t`No news from the master since ${timeText(feed.lostAt)}. Nodes do not need it to start jobs. Trying again…`,
+        t`Disconnected from the master since ${timeText(feed.lostAt)}. Nodes can start jobs without it. Reconnecting…`,
       ),
     tabs(),
     content(),

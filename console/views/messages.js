@@ -56,7 +56,7 @@ export function messageLog() {
         '.card',
         items.length
           ? messageTable(items)
-          : empty(next ? t`None so far. Older ones are on the next page.` : t`There are none.`),
+          : empty(next ? t`No matches yet. Older entries are on the next page.` : t`Nothing to show.`),
         pages(),
       ),
     ),
@@ -77,7 +77,7 @@ const sendAgain = ({ id, channel, to }) =>
     () =>
       h(
         'p',
-        t`${addressText(channel, to)} gets it as a new message of its own. An alert may bring the end of its log.`,
+        t`This sends a new copy to ${addressText(channel, to)}. An alert may include the last log lines.`,
       ),
     t`Send`,
     async () => go('message', (await send('POST', path`messages/${id}:resend`, undefined, { once: true })).id),
@@ -89,10 +89,10 @@ function delivery(found) {
   return [
     facts([
       [t`State`, deliveryLine(found)],
-      [t`Next try`, state === 'waiting' && due && time(due)],
+      [t`Next attempt`, state === 'waiting' && due && time(due)],
       [t`Channel`, link(channel, 'channel', channel)],
       [t`Recipients`, to],
-      [t`Written`, time(created)],
+      [t`Created`, time(created)],
       [t`Job`, job && jobLink(job)],
       [t`Run`, run && link(run, 'run', run)],
       [t`Incident`, alert && link(alert.incident, 'incident', alert.incident, { job, run })],
@@ -116,7 +116,7 @@ export function message(id) {
       loaded(live, found =>
         h(
           '.columns.even',
-          card(t`Text`, found.private ? h('p.quiet', t`Its text is not kept`) : messageText(found.document)),
+          card(t`Text`, found.private ? h('p.quiet', t`Message text not stored`) : messageText(found.document)),
           card(t`Delivery`, delivery(found)),
         ),
       ),

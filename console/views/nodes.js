@@ -33,8 +33,8 @@ const drain = node =>
   ask(
     t`Drain ${node.name}`,
     () => [
-      h('p', t`It starts nothing more. Runs under way: ${node.open_runs}.`),
-      input(t`Kill what is left after (optional)`, 'deadline', { placeholder: '30m' }),
+      h('p', t`The node will stop accepting new runs. Active runs: ${node.open_runs}.`),
+      input(t`Kill remaining runs after (optional)`, 'deadline', { placeholder: '30m' }),
     ],
     t`Drain`,
     ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}),
@@ -45,7 +45,7 @@ function standing({ state, draining, deadline, open_runs, troubles, troubles_cod
   const [shape, word] = state === 'alive' && draining ? ['paused', open_runs ? t`Draining` : t`Drained`] : look(state);
   return [
     h('.line', icon(shape), word),
-    deadline && open_runs > 0 && h('small', t`Runs are killed at ${timeText(deadline)}`),
+    deadline && open_runs > 0 && h('small', t`Remaining runs will be killed at ${timeText(deadline)}`),
     (troubles_coded ?? troubles).map(trouble => h('small.bad', sentence(trouble))),
   ];
 }
@@ -103,12 +103,12 @@ function matrix(views) {
   return [
     h(
       'p.quiet',
-      doubted.length ? t`Each row tells what one member believes of the others.` : t`Every member sees every other.`,
+      doubted.length ? t`Each row shows how one member sees the others.` : t`All members can see each other.`,
     ),
     names.length > 0 &&
       h(
         '.matrix',
-        { tabindex: 0, role: 'group', 'aria-label': t`Who sees whom` },
+        { tabindex: 0, role: 'group', 'aria-label': t`Member connectivity` },
         h(
           'table',
           h(
@@ -136,6 +136,6 @@ export function nodes() {
   return () => [
     heading(t`Nodes`),
     h('.card', loaded(members, memberTable)),
-    card(t`Who sees whom`, loaded(views, matrix)),
+    card(t`Member connectivity`, loaded(views, matrix)),
   ];
 }

@@ -39,21 +39,21 @@ function verdict({ members, troubles: { total = 0, items, elsewhere = {} }, jobs
   const nodes = members.filter(member => member.role === 'node' && member.state !== 'left');
   const able = nodes.filter(node => node.state === 'alive' && !node.draining).length;
   const [state, words] = !isCurrent
-    ? ['new', t`Nothing is known just now`]
+    ? ['new', t`Cluster status unknown`]
     : !able
-      ? ['lost', t`No node takes runs`]
+      ? ['lost', t`No nodes available`]
       : items.some(({ kind, job }) => !job && kind !== 'homeless')
-        ? ['lost', t`The cluster needs you`]
+        ? ['lost', t`The cluster needs attention`]
         : total
           ? [
               'lost',
               total === 1
-                ? t`The cluster is sound. One job needs you.`
-                : t`The cluster is sound. ${total} jobs need you.`,
+                ? t`The cluster is healthy. 1 job needs attention.`
+                : t`The cluster is healthy. ${total} jobs need attention.`,
             ]
           : Object.keys(elsewhere).length
-            ? ['lost', t`Other tenants need you`]
-            : ['succeeded', t`All is well`];
+            ? ['lost', t`Other tenants need attention`]
+            : ['succeeded', t`Everything is healthy`];
   return h(
     '.verdict',
     icon(state),
@@ -62,7 +62,7 @@ function verdict({ members, troubles: { total = 0, items, elsewhere = {} }, jobs
       h('h1', words),
       h(
         '.row.quiet',
-        link(t`${able} of ${nodes.length} nodes take runs`, 'nodes'),
+        link(t`${able} of ${nodes.length} nodes available`, 'nodes'),
         link(jobsText(jobs), 'jobs'),
         link(t`${running} running`, 'runs', '', { state: 'running' }),
       ),
@@ -94,12 +94,12 @@ export function overview() {
         verdict(value, !feed.lostAt && !standing.problem),
         total + others.length > 0 &&
           card(
-            t`Needs you`,
+            t`Needs attention`,
             h('ul.troubles', inbox(items), others.map(tenantRow)),
             total > items.length && button(t`${total - items.length} more`, showMore),
           ),
         value.jobs
-          ? [around(), card(t`The coming day`, loaded(day, strip), link(t`Agenda`, 'schedule'))]
+          ? [around(), card(t`Next 24 hours`, loaded(day, strip), link(t`Agenda`, 'schedule'))]
           : firstSteps(),
       ];
     }),

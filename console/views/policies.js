@@ -27,21 +27,23 @@ const simulationCard = simulation =>
   card(
     t`In the last seven days`,
     loaded(simulation, found => {
-      if (!found) return h('p.quiet', t`Choose a channel to see what it would have got.`);
+      if (!found) return h('p.quiet', t`Choose a channel to see what it would have received.`);
       const { runs, items, unheard = [], unheard_count: count = 0 } = found;
       return [
         items.map(({ channel, alerts, messages }) =>
           h(
             'p',
-            messages === 1 ? t`${channel} would have got 1 message` : t`${channel} would have got ${messages} messages`,
-            alerts > messages && h('small', t`They group ${alerts} alerts.`),
+            messages === 1
+              ? t`${channel} would have received 1 message`
+              : t`${channel} would have received ${messages} messages`,
+            alerts > messages && h('small', t`Grouped from ${alerts} alerts.`),
           ),
         ),
         !items.length && h('p', t`Nothing would have been sent.`),
-        h('small', t`By the ends of the newest runs: ${runs}`),
+        h('small', t`Recent runs evaluated: ${runs}`),
         count
-          ? h('p.banner', t`Nobody hears of failures of ${namesText(unheard.slice(0, 8), count)}`)
-          : h('p.line', icon('succeeded'), t`Every job has a policy for its failures.`),
+          ? h('p.banner', t`No failure alerts for ${namesText(unheard.slice(0, 8), count)}`)
+          : h('p.line', icon('succeeded'), t`Every job is covered by a failure policy.`),
       ];
     }),
   );
@@ -58,7 +60,7 @@ export function policies() {
     heading(t`Policies`, may('editor') && primaryLink(t`New policy`, 'policy')),
     h(
       '.columns',
-      listCard(list, t`A policy says who is told of which troubles.`, [
+      listCard(list, t`A policy defines who is notified of which problems.`, [
         [t`Name`, ({ name }) => nameLink('policy', name), '.fixed'],
         [t`Rule`, ({ spec }) => policyWords(spec)],
       ]),

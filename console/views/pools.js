@@ -34,17 +34,17 @@ export function pools() {
   const list = new Live(() => getAll('pools'), ['run'], 5000);
   return () => [
     heading(t`Pools`, may('editor') && primaryLink(t`New pool`, 'pool')),
-    listCard(list, t`A pool limits the runs of several jobs together.`, [
+    listCard(list, t`A pool limits concurrent runs across several jobs.`, [
       [t`Name`, ({ name, spec }) => [nameLink('pool', name), h('small', spec?.description)]],
       [t`Runs`, fullness],
       [
         t`Waiting`,
         ({ status }) => [
           status?.waiting,
-          status?.timers_due_since && h('small', t`and timers, since ${timeText(status.timers_due_since)}`),
+          status?.timers_due_since && h('small', t`plus timers waiting since ${timeText(status.timers_due_since)}`),
         ],
       ],
-      [t`Rate of starts`, ({ spec }) => spec?.rate ?? '–', '.wide'],
+      [t`Start rate limit`, ({ spec }) => spec?.rate ?? '–', '.wide'],
     ]),
   ];
 }
@@ -52,22 +52,22 @@ export function pools() {
 /** @param {API.PoolUse} use */
 const queueCards = ({ running, waiting }) => [
   card(
-    t`Who holds it`,
+    t`Active runs`,
     running.length
       ? table(running, [
           [t`Job`, run => jobLink(run.job)],
           [t`State`, run => outcomeLink(run, false)],
         ])
-      : h('p.quiet', t`Nobody`),
+      : h('p.quiet', t`None`),
   ),
   card(
-    t`Who waits, in their order`,
+    t`Queued runs`,
     waiting.length
       ? table(waiting, [
           [t`Job`, start => [jobLink(start.job), h('small', sentence(start.waits_coded ?? start.waits))]],
           [t`Due`, start => time(start.instant)],
         ])
-      : h('p.quiet', t`Nobody`),
+      : h('p.quiet', t`None`),
   ),
 ];
 
@@ -80,6 +80,6 @@ export const pool = name =>
     beside() {
       if (!name) return () => null;
       const use = new Live(() => get(path`pools/${name}/use`), ['run'], 5000);
-      return () => [loaded(use, queueCards), link(t`The jobs of this pool`, 'jobs', '', { filter: `pool:${name}` })];
+      return () => [loaded(use, queueCards), link(t`Jobs in this pool`, 'jobs', '', { filter: `pool:${name}` })];
     },
   });

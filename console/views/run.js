@@ -36,8 +36,8 @@ const kill = run =>
   ask(
     t`Kill this run of ${run.job}?`,
     () => [
-      h('p', t`Its processes get TERM, and after the grace KILL.`),
-      input(t`Grace before KILL`, 'grace', { placeholder: t`As the job says` }),
+      h('p', t`Its processes will receive SIGTERM, then SIGKILL after the grace period.`),
+      input(t`Grace period before SIGKILL`, 'grace', { placeholder: t`Job's setting` }),
     ],
     t`Kill`,
     ({ grace }) => send('POST', path`runs/${run.id}:kill`, grace ? { grace } : {}),
@@ -58,10 +58,10 @@ function doubt({ unconfirmed, node }) {
   if (!unconfirmed) return undefined;
   /** @type {Record<string, string>} */
   const texts = {
-    'node-silent': t`${node} has not confirmed that the processes are gone. Start its node again, or end them there.`,
-    'handler-silent': t`The application has not confirmed that the handler has ended. End or restart its process.`,
-    'server-silent': t`The server has not confirmed that the work has ended. Look there whether it goes on.`,
-    'survived-kill': t`Processes were still there after KILL. Look on ${node} for what they wait for.`,
+    'node-silent': t`${node} has not confirmed that the processes exited. Restart the node, or kill them on its host.`,
+    'handler-silent': t`The application has not confirmed that the handler stopped. Stop or restart its process.`,
+    'server-silent': t`The server has not confirmed that the task stopped. Check whether it is still running there.`,
+    'survived-kill': t`Some processes survived SIGKILL. Check what is blocking them on ${node}.`,
   };
   return h('p.banner', { role: 'status' }, texts[unconfirmed.cause] ?? unconfirmed.detail);
 }
@@ -70,11 +70,11 @@ function doubt({ unconfirmed, node }) {
 const approval = ({ approval }) =>
   approval &&
   card(
-    approval.question || t`Waits for approval`,
+    approval.question || t`Awaiting approval`,
     facts([
-      [t`Who may answer`, approval.by.join(', ') || t`Every operator`],
+      [t`Approvers`, approval.by.join(', ') || t`Any operator`],
       [t`Until`, time(approval.deadline)],
-      [t`Then`, { approve: t`Approve`, refuse: t`Refuse`, skip: t`Nothing to do` }[approval.otherwise]],
+      [t`After the deadline`, { approve: t`Approve`, refuse: t`Refuse`, skip: t`Nothing to do` }[approval.otherwise]],
     ]),
   );
 
@@ -83,7 +83,7 @@ const approval = ({ approval }) =>
  * @param {Run} run
  */
 function wholeInstant({ id, parts, marked }) {
-  if (marked && marked.run !== id) return h('p.banner', link(t`Done by hand by ${marked.by}`, 'run', marked.run));
+  if (marked && marked.run !== id) return h('p.banner', link(t`Marked as done by ${marked.by}`, 'run', marked.run));
   if (!parts?.failed_run) return undefined;
   return h('p.banner', parts.failed_run === id ? partsText(parts) : link(partsText(parts), 'run', parts.failed_run));
 }
@@ -118,7 +118,7 @@ function runValues({ parameters, given, results, dropped, trace_id, pod }) {
     );
   return facts([
     [t`Parameters`, pairs(parameters)],
-    [t`Results of the jobs before it`, pairs(given)],
+    [t`Upstream results`, pairs(given)],
     [t`Results`, pairs(results)],
     [
       t`Dropped results`,
@@ -155,12 +155,12 @@ const runHeading = (run, usual, isOfDeleted) =>
         jobLink(run.job),
         h('h1', outcomeText(run)),
         h('p', meaning(run) || (run.reason_coded?.code !== 'exited' && sentence(run.reason_coded ?? run.reason))),
-        typeof usual === 'number' && !run.approval && h('small', t`It usually takes ${lengthText(usual)}.`),
+        typeof usual === 'number' && !run.approval && h('small', t`Usually takes ${lengthText(usual)}.`),
       ),
     ),
     h(
       '.row.actions',
-      run.cause === 'timer' && linkButton(t`Its timer`, 'timers', run.job, { key: run.cause_detail }),
+      run.cause === 'timer' && linkButton(t`View timer`, 'timers', run.job, { key: run.cause_detail }),
       may('operator') && runButtons(run, isOfDeleted),
     ),
   );

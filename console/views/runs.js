@@ -124,13 +124,13 @@ function logSearch(query, isWanted) {
           t`Found in ${found.items.length} of ${found.searched} runs.`,
           ' ',
           found.next === null
-            ? t`All were searched, but for those of timers.`
+            ? t`Searched all runs except timer runs.`
             : found.reached && t`Searched back to ${timeText(found.reached)}.`,
         ),
-        isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Search on`, goOn),
+        isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Continue search`, goOn),
       ),
       found.unread > 0 && h('p.banner', t`Logs that could not be read: ${found.unread}`),
-      found.partial > 0 && h('p.banner', t`Logs of which only a part is kept: ${found.partial}`),
+      found.partial > 0 && h('p.banner', t`Truncated logs: ${found.partial}`),
       problem && refusal(problem),
       found.items.map(hit),
     );
@@ -150,7 +150,7 @@ async function retryEffect(runs) {
     ...new Set(answers.flatMap(plan => (plan instanceof Problem ? [] : plan[list]))),
   ];
   const lines = [
-    h('p', t`Each runs again for its own due time.`),
+    h('p', t`Each run is retried with its original scheduled time.`),
     planLines({ jobs: all('jobs'), following: all('following'), paused: all('paused') }),
     answers.map(answer => answer instanceof Problem && refusal(answer)),
   ];
@@ -185,7 +185,10 @@ function selectionBar(chosen) {
       t`Kill ${runsText(open.length)}`,
       'kill',
       open,
-      async able => ({ able, lines: h('p', t`Their processes get TERM, and after the grace KILL.`) }),
+      async able => ({
+        able,
+        lines: h('p', t`Their processes will receive SIGTERM, then SIGKILL after the grace period.`),
+      }),
       runs => t`Killing ${runs}`,
     ),
     button(t`Select none`, () => chosen.clear(), '.plain'),
@@ -273,7 +276,7 @@ function runFilters(list) {
           ['longest', t`Longest first`],
         ],
       ),
-    hasRange && [timeBox(list, 'from', t`Begins`), timeBox(list, 'to', t`Until`)],
+    hasRange && [timeBox(list, 'from', t`Start time`), timeBox(list, 'to', t`Until`)],
   );
 }
 
@@ -310,7 +313,7 @@ export function runs() {
           compared > 0 && h('p.quiet', t`Among the newest ${compared} runs.`),
           items.length
             ? selectableRuns(items, chosen)
-            : empty(next ? t`None so far. Older ones are on the next page.` : t`There are no such runs.`),
+            : empty(next ? t`No matches yet. Older entries are on the next page.` : t`No matching runs.`),
           pages(),
         ),
       ),

@@ -87,7 +87,7 @@ function hourList({ items, complete, frequent, hours }, opened) {
   return h(
     '.agenda',
     fold(t`Frequent: ${jobsText(frequent.length)}`, frequent, job => job.starts),
-    fold(t`Taken out by pauses: ${jobsText(paused.length)}`, paused, job => job.taken_out),
+    fold(t`Skipped while paused: ${jobsText(paused.length)}`, paused, job => job.taken_out),
     hours.slice(0, HOURS_SHOWN).map(([hour, starts]) => {
       const shown = opened.has(hour) ? starts : starts.slice(0, STARTS_OF_AN_HOUR);
       return h(
@@ -102,32 +102,32 @@ function hourList({ items, complete, frequent, hours }, opened) {
         ),
       );
     }),
-    (!complete || hours.length > HOURS_SHOWN) && h('p.banner', t`This is not all. Narrow the filter, or the time.`),
+    (!complete || hours.length > HOURS_SHOWN) && h('p.banner', t`Partial results. Narrow the filter or time range.`),
   );
 }
 
 /** @param {API.Window} window */
 const takeBack = ({ id, state, jobs, catch_up, silences }) =>
   ask(
-    t`Take this window back?`,
+    t`Remove this window?`,
     () =>
       state === 'catching-up'
-        ? h('p', t`No further jobs are caught up. Backfills that have begun go on.`)
+        ? h('p', t`No more jobs will be caught up. Backfills in progress will continue.`)
         : [
-            h('p', t`It no longer holds these: ${namesText(jobs)}`),
-            silences.length > 0 && h('p', t`The silence of ${namesText(jobs)} ends too.`),
-            state === 'open' && catch_up && h('p', t`What it has taken out so far is caught up now.`),
+            h('p', t`It will no longer pause these jobs: ${namesText(jobs)}`),
+            silences.length > 0 && h('p', t`The silence for ${namesText(jobs)} will also end.`),
+            state === 'open' && catch_up && h('p', t`Runs skipped so far will be caught up now.`),
           ],
-    t`Take back`,
+    t`Remove`,
     () => send('DELETE', path`windows/${id}`, undefined, { query: { give_up: state === 'catching-up' } }),
   );
 
 /** @param {API.AgendaSharedPause} pause */
 const endPause = ({ from, reason, jobs }) =>
   ask(
-    t`Take this pause back?`,
-    () => h('p', t`It no longer holds these: ${namesText(jobs)}`),
-    t`Take back`,
+    t`Remove this pause?`,
+    () => h('p', t`It will no longer pause these jobs: ${namesText(jobs)}`),
+    t`Remove`,
     async () => {
       const body = Date.parse(from) > now() ? { reason, planned: true, from } : { reason };
       const query = { tenant: tenant() };
@@ -160,7 +160,7 @@ function windowCard({ windows, pauses, silences }) {
       table(rows, [
         [t`Time`, ({ from, until }) => [from ? time(from) : t`now`, ' – ', time(until)], '.fixed'],
         [t`Reason`, ({ reason, effect }) => [h('b', pauseText(reason)), h('small', effect)]],
-        may('operator') && ['', ({ end }) => button(t`Take back`, end), '.tight'],
+        may('operator') && ['', ({ end }) => button(t`Remove`, end), '.tight'],
       ]),
     )
   );
@@ -204,13 +204,13 @@ export function schedule() {
         choice('from') ? 'other' : choice('range'),
         pick,
       ),
-      choice('from') && [timeBox(agenda, 'from', t`Begins`), timeBox(agenda, 'to', t`Until`)],
+      choice('from') && [timeBox(agenda, 'from', t`Start time`), timeBox(agenda, 'to', t`Until`)],
     ),
     loaded(agenda, value => [
       card(
         t`All jobs`,
         strip(value.load, [...value.windows, ...value.pauses]),
-        may('operator') && h('small', t`Drag over a stretch to plan a window`),
+        may('operator') && h('small', t`Drag over a time range to plan a window`),
       ),
       windowCard(value),
       h('.card', hourList(value, opened)),

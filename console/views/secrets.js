@@ -19,7 +19,7 @@ const setSecret = secret =>
       field(
         t`Value`,
         h('textarea.masked', { name: 'value', required: true, spellcheck: 'false', autocomplete: 'off' }),
-        h('small', t`Nobody can read it here again. Runs that start from now on get it.`),
+        h('small', t`The value cannot be viewed after saving. New runs will use it.`),
       ),
       input(t`Description`, 'description', { value: secret?.spec?.description }),
     ],
@@ -42,7 +42,7 @@ export function secrets() {
         ({ name, spec, status }) => [
           h('b', name),
           h('small', spec?.description),
-          Boolean(status?.missing_secrets?.length) && h('small.bad', t`It has no value.`),
+          Boolean(status?.missing_secrets?.length) && h('small.bad', t`No value set.`),
         ],
       ],
       [t`Changed`, ({ updated, updated_by }) => [distance(updated), h('small', updated_by)], '.wide'],

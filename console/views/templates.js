@@ -18,7 +18,7 @@ export function templates() {
   const list = new Live(() => getAll('templates'));
   return () => [
     heading(t`Templates`, may('editor') && primaryLink(t`New template`, 'template')),
-    listCard(list, t`A template gives alerts and messages your own words.`, [
+    listCard(list, t`Use a template to customise alerts and messages.`, [
       [t`Name`, ({ name }) => nameLink('template', name), '.fixed'],
       [t`Title`, ({ spec }) => h('code.clipped', spec?.title ?? spec?.text)],
       [t`Changed`, ({ updated, updated_by }) => [distance(updated), h('small', updated_by)], '.wide.tight'],
@@ -52,7 +52,7 @@ function templatePreview(draft) {
   });
   draft.watchers.push(filled);
   const letters = (/** @type {API.Filled[]} */ [english, chinese]) => {
-    if (!english) return h('p.quiet', t`Write a title, such as ${EXAMPLE}`);
+    if (!english) return h('p.quiet', t`Enter a title, such as ${EXAMPLE}`);
     if (english.text === chinese.text) return [h('small', t`In both languages`), messageText(english.document)];
     return [
       h('small', t`In English`),

@@ -14,9 +14,9 @@ import { ask } from '../parts/overlays.js';
 const quotas = () =>
   Object.entries({
     jobs: t`Jobs`,
-    running: t`Runs at once`,
-    starts: t`Starts an hour`,
-    log_bytes: t`Bytes of logs`,
+    running: t`Concurrent runs`,
+    starts: t`Starts per hour`,
+    log_bytes: t`Log storage (bytes)`,
     tokens: t`Tokens`,
     users: t`Users`,
     calendars: t`Calendars`,
@@ -25,7 +25,7 @@ const quotas = () =>
     policies: t`Alert policies`,
     pools: t`Pools`,
     secrets: t`Secrets`,
-    messages: t`Messages an hour`,
+    messages: t`Messages per hour`,
     timers: t`Timers`,
   });
 
@@ -59,8 +59,8 @@ function edit(name, spec) {
 /** @param {string} name */
 const removalText = name =>
   name === 'default'
-    ? t`This tenant is always there. Only its description, defaults and quotas go.`
-    : t`All else that it has goes with it, such as channels, messages and runs.`;
+    ? t`The default tenant cannot be removed. Only its description, defaults and quotas will be cleared.`
+    : t`This also deletes everything in the tenant, including channels, messages and runs.`;
 
 /** @param {Mapping} tenant */
 const tenantCard = ({ name, spec, status: { used } }) =>

@@ -44,14 +44,14 @@ const changeTimers = (job, op, some) =>
 const cancelTimer = timer =>
   ask(
     t`Cancel the timer ${timer.key}?`,
-    () => h('p', t`It starts no further run. One that is under way goes on.`),
-    t`Call it off`,
+    () => h('p', t`The timer will not start any more runs. An active run will continue.`),
+    t`Cancel timer`,
     async () => {
       const [{ result, run }] = (await changeTimers(timer.job, 'cancel', [timer])).items;
       notify(
         result === 'started'
-          ? [t`It had started already.`, ' ', run && link(t`Log`, 'run', run)]
-          : t`It will never start.`,
+          ? [t`The timer had already started its run.`, ' ', run && link(t`Log`, 'run', run)]
+          : t`Timer cancelled. It will not start.`,
       );
     },
   );
@@ -126,19 +126,19 @@ export function timers(name) {
     heading([t`Timers`, ' ', jobLink(name)]),
     h(
       '.row.filters',
-      filterBox(list, 'key', t`Key`, t`A whole key`, 2 * TYPING_MS),
+      filterBox(list, 'key', t`Key`, t`Search by exact key`, 2 * TYPING_MS),
       switcher([['', t`All`], ...states()], choice('state'), state => narrow(list, { state, key: '' })),
     ),
     loaded(list, ({ items }) => {
       const failed = items.filter(mayRetry);
       return h(
         '.card',
-        items.length ? timerTable(items) : empty(t`There are none.`),
+        items.length ? timerTable(items) : empty(t`Nothing to show.`),
         may('operator') &&
           failed.length > 1 &&
           h(
             '.row',
-            button(t`Retry the ${failed.length} of this page`, () => retryTimers(failed)),
+            button(t`Retry ${failed.length} on this page`, () => retryTimers(failed)),
           ),
         pages(),
       );

@@ -31,35 +31,35 @@ import { icon, runTable } from '../parts/states.js';
  */
 const headline = why =>
   ({
-    ran: ['succeeded', t`It started on time`],
-    late: ['paused', t`It started ${lengthText(why.late_ms ?? 0)} late`],
-    lost: ['lost', t`It was lost with its node`],
-    skipped: ['paused', t`It was skipped`],
-    missed: ['lost', t`It was missed`],
-    waiting: ['paused', t`It waits for its turn`],
-    pending: ['lost', t`It is due, and no node has started it`],
-    'to-come': ['new', t`It is still to come`],
+    ran: ['succeeded', t`Started on time`],
+    late: ['paused', t`Started ${lengthText(why.late_ms ?? 0)} late`],
+    lost: ['lost', t`Lost when its node went down`],
+    skipped: ['paused', t`Skipped`],
+    missed: ['lost', t`Missed`],
+    waiting: ['paused', t`Waiting to start`],
+    pending: ['lost', t`Due, but no node has started it`],
+    'to-come': ['new', t`Not due yet`],
     paused: ['paused', t`The job is paused`],
-    calendar: ['new', t`A calendar took it out`],
-    'not-due': ['new', t`Nothing was due then`],
+    calendar: ['new', t`Excluded by a calendar`],
+    'not-due': ['new', t`Nothing was scheduled at that time`],
     'before-the-job': ['new', t`The job did not exist yet`],
     deleted: ['new', t`The job was deleted`],
-    pruned: ['new', t`Its record is no longer kept`],
+    pruned: ['new', t`The record is no longer retained`],
   })[why.verdict] ?? ['new', why.verdict];
 
 /** @param {Verdict} why */
 function advice({ job, at, mend_coded: remedies = [] }) {
   const backfill = (/** @type {boolean} */ again) =>
     ask(
-      t`Run it after all`,
+      t`Backfill this run`,
       () => h('p', job, ' · ', time(at)),
       t`Start`,
       () => send('POST', path`jobs/${job}:backfill`, { from: at, to: at, again }, { once: true }),
     );
   /** @type {Record<string, () => Child>} */
   const offers = {
-    backfill: () => may('operator') && button(t`Run it after all`, () => backfill(false)),
-    'backfill-again': () => may('operator') && button(t`Run it after all`, () => backfill(true)),
+    backfill: () => may('operator') && button(t`Backfill this run`, () => backfill(false)),
+    'backfill-again': () => may('operator') && button(t`Backfill this run`, () => backfill(true)),
     resume: () => may('operator') && button(t`Resume`, async () => resume([await get(path`jobs/${job}`)])),
     edit: () => may('editor') && linkButton(t`Edit`, 'edit', job),
   };
@@ -84,11 +84,11 @@ function advice({ job, at, mend_coded: remedies = [] }) {
 const topicText = topic =>
   ({
     due: t`due`,
-    era: t`era`,
+    era: t`schedule`,
     calendar: t`calendar`,
     paused: t`paused`,
     approval: t`approval`,
-    turn: t`turn`,
+    turn: t`node order`,
     skipped: t`skipped`,
     missed: t`missed`,
     'not-run': t`not run`,
@@ -101,7 +101,7 @@ const topicText = topic =>
     quota: t`quota`,
     refused: t`refused`,
     timers: t`timers`,
-    place: t`place`,
+    place: t`placement`,
     next: t`next`,
     more: '',
   })[topic] ?? topic;

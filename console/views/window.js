@@ -59,7 +59,7 @@ async function loadPlan() {
 
 /** @param {Plan} plan */
 const planView = ({ asked, starts, jobs, items, warnings, complete }) => [
-  h('p.lead', { role: 'status' }, t`Starts taken out: ${starts}`),
+  h('p.lead', { role: 'status' }, t`Affected runs: ${starts}`),
   items.length > 0 &&
     table(items.slice(0, JOBS_SHOWN), [
       [
@@ -76,15 +76,15 @@ const planView = ({ asked, starts, jobs, items, warnings, complete }) => [
       ],
     ]),
   warnings.map(warning => h('p.banner', said(warning))),
-  (!complete || items.length > JOBS_SHOWN) && h('p.banner', t`This is not all. Narrow the filter, or the time.`),
+  (!complete || items.length > JOBS_SHOWN) && h('p.banner', t`Partial results. Narrow the filter or time range.`),
   h('p.quiet', t`Paused: ${namesText(jobs)}`),
   h(
     'p.quiet',
     asked.catch_up
-      ? t`After the window each of these starts runs for its own due time, and stopped chains go on. A regular start that meets such a run may be skipped.`
-      : t`The starts are skipped.`,
+      ? t`After the window, each skipped run is caught up with its original scheduled time, and stopped chains continue. A regular run that overlaps a catch-up run may be skipped.`
+      : t`These runs will be skipped.`,
     ' ',
-    t`Runs under way go on, and a chain stops at a paused job. Timers wait.`,
+    t`Active runs continue, chains stop at paused jobs, and timers are deferred.`,
   ),
 ];
 
@@ -123,19 +123,19 @@ export function planWindow() {
         }),
         h(
           '.fields',
-          field(t`Begins`, timeBox(plan, 'from', t`Begins`)),
+          field(t`Start time`, timeBox(plan, 'from', t`Start time`)),
           field(t`Until`, timeBox(plan, 'until', t`Until`)),
         ),
         input(t`Reason`, 'reason', { required: true }),
         switcher(
           [
-            ['', t`Skip the starts`],
+            ['', t`Skip runs`],
             ['catch-up', t`Catch up afterwards`],
           ],
           choice('starts'),
           starts => narrow(plan, { starts }),
         ),
-        checkbox(t`Also silence their alerts; a * also covers nodes whose names fit`, { name: 'silence' }),
+        checkbox(t`Also silence their alerts (patterns with * also match node names)`, { name: 'silence' }),
         h(
           '.row',
           h('button.primary', { disabled: !shown() }, t`Save`),
@@ -143,8 +143,8 @@ export function planWindow() {
         ),
       ),
       card(
-        t`What it takes out`,
-        loaded(plan, value => (value ? planView(value) : h('p.quiet', t`Name the jobs, or write * for all.`))),
+        t`Impact`,
+        loaded(plan, value => (value ? planView(value) : h('p.quiet', t`Enter job names, or * for all jobs.`))),
       ),
     ),
   ];

@@ -22,7 +22,7 @@ const workerLooks = () => ({
   draining: ['paused', t`Draining`],
   drained: ['paused', t`Drained`],
   leaving: ['killed', t`Leaving`],
-  silent: ['lost', t`Silent`],
+  silent: ['lost', t`Not responding`],
 });
 
 /**
@@ -35,9 +35,9 @@ function drainHost(host, all) {
   ask(
     t`Drain ${host}`,
     () => [
-      h('p', t`These workers take no more runs, and neither do new ones on that host:`),
+      h('p', t`These workers, and any new ones on this host, will stop accepting runs:`),
       h('p.quiet', namesText(there.map(({ app, name }) => `${app} ${name}`))),
-      h('p', t`Runs that go on: ${there.flatMap(worker => worker.runs ?? []).length}`),
+      h('p', t`Active runs that will continue: ${there.flatMap(worker => worker.runs ?? []).length}`),
     ],
     t`Drain`,
     () => send('POST', path`workers/${host}:drain`),
@@ -55,8 +55,8 @@ const steerApp = (app, pauses) =>
       h(
         'p',
         pauses
-          ? t`All jobs of this app are paused. Runs under way go on.`
-          : t`The pause of the app ends. Other pauses of its jobs stay.`,
+          ? t`All jobs of this app will be paused. Active runs will continue.`
+          : t`The app will be resumed. Jobs paused for other reasons stay paused.`,
       ),
     pauses ? t`Pause` : t`Resume`,
     async () => {
@@ -64,7 +64,7 @@ const steerApp = (app, pauses) =>
       notify(
         pauses
           ? t`Paused: ${namesText(jobs)}`
-          : t`The app no longer holds these, though another pause may: ${namesText(jobs)}`,
+          : t`App resumed. Any other pauses still apply to its jobs: ${namesText(jobs)}`,
       );
     },
   );
@@ -74,9 +74,9 @@ const addWorker = () =>
     t`New worker`,
     () => [
       input(t`Application`, 'app', { required: true, placeholder: 'billing' }),
-      h('p.quiet', t`This makes a token that can take the app's runs and declare its jobs.`),
+      h('p.quiet', t`Creates a token that lets a worker run and declare this app's jobs.`),
     ],
-    t`Make the token`,
+    t`Create token`,
     async ({ app }) => {
       /** @type {Member[]} */
       const members = await getAll('nodes');
@@ -93,7 +93,7 @@ const addWorker = () =>
           ' ',
           h('a', { href: url('cluster/authority'), download: 'authority.pem' }, 'authority.pem'),
         );
-      reveal(t`Paste this where the worker starts`, lines.join('\n'), note);
+      reveal(t`Set these variables in the worker's environment`, lines.join('\n'), note);
     },
   );
 

@@ -38,7 +38,7 @@ def test_empty_views(browser: Browser, is_full: bool) -> None:
     with Cluster() as cluster, Tab(browser, cluster) as tab:
         tab.open("tenants")
         tab.press("Delete")
-        tab.sees("This tenant is always there", "dialog")
+        tab.sees("The default tenant cannot be removed", "dialog")
         tab.press("Cancel")
         tab.open("jobs")
         tab.open("nowhere")
