@@ -1,4 +1,4 @@
-// What a page is made of. What the API answers is in types.d.ts.
+// Types for rendering. API types are in types.d.ts.
 
 type Mapping = Record<string, any>;
 
@@ -12,24 +12,24 @@ interface Props {
   [name: string]: unknown;
   [event: `on${string}`]: (event: any) => unknown;
 }
-/** Sets a view up, and returns what draws it. */
+/** Sets a view up, and returns a renderer for it. */
 type View = (name: string) => () => Child;
 
-/** What the master's tables say of a field of a job, or of another object. */
+/** The generated description of a field of a job or another object. */
 interface Described {
   /** The control that `editor/form.js` draws; a `group` has none but those of its fields. */
   form: string;
-  /** The field that a group is, where it is written as one value. */
+  /** The field that is set when the group is written as a single value. */
   short?: string;
   isTask?: boolean;
   isTenantDefault?: boolean;
   words?: string[];
-  /** Whether it takes nothing but its words. */
+  /** Whether only the values in `words` are allowed. */
   isChoice?: boolean;
   /** The types of channel that have it, if not all do, and those that need it. */
   types?: string[];
   neededBy?: string[];
-  /** What leaving it out comes to. */
+  /** The default value. */
   standard?: unknown;
   example?: unknown;
   help: string;

@@ -6,11 +6,11 @@ import { t } from './texts.js';
 import { clock } from './time.js';
 
 const prefix = document.documentElement.dataset.prefix;
-/** The revision of our last edit: any master that answers must have it. */
+/** The revision of our last edit. Any master that responds must have reached it. */
 let edited = '';
 const keys = new RequestKeys();
 
-/** A refusal (RFC 9457); status 0 means that no master has answered. */
+/** An error response (RFC 9457). Status 0 means that no master responded. */
 export class Problem extends Error {
   /** @param {Mapping} answer */
   constructor(answer = {}) {
@@ -23,7 +23,7 @@ export class Problem extends Error {
 }
 
 /**
- * Lets only refusals be caught; a mistake of ours goes on.
+ * Returns an API error, and rethrows anything else so that bugs are not swallowed.
  * @param {unknown} error
  */
 export function problemOf(error) {
@@ -32,7 +32,7 @@ export function problemOf(error) {
 }
 
 /**
- * A path whose values are one segment each.
+ * Template tag that encodes each value as one path segment.
  * @param {TemplateStringsArray} parts
  * @param {(string | number)[]} values
  */
@@ -45,12 +45,12 @@ export const url = (route, query = {}) => `${prefix}/v1/${route}${queryText({ te
 export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}`);
 
 /**
- * Sends one request. A text as `body` is YAML; with `accept` the answer is a text.
+ * Sends one request. A string `body` is YAML. With `accept`, the response is returned as a string.
  * @param {string} method
  * @param {string} route
  * @param {Mapping | string} [body]
  * @param {{ query?: Mapping, version?: number, accept?: string, once?: boolean }} options `version`: what a change is
- *   based on; 0: that there is none yet. `once`: sent again after a lost answer, it does nothing more.
+ *   based on, or 0 if the object must not exist. `once`: send an idempotency key, so that retrying is safe.
  * @returns {Promise<any>}
  * @throws {Problem}
  */
@@ -92,7 +92,7 @@ export async function send(method, route, body, { query, version, accept, once }
   if (method !== 'GET' && !query?.dry_run) edited = answer.headers.get('Rota-Revision') ?? edited;
   const skew = Date.parse(answer.headers.get('Date') ?? '') - Date.now();
   if (Math.abs(skew - clock.skew) > 3000) clock.skew = skew;
-  // Whoever waits for this answer would take the next step in the other tenant.
+  // The tenant changed during the request, so the caller would continue in the wrong one.
   if (query?.tenant === undefined && tenant() !== askedIn)
     throw new Problem({ detail: t`You switched away from tenant ${askedIn}, so any remaining steps were cancelled.` });
   return accept || !text ? text : JSON.parse(text);

@@ -1,4 +1,4 @@
-// A page is a function of its state: it is described anew, and only the differences reach the browser.
+// A small virtual DOM: each render describes the whole page, and only the differences are applied.
 // Text only ever becomes a text node, so nothing needs escaping.
 
 /** @typedef {{ node: any, props: Props }} Drawn */
@@ -10,7 +10,7 @@ let isPlanned = false;
 
 /**
  * Describes an element: `h('a.quiet', { href }, 'text')`. Besides attributes and `on…` handlers, props may have `key`
- * (its identity in a list), `style` (a mapping), `draft` (a value that yields to whoever types) and `mounted` (called
+ * (its identity in a list), `style` (a mapping), `draft` (a value, applied only without focus) and `mounted` (called
  * with the new element).
  * @param {string} selector
  * @param {Props | Child} [first]
@@ -25,7 +25,7 @@ export function h(selector, first, ...rest) {
 }
 
 /**
- * Makes `describe` the page.
+ * Sets `describe` as the root render function.
  * @param {() => Child} describe
  */
 export function mount(describe) {
@@ -39,7 +39,7 @@ export function draw() {
   fill(document.body, [page()]);
 }
 
-/** Brings the page up to date before the next frame; a hidden tab has none, and so costs nothing. */
+/** Schedules a render for the next frame. Hidden tabs get no frames, so they do no work. */
 export function redraw() {
   if (!isPlanned) requestAnimationFrame(() => isPlanned && draw());
   isPlanned = true;
@@ -47,7 +47,7 @@ export function redraw() {
 
 /**
  * @param {Child[]} children
- * @param {Map<string, Tree | string>} found Gets each by a key that says where it stands.
+ * @param {Map<string, Tree | string>} found Collects them, keyed by position.
  */
 function flatten(children, found = new Map(), path = '') {
   children.forEach((child, index) => {

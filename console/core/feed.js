@@ -1,17 +1,18 @@
-// One feed for all tabs, since a browser opens only six connections to a server. The tab that holds a lock reads it, and tells the others.
+// All tabs share one feed, since a browser opens only six connections to a server. The tab that holds a lock reads it
+// and broadcasts the events.
 
 import { get, url } from './api.js';
 import { redraw } from './dom.js';
 import { place, tenant } from './place.js';
 import { now } from './time.js';
 
-/** The master says something every five seconds. */
+/** The master sends an event or heartbeat every five seconds. */
 const SILENCE_MS = 12_000;
 const name = `rota-feed ${document.documentElement.dataset.prefix}`;
 const tabs = new BroadcastChannel(name);
 const listeners = new EventTarget();
 
-/** `lostAt`: Since when no master answers; 0 while one does. */
+/** `lostAt`: when the connection was lost, or 0 while connected. */
 export const feed = { lostAt: 0 };
 
 /**
@@ -23,7 +24,7 @@ export function listen(kind, listener, signal = place.visit.signal) {
   listeners.addEventListener(kind, event => listener(/** @type {CustomEvent} */ (event).detail), { signal });
 }
 
-/** Has everything on the page asked for again. */
+/** Reloads all data on the page. */
 export const refresh = () => listeners.dispatchEvent(new Event('gap'));
 
 /** @param {FeedEvent[] | null} events `null`: the connection is lost. */
@@ -53,7 +54,7 @@ async function read(connection) {
   const open = (/** @type {string} */ topics) =>
     fetch(url('events', { topics, since: rev, tenant: '' }), { signal: connection.signal });
   let answer = await open('jobs,calendars,nodes,runs,skips');
-  // Nodes of an old release tell nothing of their runs; views still ask by the clock.
+  // Nodes of an old release publish no run events; views fall back on polling.
   if (answer.status === 409) answer = await open('jobs,calendars,nodes');
   if (!answer.ok || !answer.body) return;
   tell([{ kind: 'gap', object: {} }]);

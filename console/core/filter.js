@@ -6,13 +6,13 @@ const termsOf = filter => filter.match(/(?:[^\s"]|"[^"]*"?)+/g) ?? [];
 const isOfState = term => term.startsWith('state:');
 
 /**
- * What `filter` asks of a job's state; empty for nothing.
+ * The `state:` terms of `filter`, or an empty string.
  * @param {string} filter
  */
 export const stateTerm = filter => termsOf(filter).filter(isOfState).join(' ');
 
 /**
- * `filter` with `term` in place of what it asks of a job's state.
+ * `filter` with its `state:` terms replaced by `term`.
  * @param {string} filter
  * @param {string} term
  */

@@ -1,4 +1,4 @@
-// An answer of the master that keeps itself up to date while its view is open.
+// An API response that refreshes itself while its view is open.
 
 import { problemOf } from './api.js';
 import { redraw } from './dom.js';
@@ -10,7 +10,7 @@ const BURST_MS = 30;
 /** @template Value */
 export class Live {
   /**
-   * The last answer; it stays while no master answers.
+   * The last response, which is kept while the master is unreachable.
    * @type {Value | undefined}
    */
   value;
@@ -19,15 +19,15 @@ export class Live {
   #timer = 0;
   #turn = 0;
   #isAsking = false;
-  /** Also those whose answers no longer count. */
+  /** Requests in flight, including superseded ones. */
   #requestCount = 0;
   #isOutdated = false;
   #restsUntil = 0;
 
   /**
    * @param {() => Promise<Value>} load
-   * @param {string[]} kinds The events that outdate the answer.
-   * @param {number} everyMs It is asked for this often in any case.
+   * @param {string[]} kinds The events that trigger a reload.
+   * @param {number} everyMs The polling interval.
    */
   constructor(load, kinds = [], everyMs = 30_000, signal = place.visit.signal) {
     this.load = load;
@@ -37,7 +37,7 @@ export class Live {
     this.reload();
   }
 
-  /** The question has changed: an answer that is on its way no longer counts. */
+  /** Reloads, and ignores any response still in flight. */
   reload(delayMs = 0) {
     clearTimeout(this.#timer);
     const turn = ++this.#turn;
@@ -45,7 +45,7 @@ export class Live {
     this.#timer = setTimeout(() => this.#ask(turn), delayMs);
   }
 
-  /** The same before the page is drawn, so that the master works meanwhile, unless it still does. */
+  /** Like `reload`, but sends the request before rendering, unless one is already in flight. */
   reloadAtOnce() {
     if (this.#requestCount) return this.reload(BURST_MS);
     clearTimeout(this.#timer);

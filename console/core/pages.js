@@ -1,4 +1,4 @@
-// Lists that come in pages, which may end early for their bytes.
+// Paginated lists. A page may be cut short by its size limit.
 
 /**
  * The items of the first pages: until `isEnough` says so, or there are no more.

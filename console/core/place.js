@@ -1,4 +1,4 @@
-// Who looks, and at what. Everything that chooses a view stands in the address, behind `#`.
+// The current user and route. All state that selects a view is in the URL fragment.
 
 /** @type {Role[]} */
 export const ROLES = ['reader', 'operator', 'editor', 'admin'];
@@ -8,7 +8,7 @@ export const place = {
   view: '',
   name: '',
   query: new URLSearchParams(),
-  /** Ends when the view is left, and with it all that the view has begun. */
+  /** Aborted when the user leaves the view, which stops its polling and listeners. */
   visit: new AbortController(),
 };
 
@@ -24,7 +24,7 @@ export const mayOnCluster = role => suffices(place.me.cluster_role, role);
 export const may = role => mayOnCluster(role) || suffices(place.me.roles[tenant()], role);
 
 /**
- * A query with its `?`, without what is empty.
+ * A query string with its `?`, omitting empty values.
  * @param {Mapping} values
  */
 export function queryText(values) {
@@ -48,7 +48,7 @@ export const go = (...where) => location.assign(address(...where));
 export const choice = name => place.query.get(name) ?? '';
 
 /**
- * Notes choices in the address, and stays in the view.
+ * Updates the URL's query without leaving the view.
  * @param {Record<string, string>} choices
  */
 export function choose(choices) {

@@ -4,11 +4,11 @@ import { masters, t } from './texts.js';
 import { DAY, HOUR, MINUTE, lengthText } from './time.js';
 
 /**
- * A reason, or a refusal or fault, which has its sentence as `detail`.
+ * A reason, or an API or field error, whose message is in `detail`.
  * @typedef {{ code?: string, values?: Mapping, text?: string, detail?: string }} Coded
  */
 
-/** A value's place: its name, then `:length`, `:word` or `:pause` for how to show it, or `/` and a list's separator. */
+/** A placeholder: a name, then a format (`:length`, `:word`, `:pause`) or `/` and a list separator. */
 export const PLACE = /\{([a-z_]+)(?::(length|word|pause))?(?:\/([^}]*))?\}/g;
 /** @type {Record<string, number>} */
 const UNITS = { d: DAY, h: HOUR, m: MINUTE, s: 1000, ms: 1 };
@@ -18,7 +18,7 @@ export const milliseconds = duration =>
   [...duration.matchAll(/(\d+)([a-z]+)/g)].reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit], 0);
 
 /**
- * The reason of a pause: a person's words, and the label that a window has put behind them.
+ * A pause's reason. Only the suffix that a maintenance window appends is translated.
  * @param {string} [reason]
  */
 export const pauseText = reason =>
@@ -41,7 +41,7 @@ function shown(value, form, separator = '、') {
 }
 
 /**
- * Of `[[this||that]]` stays the first choice whose values are there, or nothing.
+ * Fills placeholders. A `[[…]]` group becomes its first alternative whose values are all present, or nothing.
  * @param {string} wording
  * @param {Mapping} values
  */
@@ -71,7 +71,7 @@ export function said(reason) {
 }
 
 /**
- * The translated hint of a refusal, or of the one fault that it tells; nothing where the hint is only a command.
+ * The translated hint of an error, or of the field error that it wraps. Undefined if the hint is only a command.
  * @param {Coded} reason
  * @returns {string | undefined}
  */

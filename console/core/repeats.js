@@ -1,15 +1,15 @@
-// Which requests are repetitions; pure.
+// Idempotency keys for retried requests; pure.
 
-/** Less than a master remembers a key. */
+/** Shorter than the time for which a master remembers a key. */
 const TERM_MS = 10 * 60_000;
 
-/** Gives a request the `Idempotency-Key` of the same one before it, if nobody knows what became of that. */
+/** Reuses the `Idempotency-Key` of an identical earlier request whose outcome is unknown. */
 export class RequestKeys {
   /** @type {Map<string, { key: string, since: number }>} */
   #unsettled = new Map();
 
   /**
-   * @param {string} request All that tells it from others.
+   * @param {string} request Identifies the request.
    * @param {number} now
    * @param {string} fresh The key for one that is new.
    */
@@ -21,7 +21,7 @@ export class RequestKeys {
   }
 
   /**
-   * A failure of a master or a proxy may have come after the commit.
+   * Forgets the key, except after a 5xx: the change may have been committed before the failure.
    * @param {string} request
    * @param {number} status
    */

@@ -1,4 +1,4 @@
-// Texts stand in the code in English; `chinese/` has their translations.
+// UI strings are written in English; `chinese/` has their translations.
 
 export let language = 'en';
 /** @type {Record<string, string>} */

@@ -1,4 +1,4 @@
-// Times as people read them, in the one zone that they have chosen. When a job is due, only the master works out.
+// Formats times in the user's chosen zone. Only the master evaluates schedules.
 
 import { language, t } from './texts.js';
 
@@ -16,7 +16,7 @@ export const now = () => Date.now() + clock.skew;
 export const iso = time => new Date(time).toISOString();
 
 /**
- * Asks `Intl` once for each key: a list of jobs has a thousand times, and is described anew at every key press.
+ * Caches `Intl` results: a job list has a thousand times, and is rendered at every key press.
  * @template Answer
  * @param {string} key
  * @param {() => Answer} ask
@@ -65,7 +65,7 @@ export function offset(time, zone = clock.zone) {
  */
 function exactOffset(time, zone) {
   formats[zone] ??= new Intl.DateTimeFormat('sv', { timeZone: zone, dateStyle: 'short', timeStyle: 'medium' });
-  // Somebody who types a year passes through short ones.
+  // A partly typed year has fewer than four digits.
   const shown = formats[zone].format(time).padStart(19, '0').replace(' ', 'T');
   return Date.parse(`${shown}Z`) - Math.floor(time / 1000) * 1000 || 0;
 }
@@ -74,7 +74,8 @@ function exactOffset(time, zone) {
 export const offsetText = shift => (shift < 0 ? '−' : '+') + iso(Math.abs(shift)).slice(11, 16);
 
 /**
- * The instant at which clocks show `2026-12-01T06:00`: of two the first, and in a gap the one after it.
+ * Converts a local time such as `2026-12-01T06:00` to UTC. A repeated time gives its first occurrence, and a skipped
+ * one moves forward.
  * @param {string} text
  */
 export function fromWall(text) {

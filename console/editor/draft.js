@@ -59,7 +59,7 @@ export class Draft {
     sessionStorage.removeItem(this.key);
   }
 
-  /** Has the master read the YAML, if that is what is typed. */
+  /** In YAML mode, asks the master to parse the text. */
   async read() {
     const { yaml } = this;
     if (yaml === undefined) return;
@@ -77,7 +77,7 @@ export class Draft {
   }
 
   /**
-   * Saves it, or with `dry_run` answers what would be saved.
+   * Saves the draft, or with `dry_run` returns what would be saved.
    * @param {Mapping} [query]
    * @returns {Promise<Job>}
    */

@@ -1,4 +1,4 @@
-// The fields of a job as the console shows them: what their tables say, in the places that the layout gives.
+// Builds the job form from the generated field descriptions and the layout.
 
 import { language, t } from '../core/texts.js';
 import described from './described.js';
@@ -28,7 +28,7 @@ export const editablePaths = fields =>
 /**
  * @param {Placed[]} placed
  * @param {Record<string, Described>} fields
- * @param {string} [entry] Where those stand that are wanted, if they are the fields of an entry.
+ * @param {string} [entry] The path prefix, to select the fields of an entry.
  * @returns {Field[]}
  */
 export const completed = (placed, fields, entry) =>
@@ -38,7 +38,7 @@ export const completed = (placed, fields, entry) =>
       const all = { hint: undefined, ...fields[path], ...own };
       const { form, words, hint, standard, example } = all;
       const isAlsoGroup = Object.keys(fields).some(other => other.startsWith(`${path}.`) && !isOfEntry(other));
-      // Of named entries only a name is asked for, and a group's example is not for its own control.
+      // Named entries prompt only for a name, and a group's example does not fit its own control.
       const shown = ['texts', 'entries'].includes(form) ? Object.keys(Object(example)) : example;
       const isProse = language !== 'en' && /[a-z]{2} [a-z]{2}/.test(valueText(shown, form));
       const sample = isAlsoGroup || isProse ? '' : valueText(shown, form);
@@ -99,5 +99,5 @@ export const allFields = ({ tasks, timing, sections } = jobForm()) => [
   ...sections.flatMap(([, fields]) => fields),
 ];
 
-/** Those for which a tenant may give a default. */
+/** The fields for which a tenant may set a default. */
 export const tenantDefaults = () => allFields().filter(([path]) => described[path.split('.')[0]].isTenantDefault);

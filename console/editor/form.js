@@ -1,4 +1,4 @@
-// Fields of a spec as controls, and as facts to read.
+// Renders spec fields as form controls or read-only values.
 
 import { h, redraw } from '../core/dom.js';
 import { said } from '../core/reasons.js';
@@ -117,7 +117,7 @@ function control([path, label, form = 'text', hint, more = {}], value, change, f
 }
 
 /**
- * Any of a field's words.
+ * A checkbox for each of a field's allowed values.
  * @param {Field} described
  * @param {any} value
  * @param {(words: string[]) => unknown} change
@@ -171,7 +171,7 @@ function listedEntries([path, label, , , more], items, change, fault) {
 }
 
 /**
- * A mapping whose names its writer chooses: for each a box with its text, or the controls of its fields.
+ * A mapping with user-defined keys. Each entry gets a text area, or controls for its fields.
  * @param {Field} described
  * @param {Mapping} entries
  * @param {(entries: Mapping | undefined) => unknown} change
@@ -230,7 +230,7 @@ function namedEntries([path, label, , hint, more], entries, change, fault) {
  * @param {Field[]} fields
  * @param {Mapping} spec
  * @param {(spec: Mapping) => unknown} change
- * @param {import('../core/api.js').Problem} [problem] Its faults are shown at their fields.
+ * @param {import('../core/api.js').Problem} [problem] Its errors are shown at their fields.
  * @returns {Tree}
  */
 export const controls = (fields, spec, change, problem, prefix = '') =>
@@ -240,9 +240,9 @@ export const controls = (fields, spec, change, problem, prefix = '') =>
       const [name, , form] = described;
       const path = name.split('.');
       const value = valueOf(described, spec);
-      // One key in its box would erase the whole mapping. The place stays, so that its neighbours keep their focus.
+      // Typing here would erase the whole mapping. A hidden placeholder lets the other controls keep their focus.
       if (value === undefined && Object.keys(valueAt(spec, path) ?? {}).length) return h('span', { hidden: true });
-      // And one key in a field of a template would erase the name that stands in its place.
+      // Likewise, typing in an inline template's field would erase the reference to a named template.
       if (path.some((_, depth) => typeof valueAt(spec, path.slice(0, depth)) === 'string'))
         return h('span', { hidden: true });
       const set = (/** @type {unknown} */ next) => change(withValue(spec, path, next));
@@ -259,7 +259,7 @@ export const controls = (fields, spec, change, problem, prefix = '') =>
   );
 
 /**
- * Fields behind their title, with the number of those that are written.
+ * A collapsible section, with a count of the fields that are set.
  * @param {string} title
  * @param {Field[]} fields
  * @param {Mapping} spec
@@ -270,7 +270,7 @@ export function folded(title, fields, spec, show) {
   return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
 }
 
-/** @param {API.ProblemFault[]} faults Of one manifest that was applied on trial. */
+/** @param {API.ProblemFault[]} faults Of one manifest that was applied as a dry run. */
 export const faultLines = faults =>
   faults.map(({ pointer, ...fault }) =>
     h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(fault)}`),

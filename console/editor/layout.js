@@ -1,11 +1,11 @@
-// What is the console's own about a job's fields: their labels and places. `described.js` has all else.
+// The labels and order of a job's fields. Everything else comes from `described.js`.
 
 import { t } from '../core/texts.js';
 import { zoneNames } from '../core/time.js';
 
 /**
  * @typedef {[path: string, label: string, own?: Own]} Placed
- * @typedef {object} Own For the few fields whose control is more than their table can say.
+ * @typedef {object} Own For the few fields that override their generated description.
  * @property {string} [form]
  * @property {string[]} [words]
  * @property {(word: string) => string} [wordText]

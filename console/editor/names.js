@@ -1,10 +1,10 @@
-// The names that a field may refer to. They are asked for when its control gets the focus.
+// Autocomplete suggestions, fetched when a control gets the focus.
 
 import { Problem, get, problemOf } from '../core/api.js';
 import { place } from '../core/place.js';
 
 /**
- * By visit, so that another tenant's are never offered.
+ * Cached per visit to a view, so that another tenant's names are never suggested.
  * @type {WeakMap<AbortController, Map<string, string[]>>}
  */
 const known = new WeakMap();
@@ -13,7 +13,7 @@ const known = new WeakMap();
 export const namesOf = plural => known.get(place.visit)?.get(plural) ?? [];
 
 /**
- * Asks for the names of a kind; of jobs, which may be very many, for those that have `word` in them.
+ * Fetches the names of one kind of object. Jobs can be numerous, so they are filtered by `word`.
  * @param {string} plural Their route.
  */
 export async function loadNames(plural, word = '') {
@@ -24,7 +24,7 @@ export async function loadNames(plural, word = '') {
   const query = isOfJobs ? { filter: /\w[\w./-]*/.exec(word)?.[0], limit: 30, fields: 'name' } : { limit: 1000 };
   /** @type {Page<{ name: string, role?: string }> | Problem} */
   const page = await get(plural, query).catch(problemOf);
-  // Without offers the field still takes any name.
+  // Without suggestions, the field still accepts any name.
   if (page instanceof Problem) return;
   names.set(
     plural,

@@ -18,7 +18,7 @@ import { changes, merge } from './spec.js';
  * @property {string} name
  * @property {Mapping} spec
  * @property {Stored} [base] The version that is edited.
- * @property {Live<any>[]} watchers They are asked again when it changes.
+ * @property {Live<any>[]} watchers They are reloaded when it changes.
  */
 /**
  * @typedef {object} Editing
@@ -26,11 +26,11 @@ import { changes, merge } from './spec.js';
  * @property {string} plural
  * @property {string} newTitle
  * @property {Mapping} [firstSpec] What a new one begins with.
- * @property {(draft: ObjectDraft) => () => Child} beside Returns what draws the other column.
+ * @property {(draft: ObjectDraft) => () => Child} beside Returns a renderer for the other column.
  */
 
 /**
- * What is typed and not saved, by tenant, kind and name. Only in memory, since a channel's has its password.
+ * Unsaved drafts by tenant, kind and name. Kept only in memory, since a channel's draft contains its password.
  * @type {Map<string, ObjectDraft>}
  */
 const unsaved = new Map();
@@ -38,7 +38,7 @@ const unsaved = new Map();
 const draftKey = (kind, base) => `${tenant()} ${kind} ${base?.name ?? ''}`;
 
 /**
- * Saves a new object at once, and a changed one after its difference. Somebody else's edit is merged in first.
+ * Saves a new object immediately. For an existing one, merges concurrent edits and confirms the diff first.
  * @param {Editing} editing
  * @param {ObjectDraft} draft
  */

@@ -114,7 +114,7 @@ export const objectLayouts = {
 };
 
 /**
- * The form for `spec`. What its type needs is in sight; what its type does not take is left out, unless it is written.
+ * The form for `spec`. Fields that its type requires are always visible; unsupported ones are hidden unless set.
  * @param {string} kind
  * @param {Mapping} spec
  */

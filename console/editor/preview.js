@@ -1,4 +1,4 @@
-// When a spec would start, as the master works it out while somebody types.
+// A live preview of a spec's next scheduled times, computed by the master.
 
 import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -33,7 +33,7 @@ export async function loadPreview({ schedule, time_zone, jitter, dst, calendar, 
 
 /**
  * @param {API.Schedule} schedule
- * @param {string[]} paused The starts that a pause takes out.
+ * @param {string[]} paused The starts that a pause skips.
  */
 export const startList = ({ items, time_zone }, paused = []) =>
   h(

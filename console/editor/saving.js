@@ -1,4 +1,4 @@
-// The way of a draft to the master: merged with what others did meanwhile, and shown as a difference first.
+// Saves a draft, after merging concurrent edits and confirming the diff.
 
 import { get, path, problemOf } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -37,7 +37,7 @@ export async function review(draft) {
 async function save(draft) {
   try {
     const { status } = await draft.save();
-    // Some are only in this answer, and not on the page that follows.
+    // Some warnings appear only in this response, and not on the job's page.
     if (status.warnings?.length) notify(warnings(status));
   } catch (error) {
     if (problemOf(error).status === 412) return review(draft);

@@ -58,7 +58,7 @@ export function changes(before, after, path = []) {
     : [{ path, before, after }];
 }
 
-/** Comparing every line with every other may take so many steps; beyond that, all between two changes counts as changed. */
+/** The most line comparisons for a diff. Above it, everything from the first change to the last counts as changed. */
 const comparisonLimit = 4e6;
 
 /**
@@ -97,7 +97,7 @@ export function changedLines(before, after) {
 }
 
 /**
- * Makes my changes to `base` on their spec. Where both have changed a field, mine stands, and a clash has theirs as
+ * Three-way merge. Where both sides changed a field, `mine` wins, and the reported clash has their value as
  * `before`.
  * @param {Mapping} base
  * @param {Mapping} mine
@@ -124,7 +124,7 @@ export function randomUUID() {
 }
 
 /**
- * The spec with `uuid` if it is of a new ping job without one, which every reader could ping. A job that was a ping job
+ * Gives a new ping job a `uuid` if it has none, since any reader could otherwise ping it. A job that was a ping job
  * before keeps the address that its callers use.
  * @param {Mapping} spec
  * @param {Mapping | undefined} before
@@ -135,7 +135,7 @@ export const withPingUUID = (spec, before, uuid) =>
   isMapping(spec.ping) && !spec.ping.uuid && !before?.ping ? withValue(spec, ['ping', 'uuid'], uuid) : spec;
 
 /**
- * The spec for a copy of a job, which must not answer at the address of the original's pings.
+ * The spec for a copy of a job, which must not share the original's ping URL.
  * @param {Mapping} spec
  * @returns {Mapping}
  */

@@ -1,9 +1,9 @@
-// Between a field's value and the text of its control; pure.
+// Converts between a field's value and the text in its control; pure.
 
 import { isMapping } from './spec.js';
 
 /**
- * Words between commas.
+ * Splits a comma-separated list.
  * @param {string} text
  */
 export const listOf = text =>
@@ -16,7 +16,7 @@ const numberOf = text => (/^ *-?\d+ *$/.test(text) ? Number(text) : text);
 /** @param {string} text */
 const linesOf = text => text.trimEnd().split('\n');
 /**
- * What is typed, as a value. What makes none goes to the master, which says why.
+ * Parsers for typed input. Invalid input is passed on for the master to report.
  * @type {Record<string, (text: string) => unknown>}
  */
 const READERS = {
@@ -66,21 +66,21 @@ export function valueText(value, form) {
 }
 
 /**
- * The value of what is typed; nothing but blanks is none.
+ * Parses typed input. Blank input gives `undefined`.
  * @param {string} text
  * @param {string} form
  */
 export const typedValue = (text, form) => (text.trim() ? (READERS[form] ?? String)(text) : undefined);
 
 /**
- * Whether a control could not give the value back as it is, so that typing in it would change more than is typed.
+ * Whether the value would not survive a round trip through its control, and so must be edited in YAML.
  * @param {unknown} value
  * @param {string} form
  * @returns {boolean}
  */
 export function needsYAML(value, form) {
   if (form === 'yaml') return true;
-  // A browser makes every line of a box end alike.
+  // Browsers normalise line endings in a text area.
   if (typeof value === 'string') return value.includes('\r');
   if (typeof value !== 'object' || value === null || joinedSchedules(value, form)) return false;
   const items = Object.values(value);
@@ -96,7 +96,7 @@ export function needsYAML(value, form) {
 }
 
 /**
- * A value to be read and not typed: each mapping in it has a line, without braces.
+ * Formats a value for display: one line per mapping, without braces.
  * @param {unknown} value
  * @param {string | string[]} [form]
  */
@@ -115,7 +115,7 @@ export function factText(value, form) {
 }
 
 /**
- * What a list that is being typed may become: its last word is one of the `names` that it does not have yet.
+ * Completes the last item of a partly typed list with the `names` that it does not contain yet.
  * @param {string} typed
  * @param {string[]} names
  */

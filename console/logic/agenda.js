@@ -1,11 +1,11 @@
-// Stretches of the coming time, and what starts in them; pure, in the chosen zone.
+// Upcoming time ranges and the runs scheduled in them; pure, in the chosen zone.
 
 import { DAY, HOUR, fromWall, iso, offset, wall } from '../core/time.js';
 
 /** @typedef {{ from: number, to: number }} Stretch */
 
 /**
- * A stretch by its name: `tonight` is from 18:00 to 08:00, or what is left of that.
+ * A named time range. `tonight` is from 18:00 to 08:00, or what is left of that.
  * @param {string} name `tonight`, `tomorrow` or `week`; anything else is the next 24 hours.
  * @param {number} present
  * @returns {Stretch}
@@ -27,7 +27,7 @@ export function namedStretch(name, present) {
 export const floorTime = (time, step = HOUR) => time - ((time + offset(time)) % step);
 
 /**
- * The starts by their hours. Jobs that start more than six times a day would hide the others, and stand apart.
+ * Groups starts by hour. Jobs that start more than six times a day are listed apart, so as not to hide the others.
  * @param {API.AgendaJob[]} jobs
  * @param {Stretch} stretch
  */
@@ -56,7 +56,7 @@ export const filterOfPatterns = patterns =>
   patterns.includes('*') ? '' : `name:${patterns.map(pattern => pattern.replace(/\*$/, '')).join()}`;
 
 /**
- * Whether a pause of a job takes out what is due at `instant`.
+ * Whether the job is paused at the scheduled time `instant`.
  * @param {Pick<Job['status'], 'paused' | 'planned_pauses'>} status
  * @param {string} instant
  */

@@ -1,4 +1,4 @@
-// What members and workers say of themselves; pure.
+// Helpers for the status that members and workers report; pure.
 
 /**
  * The host of a worker such as `web3/2117/8f3c`, or of an executor's address.
@@ -20,7 +20,7 @@ export const ownTags = tags => Object.entries(tags).filter(([name]) => !/^(app|g
 export const memberURL = ({ address }, protocol) => `${protocol}//${address}`;
 
 /**
- * Findings that several members have alike, each once with all those members.
+ * Merges identical findings, and lists the members that reported each.
  * @param {API.Finding[]} findings
  */
 export function sharedFindings(findings) {

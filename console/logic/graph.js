@@ -4,7 +4,7 @@
 const BOX = 84;
 
 /**
- * What all names begin with, up to a `/`, `-`, `_` or `.`; every name keeps something of its own.
+ * The longest common prefix that ends in `/`, `-`, `_` or `.` and leaves no name empty.
  * @param {string[]} names
  */
 export function commonPrefix(names) {
@@ -34,7 +34,7 @@ export function edgePath(from, to) {
 
 /**
  * When the last attempt of each step could have begun, began and ended, in milliseconds. Steps without one are left out.
- * @param {API.GraphStep[]} steps Each after those that it follows.
+ * @param {API.GraphStep[]} steps In dependency order.
  * @param {(step: API.GraphStep) => Run[]} runsOf
  * @param {number} present The end of what still runs.
  */
@@ -54,8 +54,8 @@ export function stepSpans(steps, runsOf, present) {
 }
 
 /**
- * The jobs that an end of `name` may set off; one with a schedule of its own starts by that.
- * @param {API.GraphStep[]} steps Each behind those that it comes after.
+ * The downstream jobs that `name` may trigger, excluding those with their own schedule.
+ * @param {API.GraphStep[]} steps In dependency order.
  * @param {string} name
  */
 export function followersOf(steps, name) {

@@ -1,4 +1,4 @@
-// The runs of a job in parts, as one thing; pure.
+// Groups the runs of a sharded job; pure.
 
 /** @param {Run} run */
 const instantKey = run => `${run.job} ${run.instant}`;
@@ -15,20 +15,20 @@ function firstOfEach(runs, keyOf) {
 }
 
 /**
- * A list in which the parts of one instant have one row.
+ * A list in which the shards of one scheduled time have one row.
  * @param {Run[]} runs
  */
 export const foldedParts = runs => firstOfEach(runs, run => (run.parts ? instantKey(run) : run.id));
 
 /**
- * One run for each instant of each job: a retry is of the instant, whichever of its runs is named.
+ * One run per job and scheduled time, since a retry applies to the whole scheduled time.
  * @param {Run[]} runs
  */
 export const oneForEachInstant = runs => firstOfEach(runs, instantKey);
 
 /**
- * The last attempt of each part, in the order of the parts.
- * @param {Run[]} runs Of one instant.
+ * The last attempt of each shard, in the order of the shards.
+ * @param {Run[]} runs Of one scheduled time.
  */
 export const lastAttempts = runs =>
   firstOfEach(
@@ -37,15 +37,15 @@ export const lastAttempts = runs =>
   ).sort((one, other) => one.shard.localeCompare(other.shard, 'en', { numeric: true }));
 
 /**
- * The run to name in a retry. The name of a part that went well would repeat all parts, once somebody else has
- * mended them.
+ * The run to retry, preferring a failed shard. Naming a successful shard would repeat all shards if someone else had
+ * already fixed the failed ones.
  * @param {Run} run
  */
 export const retriedID = run => run.parts?.failed_run ?? run.id;
 
 /**
- * A job's last runs with the parts of each instant as one, which leads to a part that has gone wrong. An older
- * instant of which some parts are not among them is left out, since those may have failed.
+ * A job's recent runs, with the shards of each scheduled time merged into one that links to a failed shard. An older
+ * scheduled time with shards missing from the list is omitted, since those may have failed.
  * @param {Pick<Job['status'], 'runs' | 'last'>} status
  * @returns {BriefRun[]}
  */

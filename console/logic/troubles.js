@@ -1,7 +1,7 @@
 // The order of the inbox; pure.
 
 /**
- * What waits for a person, then the cluster, then jobs, and last what somebody has already.
+ * Sort order: approvals, cluster problems, job problems, then acknowledged or silenced ones.
  * @param {Trouble} trouble
  */
 const rank = ({ troubles, job, silence }) => (troubles?.includes('approval') ? 0 : silence ? 3 : job ? 2 : 1);

@@ -1,4 +1,4 @@
-// What people do to one job or to many, and how it is undone.
+// Single and bulk job actions, with undo.
 
 import { Problem, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -23,7 +23,7 @@ const subject = jobs => (jobs.length === 1 ? jobs[0].name : jobsText(jobs.length
 /** @param {Job[]} jobs */
 const jobNames = jobs => namesText(jobs.map(job => job.name));
 /**
- * Names what a question is about, unless its title does: a selection may be out of sight.
+ * Lists the jobs in a bulk confirmation, since some of the selection may be off screen.
  * @param {Job[]} jobs
  */
 const named = jobs => jobs.length > 1 && h('p.quiet', jobNames(jobs));
@@ -34,7 +34,7 @@ const named = jobs => jobs.length > 1 && h('p.quiet', jobNames(jobs));
  * @param {(call: Call, job: Job) => Promise<any>} act
  */
 function forEach(jobs, done, act) {
-  // An undo is about this tenant, wherever the page is by then.
+  // Undo must use this tenant, even if the user has switched to another.
   const query = { tenant: tenant() };
   const steps = jobs.map(
     job => () =>
@@ -143,7 +143,7 @@ const pausesOf = ({ status: { paused } }) =>
 const pausesFor = (job, reasons) => pausesOf(job).filter(part => reasons.includes(part.reason));
 
 /**
- * Ends the pauses that have one of `reasons`, and so none that somebody has added since the page was drawn.
+ * Ends only the pauses with one of `reasons`, so that others added since the last render remain.
  * @param {Job[]} jobs
  * @param {string[]} reasons
  * @param {(jobs: string) => string} done
@@ -162,7 +162,7 @@ const endPauses = (jobs, reasons, done) =>
   );
 
 /**
- * Where pauses have several reasons, it asks which are over.
+ * Resumes jobs. If their pauses have different reasons, asks which to end.
  * @param {Job[]} jobs
  */
 export function resume(jobs) {

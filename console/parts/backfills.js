@@ -1,4 +1,4 @@
-// Past instants that are to run after all: their plan, and how far they are.
+// Backfill planning and progress.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -33,7 +33,7 @@ function backfillLines(plan) {
 }
 
 /**
- * Asks for a stretch, and shows what would run before it does.
+ * Asks for a time range, and previews the backfill before starting it.
  * @param {string} name
  */
 export function backfill(name) {

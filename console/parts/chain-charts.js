@@ -1,4 +1,4 @@
-// A chain over its last instants, and one instant in time.
+// A chain's history grid and Gantt chart.
 
 import { h } from '../core/dom.js';
 import { t } from '../core/texts.js';
@@ -9,7 +9,7 @@ import { button, empty } from './elements.js';
 import { stateLegend, stateText, tone } from './states.js';
 
 /**
- * Jobs against instants. Squares are for the mouse; keyboards have the menu of instants.
+ * A grid of jobs by scheduled time. Cells are mouse-only; keyboard users have the menu of times.
  * @param {API.Grid} grid
  * @param {string | null} current
  * @param {(at: string, step: string) => unknown} pick
@@ -55,7 +55,7 @@ export function chainGrid({ instants, items }, current, pick) {
 /**
  * Each step as a bar, after a hatched one for the time that it waited: for a pool, a node, or a retry.
  * @param {API.GraphStep[]} steps
- * @param {Map<string, Run[]>} parts The runs of the steps that have parts.
+ * @param {Map<string, Run[]>} parts The runs of the steps that have shards.
  * @param {(step: string) => unknown} pick
  */
 export function chainBars(steps, parts, pick) {

@@ -1,4 +1,4 @@
-// A graph of jobs, with what became of one instant. The master says where each job stands.
+// A chain's graph for one scheduled time. The master computes the layout.
 
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -13,7 +13,7 @@ import { planLines } from './steering.js';
 
 /** @typedef {API.GraphStep} Step */
 
-/** In narrower columns names would break into shreds. */
+/** Narrower columns would wrap names too often. */
 const LEAST_COLUMN_PX = 140;
 /** The widest content of a card, and what the page and the card take of the window, as in the style sheet. */
 const CARD_PX = 1184;
@@ -23,7 +23,7 @@ const MARGINS_PX = 84;
 const columnCount = steps => Math.max(...steps.map(step => step.column)) + 1;
 
 /**
- * Whether the graph can be drawn in so much of the page's width.
+ * Whether the graph fits in the given share of the page's width.
  * @param {Step[]} steps
  */
 export const fitsIn = (steps, share = 1) =>
@@ -98,7 +98,7 @@ export function graphPicture(steps, propsOf) {
 }
 
 /**
- * The buttons that act on a whole instant.
+ * The buttons that act on a whole scheduled time.
  * @param {API.Graph} graph
  */
 export function chainButtons({ over, items }) {

@@ -1,4 +1,4 @@
-// The small things that every view is made of.
+// Basic UI elements shared by all views.
 
 import { h } from '../core/dom.js';
 import { address, choice, choose } from '../core/place.js';
@@ -12,7 +12,7 @@ import { clock, distanceText, fromWall, isZone, timeText, wall } from '../core/t
  */
 
 const NAMES_SHOWN = 20;
-/** After so long without a key, what is typed goes to the master. */
+/** The debounce delay for typed input. */
 export const TYPING_MS = 250;
 
 /**
@@ -104,7 +104,7 @@ export const select = (props, options) =>
     options.map(([value, label]) => h('option', { value }, label ?? value)),
   );
 /**
- * Terms with what is known of them; those without are left out.
+ * A definition list that omits terms without a value.
  * @param {Child[][]} pairs
  */
 export const facts = pairs =>
@@ -132,14 +132,14 @@ export function time(instant, zone) {
 }
 
 /**
- * A reason or a sentence of the master, with its instants in the chosen zone.
+ * A reason or a sentence of the master, with its times in the chosen zone.
  * @param {Coded | string} reason
  */
 export const sentence = reason =>
   said(reason).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant => (Date.parse(instant) ? timeText(instant) : instant));
 
 /**
- * Buttons of which one is pressed.
+ * A group of toggle buttons with one selected.
  * @param {string[][]} options
  * @param {string} chosen
  * @param {(value: string) => unknown} pick
@@ -191,7 +191,7 @@ export const refusal = ({ reason, hint, errors }) =>
   );
 
 /**
- * An answer, that it is on its way, or why there is none.
+ * Renders the loaded value, a loading indicator or an error.
  * @template Value
  * @param {Live<Value>} live
  * @param {(value: Value) => Child} show
@@ -247,7 +247,7 @@ export const timeBox = (list, name, label) =>
   });
 
 /**
- * A card with a table, or with what the things are for while there are none.
+ * A card with a table, or with `purpose` as its empty state.
  * @template {Mapping} Row
  * @param {Live<Row[]>} list
  * @param {string} purpose
@@ -260,7 +260,7 @@ export const listCard = (list, purpose, columns) =>
   );
 
 /**
- * Returns what draws the buttons that page through `list`.
+ * Returns a renderer for the buttons that page through `list`.
  * @param {Live<Page<any>>} list
  */
 export function pager(list) {

@@ -1,4 +1,4 @@
-// The ways to a new job.
+// Buttons and the empty state for creating jobs.
 
 import { h } from '../core/dom.js';
 import { may } from '../core/place.js';

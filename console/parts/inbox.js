@@ -1,4 +1,4 @@
-// A trouble: what it is, what it holds up, who was told, and what can be done about it.
+// Renders a problem with its impact, notifications and actions.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -59,7 +59,7 @@ const silence = subject =>
   );
 
 /**
- * Ends an acknowledgement at once. A silence may cover other jobs too, so it asks.
+ * Removes an acknowledgement immediately. Ending a silence needs confirmation, since it may cover other jobs.
  * @param {API.Silence} quiet
  */
 export function endSilence({ id, subject, reason }) {
@@ -95,7 +95,7 @@ function summary({ approval, last, count = 0, since, what, what_coded, unstable,
 }
 
 /**
- * All that is known of a trouble but its name and its log.
+ * A problem's details, without its name and log.
  * @param {Trouble} trouble
  */
 export function troubleStory(trouble) {
@@ -117,7 +117,7 @@ export function troubleStory(trouble) {
 }
 
 /**
- * The way to where it is understood or mended.
+ * A link or command for investigating or fixing the problem.
  * @param {Trouble} trouble
  */
 function lead({ kind, job, run, hint }) {
@@ -133,7 +133,7 @@ function lead({ kind, job, run, hint }) {
 export function troubleActions(trouble) {
   const { kind, job, name, run, last, incident, silence: quiet } = trouble;
   const subject = job || name;
-  // A job is listed by its failure, also when its next run waits for an answer; a retry would only queue behind that.
+  // A job is listed as failed even while its next run awaits approval; a retry would only queue behind that run.
   const isAsking = kind !== 'approval' && trouble.troubles?.includes('approval');
   const steering = () =>
     kind === 'approval' && run
@@ -178,7 +178,7 @@ const troubleRow = (trouble, hasLine = true) =>
     troubleActions(trouble),
   );
 
-/** @param {Trouble[]} troubles With one last line. */
+/** @param {Trouble[]} troubles All with the same last log line. */
 function foldedRow(troubles) {
   const [first] = troubles;
   return h(

@@ -1,4 +1,4 @@
-// How many starts are due, as a strip over which a stretch can be chosen.
+// A histogram of scheduled runs, on which a time range can be selected.
 
 import { h } from '../core/dom.js';
 import { t } from '../core/texts.js';
@@ -8,7 +8,7 @@ import { floorTime } from '../logic/agenda.js';
 const LABELS = 6;
 
 /**
- * Returns what draws the strip. `pick` gets the stretch that was clicked, or dragged over.
+ * Returns a renderer for the strip. `pick` gets the range that was clicked, or dragged over.
  * @param {(from: string, to: string) => unknown} [pick]
  */
 export function loadStrip(pick) {

@@ -1,4 +1,4 @@
-// What a task has printed, read for its colours and groups; pure.
+// Parses ANSI colours and groups in log output; pure.
 
 /**
  * Escape sequences of terminals (ECMA-48): control sequences, operating system commands, and choices of a character

@@ -7,13 +7,13 @@ const [PAGE_BYTES, KEPT_LINES] = [32_768, 40_000];
 export class LogWindow {
   /** @type {LogLine[]} */
   lines = [];
-  /** Behind the last line that is held. */
+  /** The offset after the last loaded line. */
   next = 0;
   /** The length of the whole log, so far. */
   end = 0;
   isComplete = false;
   /**
-   * From where to where the job's limit has dropped the middle.
+   * The byte range dropped from the middle by the job's log limit.
    * @type {number[]}
    */
   missing = [];
@@ -27,7 +27,7 @@ export class LogWindow {
     return this.lines[0]?.o ?? 0;
   }
 
-  /** Holds the lines from the one at `offset` on, or without one the last lines. */
+  /** Loads the lines from `offset`, or by default the last lines. */
   async jump(offset = -PAGE_BYTES) {
     ({ lines: this.lines, next: this.next } = await this.#read(offset, offset < 0 ? 4 * PAGE_BYTES : PAGE_BYTES));
   }

@@ -1,4 +1,4 @@
-// A log of any length. Only the lines in sight are elements, and the master searches.
+// A virtualised log viewer. Only visible lines are in the DOM, and searches run on the master.
 
 import { get, path, problemOf, url } from '../core/api.js';
 import { draw, h } from '../core/dom.js';
@@ -43,7 +43,7 @@ export class Log {
   }
 
   /**
-   * Where a log that wraps has to stand, if it follows or is to show its marked line.
+   * The scroll position of a wrapped log, when following it or jumping to the marked line.
    * @param {boolean} hasTarget
    */
   #wrappedTop(hasTarget) {
@@ -56,7 +56,7 @@ export class Log {
   async #open(box) {
     this.#box = box;
     await (this.marked === undefined && this.follows ? this.#toEnd() : this.#show(this.marked ?? 0));
-    // It asks, rather than keep one of the browser's six connections.
+    // Polls, since streaming would occupy one of the browser's six connections.
     for (const { signal } = place.visit; box.isConnected && !signal.aborted && this.#problem?.status !== 404; ) {
       if (!document.hidden) this.#extend(true);
       await new Promise(resolve => setTimeout(resolve, this.#problem ? 10 * POLL_MS : POLL_MS));
@@ -64,7 +64,7 @@ export class Log {
   }
 
   /**
-   * Changes what is held, one change at a time; the line at the top stays where it is.
+   * Applies changes to the loaded lines one at a time, keeping the top line in place.
    * @param {() => unknown} change
    * @param {number} [target]
    */

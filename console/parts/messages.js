@@ -1,4 +1,4 @@
-// Messages as lists, as they read, and with their tries.
+// Message tables, previews and delivery attempts.
 
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -12,7 +12,7 @@ import { ask } from './overlays.js';
 import { deliveryLook, icon } from './states.js';
 
 /**
- * Its state, with the channel's error for as long as it has not arrived.
+ * A message's state, with the channel's last error until it is sent.
  * @param {API.Message} message
  */
 export function deliveryLine({ state, attempts }) {
@@ -67,7 +67,7 @@ export function tryReport({ at, node, outcome, answer, request }) {
 }
 
 /**
- * Sends a test, and shows request and answer.
+ * Sends a test, and shows the request and response.
  * @param {string} name
  * @param {string[]} [to]
  * @param {Child} [note] For a test that has arrived.
@@ -97,7 +97,7 @@ async function addFirstChannel(type, url) {
   await testChannel(type, undefined, offer && h('p', t`This channel is now notified when a job fails or does not run.`));
 }
 
-/** Returns what draws the one box of a tenant without a channel. */
+/** Returns a renderer for the setup form of a tenant without channels. */
 export function firstChannel() {
   let url = '';
   let type = 'slack';

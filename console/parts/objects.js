@@ -1,4 +1,4 @@
-// Saving and deleting what has no routes of its own for that: channels, policies, templates, pools and secrets.
+// Generic save and delete for channels, policies, templates, pools and secrets.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';

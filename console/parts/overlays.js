@@ -1,4 +1,4 @@
-// What lies over the page: one question at a time, and notices in a corner.
+// Modal dialogs, one at a time, and toast notices.
 
 import { Problem, problemOf } from '../core/api.js';
 import { draw, h, redraw } from '../core/dom.js';
@@ -36,7 +36,7 @@ export function dismiss() {
 }
 
 /**
- * Shows a notice in place of the last; one that can be undone stays until then.
+ * Replaces the current notice. One with an undo action does not time out.
  * @param {Child} content
  * @param {() => unknown} [undo]
  */
@@ -48,7 +48,7 @@ export function notify(content, undo) {
   redraw();
 }
 
-/** Takes back what the notice tells of. */
+/** Runs the current notice's undo action. */
 export function undoLast() {
   const [notice] = notices;
   notices.clear();
@@ -56,7 +56,7 @@ export function undoLast() {
 }
 
 /**
- * Shows a text that the master tells only once.
+ * Shows a secret that the master returns only once.
  * @param {string} title
  * @param {string} secret
  * @param {Child} [note]
@@ -122,7 +122,7 @@ export const overlays = () => [
   ),
 ];
 
-// A refusal that no view has a place for.
+// Shows API errors that no view handled.
 addEventListener('unhandledrejection', event => {
   if (!(event.reason instanceof Problem)) return;
   event.preventDefault();

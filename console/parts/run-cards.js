@@ -1,4 +1,4 @@
-// What a run's page says beside its log: its parts, and how it differs from a good run.
+// Cards on a run's page: its shards, and changes since the last successful run.
 
 import { h } from '../core/dom.js';
 import { address } from '../core/place.js';

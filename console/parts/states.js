@@ -1,4 +1,4 @@
-// How runs and jobs stand: by a shape and a word first, and by a colour last.
+// Run and job states. Each has an icon and a label, so that none relies on colour alone.
 
 import { h } from '../core/dom.js';
 import { address } from '../core/place.js';
@@ -8,7 +8,7 @@ import { foldedParts } from '../logic/shards.js';
 import { link, sentence, table, time } from './elements.js';
 
 /**
- * Tone, shape and word.
+ * Colour, icon and label.
  * @type {Record<string, [string, string, () => string]>}
  */
 const STATES = {
@@ -42,7 +42,7 @@ export const wentWrong = state => ['bad', 'held'].includes(tone(state));
 export const stateText = state => STATES[state]?.[2]() ?? state;
 /**
  * @param {string} state
- * @param {string} label Empty where the words stand beside it.
+ * @param {string} label Empty if a visible label is next to it.
  */
 export const icon = (state, label = '') =>
   h(
@@ -96,7 +96,7 @@ export function outcomeText(run) {
 }
 
 /**
- * A run's outcome, which leads to it. `isFolded`: a part stands for all of its instant, and leads to one that failed.
+ * A run's outcome as a link. With `isFolded`, summarises all shards and links to a failed one.
  * @param {Run} run
  */
 export function outcomeLink(run, isFolded = true) {
@@ -125,7 +125,7 @@ export function causeText(run, isFolded = false) {
 }
 
 /**
- * A mark that leads the mouse to its run; keyboards and screen readers have the lists.
+ * A mouse-only link to a run; keyboards and screen readers use the lists.
  * @param {BriefRun} run
  * @param {Mapping} style
  */
@@ -140,7 +140,7 @@ export const runMark = (run, style) =>
   });
 
 /**
- * Runs as bars, the newest on the right: as high as they were long, and failures hatched.
+ * Runs as bars, the newest on the right. Height shows duration, and failures are hatched.
  * @param {BriefRun[]} runs
  */
 export function bars(runs) {
@@ -165,7 +165,7 @@ export const runTable = (runs, isFolded = true) =>
 export const stateLegend = states => states.map(state => h('span', h(`i.mark.${tone(state)}`), stateText(state)));
 
 /**
- * Shape and word for each state of a message.
+ * Icon and label for each state of a message.
  * @returns {Record<API.Message['state'], [string, string]>}
  */
 export const deliveryLooks = () => ({

@@ -1,4 +1,4 @@
-// What people do to a run. Each says beforehand what else it sets off.
+// Run actions. Each shows its downstream effects first.
 
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -10,7 +10,7 @@ import { button, facts, input, link, time, warnings } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
- * Orders a start, and shows its run.
+ * Requests a run, and opens its page.
  * @param {string} route
  */
 export async function begin(route, body = {}, query = {}) {
@@ -30,7 +30,7 @@ export const planLines = ({ jobs, parts, following, paused }) => [
 ];
 
 /**
- * Gives the run's instant its next attempt. It asks first if that repeats a success, or if other jobs follow.
+ * Retries the run's scheduled time. Asks first if it already succeeded, or has downstream jobs.
  * @param {Run} run
  */
 export async function startAgain(run) {
@@ -48,7 +48,7 @@ export async function startAgain(run) {
 }
 
 /**
- * Says what is answered: a backfill asks the same question for one day after another.
+ * Confirms an approval or refusal. Shows the scheduled time, since a backfill repeats the question for each day.
  * @param {string} id
  * @param {string} verb
  * @param {string} label

@@ -1,4 +1,4 @@
-// Many requests as one action, with its progress, its refusals and its undo.
+// Runs many requests as one action, with progress, errors and undo.
 
 import { problemOf } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -7,10 +7,10 @@ import { t } from '../core/texts.js';
 import { jobsText, sentence } from './elements.js';
 import { notify } from './overlays.js';
 
-/** @typedef {() => Promise<any>} Step It may answer the step that undoes it. */
+/** @typedef {() => Promise<any>} Step It may return the step that undoes it. */
 
 /**
- * Takes steps, three at a time; a refusal stops none of the others. Answers whether all were taken.
+ * Runs steps three at a time, continuing after errors. Returns whether all succeeded.
  * @param {Step[]} steps
  * @param {(jobs: string) => string} done
  */

@@ -1,4 +1,4 @@
-// A few lines of a log, wrapped, each leading to its place.
+// A wrapped log excerpt whose lines link to the full log.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';

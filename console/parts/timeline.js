@@ -87,10 +87,10 @@ function chart(rows) {
   );
 }
 
-/** Returns what draws the timeline. Events of runs go straight into it. */
+/** Returns a renderer for the timeline. Events of runs go straight into it. */
 export function timeline() {
   /**
-   * What the feed has told since the rows were asked for.
+   * Run events received since the rows were requested.
    * @type {Map<string, Run>}
    */
   const recent = new Map();

@@ -1,4 +1,4 @@
-// Who may come in: users and tokens.
+// Users and tokens.
 
 import { getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';

@@ -1,4 +1,4 @@
-// One's own choices, password and sessions.
+// The user's preferences, password and sessions.
 
 import { get, path, send, toSignIn } from '../core/api.js';
 import { h } from '../core/dom.js';

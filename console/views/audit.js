@@ -1,4 +1,4 @@
-// Who did what.
+// The audit log.
 
 import { get } from '../core/api.js';
 import { h } from '../core/dom.js';

@@ -1,4 +1,4 @@
-// One instant of a chain as graph, grid or bars, and its repair.
+// One scheduled time of a chain as a graph, grid or Gantt chart, with retry actions.
 
 import { Problem, get, getAll, path, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -30,7 +30,7 @@ import { icon, outcomeText, wentWrong } from '../parts/states.js';
 import { answerButtons, planLines } from '../parts/steering.js';
 import { excerpt, lastLines } from '../parts/tail.js';
 
-/** @typedef {{ plan: API.RetryPlan, run: Run, again?: boolean }} Repair A retry that is shown, and not yet ordered. */
+/** @typedef {{ plan: API.RetryPlan, run: Run, again?: boolean }} Repair A retry that is shown, and not yet confirmed. */
 
 /** The share of the width that the picture has beside a step, as in the style sheet. */
 const BESIDE = 0.6;
@@ -133,14 +133,14 @@ export function chain(name) {
     async () => {
       const value = await loadChain(name);
       const run = value.graph.items.find(step => step.name === chosen())?.run;
-      // A log that cannot be had must not hide the chain.
+      // An unavailable log must not hide the chain.
       const lines = run && !run.approval && (await lastLines(run.id).catch(problemOf));
       return { ...value, tail: { of: run?.id, lines } };
     },
     ['job', 'run', 'skip'],
     5000,
   );
-  // Once somebody works on an instant, a newer one must not take its place.
+  // Pins the scheduled time once the user interacts, so that a newer one does not replace it.
   const pick = (/** @type {Record<string, string>} */ choices) => {
     repair = undefined;
     narrow(state, { at: choice('at') || (state.value?.graph.instant ?? ''), ...choices });

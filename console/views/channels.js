@@ -1,4 +1,4 @@
-// The ways to reach people: whether they work, and who uses them.
+// Notification channels, with their delivery status and usage.
 
 import { get, path } from '../core/api.js';
 import { h } from '../core/dom.js';

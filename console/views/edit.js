@@ -17,7 +17,7 @@ import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
 
 /**
- * Runs what is not saved, and returns what draws that run.
+ * Runs the unsaved draft, and returns a renderer for that run.
  * @param {Draft} draft
  */
 async function tryOut(draft) {
@@ -42,7 +42,7 @@ async function tryOut(draft) {
 }
 
 /**
- * Returns what draws the form.
+ * Returns a renderer for the form.
  * @param {Draft} draft
  * @param {(fields: Partial<Draft>) => void} change
  * @param {Live<unknown>} check
@@ -116,7 +116,7 @@ function form(draft, change, check) {
 }
 
 /**
- * What the master warns of in a draft. Its plan says nothing of a job that stays as it is.
+ * A draft's warnings. A dry run returns none for an unchanged job, so the stored ones are used.
  * @param {Draft} draft
  * @param {Mapping} [planned]
  */

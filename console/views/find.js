@@ -1,4 +1,4 @@
-// One box that leads to a job, a run, an incident, a node or a view.
+// Global search for jobs, runs, incidents, nodes and views.
 
 import { get, getAll } from '../core/api.js';
 import { h } from '../core/dom.js';

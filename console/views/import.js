@@ -1,4 +1,4 @@
-// A crontab moves in: pasted, told line by line, and then made into jobs.
+// Imports a pasted crontab, with a line-by-line preview.
 
 import { send } from '../core/api.js';
 import { h } from '../core/dom.js';

@@ -1,4 +1,4 @@
-// Where an alert's link leads: one incident, with all that a thumb can do about it.
+// The incident page that alerts link to, designed for phones too.
 
 import { get } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -10,7 +10,7 @@ import { troubleActions, troubleIcon, troubleStory } from '../parts/inbox.js';
 import { icon } from '../parts/states.js';
 import { excerpt, lastLines } from '../parts/tail.js';
 
-/** An old link still leads on, since it names its job and its run. */
+/** Shown for a closed incident. The URL names its job and run, so links to them still work. */
 const over = () => [
   h(
     '.verdict',

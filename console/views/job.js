@@ -1,4 +1,4 @@
-// One job: its runs, its next starts, what it says, and what it has said.
+// A job's page: its runs, next starts, definition and history.
 
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -44,7 +44,7 @@ const shownVersions = 10;
 const shownRuns = 8;
 
 /**
- * The spec with the master's mark for an address that this reader may not see in the reader's language.
+ * Translates the `hidden` marker that replaces a ping UUID which the user may not see.
  * @param {Mapping} spec
  */
 const shown = spec => (spec.ping?.uuid === 'hidden' ? { ...spec, ping: { ...spec.ping, uuid: t`hidden` } } : spec);
@@ -203,7 +203,7 @@ async function loadJob(name) {
 }
 
 /**
- * Returns what draws the card of a job's durations.
+ * Returns a renderer for the card of a job's durations.
  * @param {string} name
  */
 function durations(name) {

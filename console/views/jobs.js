@@ -94,7 +94,7 @@ export function jobs() {
     for (const job of page.items) if (chosen.has(job.name)) chosen.set(job.name, job);
     return page;
   }, ['job', 'run', 'skip']);
-  // What is selected out of sight and has changed since must not be acted on as it was.
+  // Deselects off-page jobs that change, so that actions never use stale data.
   listen(
     'job',
     ({ name, deleted }) => (deleted || !list.value?.items.some(job => job.name === name)) && chosen.delete(name),

@@ -20,7 +20,7 @@ const section = () => trail(place.view).pop() ?? '';
 const focusContent = () => document.querySelector('main')?.focus({ preventScroll: true });
 
 /**
- * Stands in for a view whose scripts did not come, or are of another release. A browser remembers that until the page
+ * Fallback for a view whose scripts failed to load or are from another release. Browsers cache that until the page
  * is loaded again.
  * @type {View}
  */

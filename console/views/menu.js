@@ -108,7 +108,7 @@ export function trail(name) {
 }
 
 /**
- * What menu or tabs call a view; nothing for one that they do not have.
+ * A view's title in the menu or tabs, or `undefined` if it is in neither.
  * @param {string} name
  */
 export const titleOf = name => (VIEWS.get(name)?.tab ?? VIEWS.get(name)?.section)?.();

@@ -1,4 +1,4 @@
-// The message log, and one message with every try.
+// The message log, and one message with every attempt.
 
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';

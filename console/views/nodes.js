@@ -1,4 +1,4 @@
-// The members: how they stand, who sees whom, and draining.
+// Member status, connectivity and draining.
 
 import { getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -13,7 +13,7 @@ import { ask } from '../parts/overlays.js';
 import { icon } from '../parts/states.js';
 
 /**
- * Shape and word.
+ * Icon and label.
  * @param {string} [state]
  * @returns {[string, string]}
  */
@@ -93,7 +93,7 @@ const memberTable = members =>
   ]);
 
 /**
- * Of a large cluster, only the members that somebody does not see.
+ * The connectivity matrix. In a large cluster, it has columns only for members that some other member cannot see.
  * @param {{ name: string, sees: Record<string, string> | null }[]} views
  */
 function matrix(views) {
@@ -130,7 +130,7 @@ function matrix(views) {
 
 /** @type {View} */
 export function nodes() {
-  // Unlike `nodes`, these answer while the store is away. A master of release 0.2.0 refuses a limit for them.
+  // Unlike `nodes`, these work while the store is unavailable. A 0.2.0 master rejects a limit for them.
   const members = new Live(() => getAll('cluster/members', { limit: '' }), ['node', 'run'], 5000);
   const views = new Live(() => getAll('cluster/views', { limit: '' }), [], 5000);
   return () => [

@@ -1,4 +1,4 @@
-// Is the cluster sound, what needs somebody, and what goes on.
+// The overview: cluster health, open problems and current activity.
 
 import { get } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -70,7 +70,7 @@ function verdict({ members, troubles: { total = 0, items, elsewhere = {} }, jobs
   );
 }
 
-/** @param {[string, number]} other A tenant, and how many troubles it has. */
+/** @param {[string, number]} other A tenant, and how many problems it has. */
 const tenantRow = ([name, count]) =>
   h('li', { key: `tenant ${name}` }, icon('lost'), link(t`${count} in tenant ${name}`, '', '', { tenant: name }));
 

@@ -1,4 +1,4 @@
-// Who is told of what, and what that would have sent.
+// Alert policies, with a simulation of what they would have sent.
 
 import { get, getAll, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -82,7 +82,7 @@ export const policy = name =>
       const simulation = new Live(
         async () => {
           const { spec } = draft;
-          // One at a time, and none for what has been typed over meanwhile.
+          // Runs one simulation at a time, and skips drafts that have changed since.
           await underWay?.catch(problemOf);
           if (spec !== draft.spec || !spec.channel) return null;
           return (underWay = send('POST', 'policies:simulate', { name: name || undefined, spec }));

@@ -1,4 +1,4 @@
-// Pools: how full they are, who holds them, and who waits.
+// Pools, with their usage, active runs and queues.
 
 import { get, getAll, path } from '../core/api.js';
 import { h } from '../core/dom.js';

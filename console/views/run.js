@@ -1,4 +1,4 @@
-// One run: why it ended so, and what it printed.
+// A run's page: its outcome and log.
 
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -51,7 +51,7 @@ const meaning = ({ exit }) =>
   exit?.kind === 'code' && { 126: t`The command cannot be executed.`, 127: t`The command was not found.` }[exit.value];
 
 /**
- * Warns of a run that counts as over and may still be at work.
+ * Warns of a run that is recorded as finished but may still be running.
  * @param {Run} run
  */
 function doubt({ unconfirmed, node }) {
@@ -79,7 +79,7 @@ const approval = ({ approval }) =>
   );
 
 /**
- * What else has become of the run's instant: a part has failed, or somebody has done it by hand.
+ * A banner for the run's scheduled time, if a shard failed or someone marked it as done.
  * @param {Run} run
  */
 function wholeInstant({ id, parts, marked }) {
@@ -173,7 +173,7 @@ const taskFields = () =>
   );
 
 /**
- * Returns what draws all that needs the run to be known.
+ * Returns a renderer for everything that needs the loaded run.
  * @param {Run} first
  */
 function details({ id, job, instant, claimed, state, shard, cause }) {

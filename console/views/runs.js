@@ -34,14 +34,14 @@ import { planLines } from '../parts/steering.js';
 import { perform } from '../parts/steps.js';
 import { excerpt } from '../parts/tail.js';
 
-/** A search goes on by itself until it has found, or looked at, so many more runs. */
+/** A search pauses after this many more matching or scanned runs. */
 const FINDS = 20;
 const LOOKS = 2000;
-/** The longest runs are found among so many of the newest; no store has them in that order. */
+/** Sorting by duration covers only this many recent runs, since no store indexes it. */
 const COMPARED = 1000;
 const LONGEST = 50;
 
-/** What the address asks for, as the master takes it. */
+/** The URL's filters as API query parameters. */
 function runQuery() {
   const days = Number(choice('days'));
   const plain = ['job', 'filter', 'node', 'state', 'instant', 'to'].map(name => [name, choice(name)]);
@@ -61,7 +61,7 @@ async function loadRuns() {
 }
 
 /**
- * Begins a search, and returns what draws it. It is too costly to be repeated by the clock.
+ * Starts a log search, and returns its renderer. It is too expensive to poll.
  * @param {Mapping} query
  * @param {() => boolean} isWanted
  */
@@ -140,7 +140,7 @@ function logSearch(query, isWanted) {
 const runsText = count => (count === 1 ? t`1 run` : t`${count} runs`);
 
 /**
- * What the retries of `runs` set off together, and which of them will be refused.
+ * The combined effect of retrying `runs`, and which retries will be rejected.
  * @param {Run[]} runs
  */
 async function retryEffect(runs) {
@@ -299,7 +299,7 @@ export function runs() {
         : undefined;
     }
     if (search) return { items: [], next: null };
-    // Rows do not move away under somebody who is ticking them.
+    // Freezes the list while rows are selected.
     return chosen.size && list.value ? list.value : loadRuns();
   }, ['run']);
   const pages = pager(list);

@@ -1,4 +1,4 @@
-// What will run, hour by hour, and the windows in which nothing will.
+// The hourly agenda and maintenance windows.
 
 import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -31,7 +31,7 @@ import { loadStrip } from '../parts/load.js';
 import { ask } from '../parts/overlays.js';
 import { perform } from '../parts/steps.js';
 
-/** Of each hour, and of all hours, so many starts are drawn. */
+/** Display limits for the agenda. */
 const STARTS_OF_AN_HOUR = 8;
 const HOURS_SHOWN = 200;
 const PARTS = 96;
@@ -177,7 +177,7 @@ export function schedule() {
       getAll('silences'),
       getAll('windows'),
     ]);
-    // A pause is taken back whole, so it is shown whole.
+    // Removing a pause affects all its jobs, so it is shown unfiltered.
     /** @type {API.Agenda} */
     const { pauses } = choice('filter') ? await get('agenda', { to: iso(now() + MINUTE) }) : found;
     return { ...found, ...byHour(found.items, { from, to }), windows, pauses, load, silences };

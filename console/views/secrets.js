@@ -15,7 +15,7 @@ const setSecret = secret =>
     secret ? t`Replace ${secret.name}` : t`New secret`,
     () => [
       !secret && input(t`Name`, 'name', { required: true }),
-      // A password's box would drop the line breaks of a key.
+      // A password input would drop the line breaks in a key.
       field(
         t`Value`,
         h('textarea.masked', { name: 'value', required: true, spellcheck: 'false', autocomplete: 'off' }),

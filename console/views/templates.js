@@ -1,4 +1,4 @@
-// What messages say, beside how that reads for a real run.
+// Message templates, with a preview from a real run.
 
 import { get, getAll, send } from '../core/api.js';
 import { h } from '../core/dom.js';

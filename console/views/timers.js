@@ -111,7 +111,7 @@ export function timers(name) {
         limit: key ? 1 : 50,
       });
       if (!key) return page;
-      // A browser would read a key of dots as a way up the path.
+      // A browser would treat a key of dots as a relative path segment.
       return { ...page, next: null, items: /^\.+$/.test(key) ? [] : [await get(path`jobs/${name}/timers/${key}`)] };
     },
     [],

@@ -1,4 +1,4 @@
-// What became of one instant of a job, and what to do about it.
+// Explains what happened at one scheduled time of a job, and suggests fixes.
 
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -26,7 +26,7 @@ import { icon, runTable } from '../parts/states.js';
 /** @typedef {API.Verdict} Verdict */
 
 /**
- * Shape and words.
+ * Icon and labels.
  * @param {Verdict} why
  */
 const headline = why =>

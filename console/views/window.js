@@ -1,4 +1,4 @@
-// Plans a time in which some jobs do not start, and lists beforehand what that takes out.
+// Plans a maintenance window, with a preview of the affected runs.
 
 import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -29,7 +29,7 @@ import {
 const INSTANTS_SHOWN = 4;
 const JOBS_SHOWN = 100;
 
-/** What the form asks for, as the master takes it. */
+/** The form's values as a request body. */
 const wish = () => ({
   jobs: listOf(choice('jobs')),
   from: choice('from'),
@@ -102,7 +102,7 @@ export function planWindow() {
   const hour = floorTime(now() + HOUR);
   if (!choice('from')) choose({ from: iso(hour), until: iso(hour + 2 * HOUR) });
   const plan = new Live(loadPlan, ['job']);
-  // A plan counts only for the form that it was made of.
+  // A preview is valid only while the form is unchanged.
   const shown = () => !plan.problem && JSON.stringify(plan.value?.asked) === JSON.stringify(wish()) && plan.value;
   const onsubmit = (/** @type {any} */ event) => {
     const seen = shown();

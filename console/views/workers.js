@@ -12,7 +12,7 @@ import { ask, notify, reveal } from '../parts/overlays.js';
 import { icon } from '../parts/states.js';
 
 /**
- * Shape and word.
+ * Icon and label.
  * @returns {Record<API.Worker['state'], [string, string]>}
  */
 const workerLooks = () => ({
@@ -26,7 +26,7 @@ const workerLooks = () => ({
 });
 
 /**
- * A worker gets a new name when it starts again, so it is its host that is drained.
+ * Drains by host, since a worker gets a new name when it restarts.
  * @param {string} host
  * @param {API.Worker[]} all
  */
