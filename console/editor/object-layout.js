@@ -15,7 +15,7 @@ export const objectLayouts = {
   channel: () => ({
     main: [
       ['type', t`Type`],
-      ['url', t`Address`],
+      ['url', t`URL`],
       ['secret', t`Password or key`],
       ['to', t`Recipients`],
     ],
@@ -25,28 +25,28 @@ export const objectLayouts = {
         [
           ['user', t`User`],
           ['from', t`Sender`],
-          ['template_code', t`Template at the provider`],
-          ['variables', t`Values for that template`],
+          ['template_code', t`Provider template`],
+          ['variables', t`Provider template variables`],
           ['description', t`Description`],
-          ['language', t`Language of messages`],
-          ['rate', t`Requests a minute`],
+          ['language', t`Message language`],
+          ['rate', t`Requests per minute`],
           ['keep', t`Keep messages for`],
-          ['authorities', t`File of authorities`],
+          ['authorities', t`CA certificate file`],
           ['starttls', t`Encrypt the connection`],
-          ['receipts', t`Address for receipts`],
-          ['replicas', t`Further addresses`],
+          ['receipts', t`Delivery receipt URL`],
+          ['replicas', t`Additional URLs`],
         ],
       ],
       [
-        t`Request and answer`,
+        t`Request and response`,
         [
           ['method', t`Method`],
           ['encoding', t`Encoding`],
           ['headers', t`Headers`],
           ['body', t`Body`, { form: 'code' }],
-          ['success', t`An answer of success`],
-          ['later', t`An answer to try again`],
-          ['id', t`Where the answer has its id`],
+          ['success', t`Success response`],
+          ['later', t`Retryable response`],
+          ['id', t`Message ID path in the response`],
         ],
       ],
     ],
@@ -58,7 +58,7 @@ export const objectLayouts = {
       ['jobs', t`Jobs`, { names: 'jobs' }],
       ['after', t`Failures in a row`],
       ['escalate', t`Escalation`, { form: 'rows' }],
-      ['escalate.*.after', t`After how long`],
+      ['escalate.*.after', t`Escalate after`],
       ['escalate.*.channel', t`Channel`, { names: 'channels' }],
       ['escalate.*.to', t`Recipients`],
     ],
@@ -66,9 +66,9 @@ export const objectLayouts = {
       [
         t`When`,
         [
-          ['when', t`Tell when`, { form: 'ticks', wordText: kindText }],
-          ['longer_than', t`Too long after`],
-          ['late_by', t`Late after`],
+          ['when', t`Notify when`, { form: 'ticks', wordText: kindText }],
+          ['longer_than', t`Long run threshold`],
+          ['late_by', t`Late start threshold`],
           ['owner', t`Owner`],
           ['labels', t`Labels`],
         ],
@@ -78,15 +78,15 @@ export const objectLayouts = {
         [
           ['quiet', t`Quiet hours`],
           ['time_zone', t`Time zone`, { words: zoneNames() }],
-          ['group', t`Collect alerts for`],
+          ['group', t`Group alerts for`],
           ['repeat', t`Remind every`],
         ],
       ],
       [
-        t`Wording`,
+        t`Message content`,
         [
           ['description', t`Description`],
-          ['output', t`With the end of the log`],
+          ['output', t`Include last log lines`],
           ['template', t`Template`, { names: 'templates' }],
           ...templateParts('template.'),
         ],
@@ -105,8 +105,8 @@ export const objectLayouts = {
   }),
   pool: () => ({
     main: [
-      ['limit', t`Runs at once`],
-      ['rate', t`Rate of starts`],
+      ['limit', t`Concurrent runs`],
+      ['rate', t`Start rate limit`],
       ['description', t`Description`],
     ],
     folds: [],
@@ -114,7 +114,7 @@ export const objectLayouts = {
 };
 
 /**
- * The form for `spec`. What its type needs is in sight; what its type does not take is left out, unless it is written.
+ * The form for `spec`. Fields that its type requires are always visible; unsupported ones are hidden unless set.
  * @param {string} kind
  * @param {Mapping} spec
  */

@@ -1,4 +1,4 @@
-// When a spec would start, as the master works it out while somebody types.
+// A live preview of a spec's next scheduled times, computed by the master.
 
 import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -33,7 +33,7 @@ export async function loadPreview({ schedule, time_zone, jitter, dst, calendar, 
 
 /**
  * @param {API.Schedule} schedule
- * @param {string[]} paused The starts that a pause takes out.
+ * @param {string[]} paused The starts that a pause skips.
  */
 export const startList = ({ items, time_zone }, paused = []) =>
   h(
@@ -58,6 +58,6 @@ export const showPreview = preview =>
         startList(preview, preview.paused),
         scheduleNotes(preview),
         preview.others.length > 0 &&
-          h('p.quiet', t`In the same minute as ${preview.others.join(', ')}. Jitter spreads them.`),
+          h('p.quiet', t`Starts in the same minute as ${preview.others.join(', ')}. Add jitter to spread the load.`),
       ]
-    : h('p.quiet', t`It has no schedule.`);
+    : h('p.quiet', t`No schedule.`);

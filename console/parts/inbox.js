@@ -1,4 +1,4 @@
-// A trouble: what it is, what it holds up, who was told, and what can be done about it.
+// Renders a problem with its impact, notifications and actions.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -30,7 +30,7 @@ const acknowledge = troubles =>
     t`Acknowledge`,
     () => [
       h('p', namesText(troubles.map(({ job, name, what, what_coded }) => job || name || sentence(what_coded ?? what)))),
-      h('p.quiet', t`Reminders and escalation stop for a day. Others see that you have it.`),
+      h('p.quiet', t`Reminders and escalation stop for a day. Others will see that you acknowledged it.`),
       input(t`Reason`, 'reason'),
     ],
     t`Acknowledge`,
@@ -50,8 +50,8 @@ const silence = subject =>
   ask(
     t`Silence ${subject}`,
     () => [
-      h('p', t`No new alert about it is sent in that time. It keeps running.`),
-      input(t`For how long`, 'for', { value: '2h', required: true }),
+      h('p', t`No new alerts are sent during the silence. Runs are not affected.`),
+      input(t`Duration`, 'for', { value: '2h', required: true }),
       input(t`Reason`, 'reason'),
     ],
     t`Silence`,
@@ -59,12 +59,12 @@ const silence = subject =>
   );
 
 /**
- * Ends an acknowledgement at once. A silence may cover other jobs too, so it asks.
+ * Removes an acknowledgement immediately. Ending a silence needs confirmation, since it may cover other jobs.
  * @param {API.Silence} quiet
  */
 export function endSilence({ id, subject, reason }) {
   const end = () => send('DELETE', path`silences/${id}`).then(refresh);
-  if (subject) return ask(t`End the silence of ${subject}?`, () => reason && h('p', reason), t`End the silence`, end);
+  if (subject) return ask(t`End the silence for ${subject}?`, () => reason && h('p', reason), t`End silence`, end);
   return end();
 }
 
@@ -81,21 +81,21 @@ function noticeText({ channel, to, at, state, message }) {
 function summary({ approval, last, count = 0, since, what, what_coded, unstable, paused, well_since, not_run }) {
   const inARow = count > 1 && t`${count} times in a row`;
   const parts = [
-    approval ? t`Waits for approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
+    approval ? t`Awaiting approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
     approval && t`the deadline is ${distanceText(approval.deadline, true)}`,
     last && distance(last.finished ?? last.claimed),
     inARow,
     inARow && since && t`since ${timeText(since)}`,
-    not_run && t`${jobsText(not_run)} after it did not run`,
+    not_run && t`${jobsText(not_run)} downstream did not run`,
     unstable && t`Unstable`,
     paused && t`Paused`,
-    well_since && [t`Well again`, ' ', distance(well_since)],
+    well_since && [t`Recovered`, ' ', distance(well_since)],
   ];
   return parts.filter(Boolean).map((part, index) => [index > 0 && ' · ', part]);
 }
 
 /**
- * All that is known of a trouble but its name and its log.
+ * A problem's details, without its name and log.
  * @param {Trouble} trouble
  */
 export function troubleStory(trouble) {
@@ -108,16 +108,16 @@ export function troubleStory(trouble) {
       quiet &&
         h(
           'b',
-          quiet.incident ? t`${quiet.by} has it` : t`Silenced by ${quiet.by}`,
+          quiet.incident ? t`Acknowledged by ${quiet.by}` : t`Silenced by ${quiet.by}`,
           quiet.reason && `: ${quiet.reason}`,
         ),
-      notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`Nobody has been told`,
+      notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`No one has been notified`,
     ),
   ];
 }
 
 /**
- * The way to where it is understood or mended.
+ * A link or command for investigating or fixing the problem.
  * @param {Trouble} trouble
  */
 function lead({ kind, job, run, hint }) {
@@ -133,14 +133,14 @@ function lead({ kind, job, run, hint }) {
 export function troubleActions(trouble) {
   const { kind, job, name, run, last, incident, silence: quiet } = trouble;
   const subject = job || name;
-  // A job is listed by its failure, also when its next run waits for an answer; a retry would only queue behind that.
+  // A job is listed as failed even while its next run awaits approval; a retry would only queue behind that run.
   const isAsking = kind !== 'approval' && trouble.troubles?.includes('approval');
   const steering = () =>
     kind === 'approval' && run
       ? answerButtons(run)
       : [
           last && !isAsking && button(t`Retry`, () => startAgain(last)),
-          quiet && button(quiet.incident ? t`Hand it back` : t`End the silence`, () => endSilence(quiet)),
+          quiet && button(quiet.incident ? t`Unacknowledge` : t`End silence`, () => endSilence(quiet)),
           !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
           !quiet && subject && button(t`Silence`, () => silence(subject)),
         ];
@@ -148,7 +148,7 @@ export function troubleActions(trouble) {
     '.row.actions',
     lead(trouble),
     may('operator') && steering(),
-    isAsking && primaryLink(t`Waits for approval`, 'job', job),
+    isAsking && primaryLink(t`Awaiting approval`, 'job', job),
   );
 }
 
@@ -178,14 +178,14 @@ const troubleRow = (trouble, hasLine = true) =>
     troubleActions(trouble),
   );
 
-/** @param {Trouble[]} troubles With one last line. */
+/** @param {Trouble[]} troubles All with the same last log line. */
 function foldedRow(troubles) {
   const [first] = troubles;
   return h(
     'li.folded',
     { key: `${Boolean(first.silence)} ${first.said}`, 'data-taken': Boolean(first.silence) },
     troubleIcon(first),
-    h('.grow', h('b', t`${troubles.length} jobs have failed with the same line`), lastLine(first.said)),
+    h('.grow', h('b', t`${troubles.length} jobs failed with the same last log line`), lastLine(first.said)),
     may('operator') &&
       !first.silence &&
       h(

@@ -1,4 +1,4 @@
-// How many starts are due, as a strip over which a stretch can be chosen.
+// A histogram of scheduled runs, on which a time range can be selected.
 
 import { h } from '../core/dom.js';
 import { t } from '../core/texts.js';
@@ -8,7 +8,7 @@ import { floorTime } from '../logic/agenda.js';
 const LABELS = 6;
 
 /**
- * Returns what draws the strip. `pick` gets the stretch that was clicked, or dragged over.
+ * Returns a renderer for the strip. `pick` gets the range that was clicked, or dragged over.
  * @param {(from: string, to: string) => unknown} [pick]
  */
 export function loadStrip(pick) {
@@ -77,10 +77,10 @@ export function loadStrip(pick) {
       h(
         'p.quiet',
         total
-          ? t`Starts: ${total}. The most within ${lengthText(step)} are ${peak.starts}, from ${timeText(peak.from)}.`
+          ? t`Scheduled runs: ${total}. Peak: ${peak.starts} in ${lengthText(step)}, starting ${timeText(peak.from)}.`
           : complete && t`Nothing is due.`,
         ' ',
-        !complete && t`There are more jobs than could be counted.`,
+        !complete && t`Counts are incomplete because there are too many jobs.`,
       ),
     ];
   };

@@ -1,4 +1,4 @@
-// What people do to a run. Each says beforehand what else it sets off.
+// Run actions. Each shows its downstream effects first.
 
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -10,27 +10,27 @@ import { button, facts, input, link, time, warnings } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
- * Orders a start, and shows its run.
+ * Requests a run, and opens its page.
  * @param {string} route
  */
 export async function begin(route, body = {}, query = {}) {
   const start = await send('POST', route, body, { query: { wait: '3s', ...query }, once: true });
   const { run, instant, job: name } = start;
   if (run) go('run', run);
-  else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
+  else notify([t`The run is waiting to start.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
   if (start.warnings) notify(warnings({ warnings_coded: start.warnings }));
 }
 
 /** @param {Pick<API.RetryPlan, 'jobs' | 'parts' | 'following' | 'paused'>} plan */
 export const planLines = ({ jobs, parts, following, paused }) => [
-  h('p', jobs.length ? t`These run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
-  parts !== undefined && h('p', t`Only the parts that have failed: ${parts}`),
-  following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
-  paused.length > 0 && h('p', t`These are paused, and are passed over: ${paused.join(', ')}`),
+  h('p', jobs.length ? t`Will run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
+  parts !== undefined && h('p', t`Failed shards only: ${parts}`),
+  following.length > 0 && h('p', t`Followed by: ${following.join(', ')}`),
+  paused.length > 0 && h('p', t`Paused jobs that will be skipped: ${paused.join(', ')}`),
 ];
 
 /**
- * Gives the run's instant its next attempt. It asks first if that repeats a success, or if other jobs follow.
+ * Retries the run's scheduled time. Asks first if it already succeeded, or has downstream jobs.
  * @param {Run} run
  */
 export async function startAgain(run) {
@@ -40,7 +40,7 @@ export async function startAgain(run) {
   const plan = await get(path`runs/${run.id}/retry-plan`, { again });
   if (!again && !plan.following.length && !plan.paused.length) return begin(route);
   ask(
-    t`Run ${run.job} once more for the same due time?`,
+    t`Run ${run.job} again for the same scheduled time?`,
     () => [h('p', time(run.instant)), planLines(plan)],
     t`Start`,
     () => begin(route, {}, { again }),
@@ -48,7 +48,7 @@ export async function startAgain(run) {
 }
 
 /**
- * Says what is answered: a backfill asks the same question for one day after another.
+ * Confirms an approval or refusal. Shows the scheduled time, since a backfill repeats the question for each day.
  * @param {string} id
  * @param {string} verb
  * @param {string} label
@@ -61,7 +61,7 @@ async function answer(id, verb, label) {
     `${label}: ${job}`,
     () => [
       approval?.question && h('p', approval.question),
-      facts([[t`Due`, time(instant)], ...values, [t`Who may answer`, approval?.by.join(', ')]]),
+      facts([[t`Due`, time(instant)], ...values, [t`Approvers`, approval?.by.join(', ')]]),
       input(t`Reason`, 'reason'),
     ],
     label,

@@ -1,4 +1,4 @@
-// A few lines of a log, wrapped, each leading to its place.
+// A wrapped log excerpt whose lines link to the full log.
 
 import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -30,7 +30,7 @@ export async function lastLines(run) {
  */
 export function excerpt(run, lines) {
   const shown = lines.filter(line => pieces(line.l).some(({ text }) => text.trim()));
-  if (!shown.length) return h('p.quiet', t`It has printed nothing.`);
+  if (!shown.length) return h('p.quiet', t`No output.`);
   return h(
     '.excerpt',
     shown.map(line =>

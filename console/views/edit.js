@@ -17,7 +17,7 @@ import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
 
 /**
- * Runs what is not saved, and returns what draws that run.
+ * Runs the unsaved draft, and returns a renderer for that run.
  * @param {Draft} draft
  */
 async function tryOut(draft) {
@@ -25,7 +25,7 @@ async function tryOut(draft) {
   const { run: id } = await send('POST', 'runs', { spec: draft.spec });
   if (!id)
     throw new Problem({
-      detail: t`No node has taken the run. Check where the job may run, and whether its pool is full.`,
+      detail: t`No node picked up the run. Check which nodes the job can run on, and whether its pool is full.`,
     });
   const [run, log] = [new Live(() => get(path`runs/${id}`), ['run']), new Log(id, true)];
   return () =>
@@ -42,7 +42,7 @@ async function tryOut(draft) {
 }
 
 /**
- * Returns what draws the form.
+ * Returns a renderer for the form.
  * @param {Draft} draft
  * @param {(fields: Partial<Draft>) => void} change
  * @param {Live<unknown>} check
@@ -108,7 +108,7 @@ function form(draft, change, check) {
       h(
         'div',
         kind === 'message' && fold([t`Rows from SQL`, tasks.sql.fields]),
-        fold([t`More about the task`, fields.slice(main)]),
+        fold([t`More task options`, fields.slice(main)]),
         sections.map(fold),
       ),
     ];
@@ -116,7 +116,7 @@ function form(draft, change, check) {
 }
 
 /**
- * What the master warns of in a draft. Its plan says nothing of a job that stays as it is.
+ * A draft's warnings. A dry run returns none for an unchanged job, so the stored ones are used.
  * @param {Draft} draft
  * @param {Mapping} [planned]
  */
@@ -179,7 +179,7 @@ function editor(draft) {
       h(
         '.stack.beside',
         card(t`Next starts`, loaded(preview, showPreview)),
-        h('p.quiet', link(t`Policies say who is told when it fails.`, 'policies')),
+        h('p.quiet', link(t`Set up failure alerts in Policies.`, 'policies')),
       ),
     ),
     trial(),
@@ -206,7 +206,7 @@ export function edit(name) {
     loaded(source, found => [
       name &&
         found.set &&
-        h('p.banner', t`This job is in the set ${found.set}, whose next apply may undo your changes.`),
+        h('p.banner', t`This job belongs to set ${found.set}. The next apply may overwrite your changes.`),
       (draw ??= begin(found))(),
     ]),
   ];

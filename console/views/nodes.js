@@ -1,4 +1,4 @@
-// The members: how they stand, who sees whom, and draining.
+// Member status, connectivity and draining.
 
 import { getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
@@ -13,7 +13,7 @@ import { ask } from '../parts/overlays.js';
 import { icon } from '../parts/states.js';
 
 /**
- * Shape and word.
+ * Icon and label.
  * @param {string} [state]
  * @returns {[string, string]}
  */
@@ -33,8 +33,8 @@ const drain = node =>
   ask(
     t`Drain ${node.name}`,
     () => [
-      h('p', t`It starts nothing more. Runs under way: ${node.open_runs}.`),
-      input(t`Kill what is left after (optional)`, 'deadline', { placeholder: '30m' }),
+      h('p', t`The node will stop accepting new runs. Active runs: ${node.open_runs}.`),
+      input(t`Kill remaining runs after (optional)`, 'deadline', { placeholder: '30m' }),
     ],
     t`Drain`,
     ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}),
@@ -45,7 +45,7 @@ function standing({ state, draining, deadline, open_runs, troubles, troubles_cod
   const [shape, word] = state === 'alive' && draining ? ['paused', open_runs ? t`Draining` : t`Drained`] : look(state);
   return [
     h('.line', icon(shape), word),
-    deadline && open_runs > 0 && h('small', t`Runs are killed at ${timeText(deadline)}`),
+    deadline && open_runs > 0 && h('small', t`Remaining runs will be killed at ${timeText(deadline)}`),
     (troubles_coded ?? troubles).map(trouble => h('small.bad', sentence(trouble))),
   ];
 }
@@ -93,7 +93,7 @@ const memberTable = members =>
   ]);
 
 /**
- * Of a large cluster, only the members that somebody does not see.
+ * The connectivity matrix. In a large cluster, it has columns only for members that some other member cannot see.
  * @param {{ name: string, sees: Record<string, string> | null }[]} views
  */
 function matrix(views) {
@@ -103,12 +103,12 @@ function matrix(views) {
   return [
     h(
       'p.quiet',
-      doubted.length ? t`Each row tells what one member believes of the others.` : t`Every member sees every other.`,
+      doubted.length ? t`Each row shows how one member sees the others.` : t`All members can see each other.`,
     ),
     names.length > 0 &&
       h(
         '.matrix',
-        { tabindex: 0, role: 'group', 'aria-label': t`Who sees whom` },
+        { tabindex: 0, role: 'group', 'aria-label': t`Member connectivity` },
         h(
           'table',
           h(
@@ -130,12 +130,12 @@ function matrix(views) {
 
 /** @type {View} */
 export function nodes() {
-  // Unlike `nodes`, these answer while the store is away. A master of release 0.2.0 refuses a limit for them.
+  // Unlike `nodes`, these work while the store is unavailable. A 0.2.0 master rejects a limit for them.
   const members = new Live(() => getAll('cluster/members', { limit: '' }), ['node', 'run'], 5000);
   const views = new Live(() => getAll('cluster/views', { limit: '' }), [], 5000);
   return () => [
     heading(t`Nodes`),
     h('.card', loaded(members, memberTable)),
-    card(t`Who sees whom`, loaded(views, matrix)),
+    card(t`Member connectivity`, loaded(views, matrix)),
   ];
 }

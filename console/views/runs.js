@@ -34,14 +34,14 @@ import { planLines } from '../parts/steering.js';
 import { perform } from '../parts/steps.js';
 import { excerpt } from '../parts/tail.js';
 
-/** A search goes on by itself until it has found, or looked at, so many more runs. */
+/** A search pauses after this many more matching or scanned runs. */
 const FINDS = 20;
 const LOOKS = 2000;
-/** The longest runs are found among so many of the newest; no store has them in that order. */
+/** Sorting by duration covers only this many recent runs, since no store indexes it. */
 const COMPARED = 1000;
 const LONGEST = 50;
 
-/** What the address asks for, as the master takes it. */
+/** The URL's filters as API query parameters. */
 function runQuery() {
   const days = Number(choice('days'));
   const plain = ['job', 'filter', 'node', 'state', 'instant', 'to'].map(name => [name, choice(name)]);
@@ -61,7 +61,7 @@ async function loadRuns() {
 }
 
 /**
- * Begins a search, and returns what draws it. It is too costly to be repeated by the clock.
+ * Starts a log search, and returns its renderer. It is too expensive to poll.
  * @param {Mapping} query
  * @param {() => boolean} isWanted
  */
@@ -124,13 +124,13 @@ function logSearch(query, isWanted) {
           t`Found in ${found.items.length} of ${found.searched} runs.`,
           ' ',
           found.next === null
-            ? t`All were searched, but for those of timers.`
+            ? t`Searched all runs except timer runs.`
             : found.reached && t`Searched back to ${timeText(found.reached)}.`,
         ),
-        isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Search on`, goOn),
+        isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Continue search`, goOn),
       ),
       found.unread > 0 && h('p.banner', t`Logs that could not be read: ${found.unread}`),
-      found.partial > 0 && h('p.banner', t`Logs of which only a part is kept: ${found.partial}`),
+      found.partial > 0 && h('p.banner', t`Truncated logs: ${found.partial}`),
       problem && refusal(problem),
       found.items.map(hit),
     );
@@ -140,7 +140,7 @@ function logSearch(query, isWanted) {
 const runsText = count => (count === 1 ? t`1 run` : t`${count} runs`);
 
 /**
- * What the retries of `runs` set off together, and which of them will be refused.
+ * The combined effect of retrying `runs`, and which retries will be rejected.
  * @param {Run[]} runs
  */
 async function retryEffect(runs) {
@@ -150,7 +150,7 @@ async function retryEffect(runs) {
     ...new Set(answers.flatMap(plan => (plan instanceof Problem ? [] : plan[list]))),
   ];
   const lines = [
-    h('p', t`Each runs again for its own due time.`),
+    h('p', t`Each run is retried with its original scheduled time.`),
     planLines({ jobs: all('jobs'), following: all('following'), paused: all('paused') }),
     answers.map(answer => answer instanceof Problem && refusal(answer)),
   ];
@@ -185,7 +185,10 @@ function selectionBar(chosen) {
       t`Kill ${runsText(open.length)}`,
       'kill',
       open,
-      async able => ({ able, lines: h('p', t`Their processes get TERM, and after the grace KILL.`) }),
+      async able => ({
+        able,
+        lines: h('p', t`Their processes will receive SIGTERM, then SIGKILL after the grace period.`),
+      }),
       runs => t`Killing ${runs}`,
     ),
     button(t`Select none`, () => chosen.clear(), '.plain'),
@@ -273,7 +276,7 @@ function runFilters(list) {
           ['longest', t`Longest first`],
         ],
       ),
-    hasRange && [timeBox(list, 'from', t`Begins`), timeBox(list, 'to', t`Until`)],
+    hasRange && [timeBox(list, 'from', t`Start time`), timeBox(list, 'to', t`Until`)],
   );
 }
 
@@ -296,7 +299,7 @@ export function runs() {
         : undefined;
     }
     if (search) return { items: [], next: null };
-    // Rows do not move away under somebody who is ticking them.
+    // Freezes the list while rows are selected.
     return chosen.size && list.value ? list.value : loadRuns();
   }, ['run']);
   const pages = pager(list);
@@ -310,7 +313,7 @@ export function runs() {
           compared > 0 && h('p.quiet', t`Among the newest ${compared} runs.`),
           items.length
             ? selectableRuns(items, chosen)
-            : empty(next ? t`None so far. Older ones are on the next page.` : t`There are no such runs.`),
+            : empty(next ? t`No matches yet. Older entries are on the next page.` : t`No matching runs.`),
           pages(),
         ),
       ),
