@@ -220,7 +220,7 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// - Precondition: The schedule has no jitter yet.
     package func delayed(upTo jitter: Duration, seed: String) -> Self {
-        precondition(delay == .zero, "a schedule that is delayed by \(delay)")
+        precondition(delay == .zero, "the schedule already has a jitter delay of \(delay)")
         let delay = Spread.delay(upTo: jitter, of: seed)
         guard delay > .zero else { return self }
         return restricted(by: Restriction(like: restriction, delay: delay))

@@ -92,7 +92,7 @@ extension ByteReader {
                 buckets.append(Int(try number("a bucket", upTo: UInt64(WireLimit.buckets - 1))))
             }
             return .rowDigests(buckets)
-        default: throw makeError(.outOfRange("a question", value: "\(code)"))
+        default: throw makeError(.outOfRange("the request type", value: "\(code)"))
         }
     }
 
@@ -111,7 +111,7 @@ extension ByteReader {
                 )
             }
             return .rowDigests(rowDigests, at: position)
-        default: throw makeError(.outOfRange("an answer", value: "\(code)"))
+        default: throw makeError(.outOfRange("the response type", value: "\(code)"))
         }
     }
 

@@ -111,7 +111,7 @@ struct ByteReader {
     ) throws(GossipCodecError) -> String {
         let range = try range(what, upTo: limit)
         guard let text = String(validating: bytes[range], as: UTF8.self) else {
-            throw makeError(.outOfRange("\(what)", value: "bytes that are no UTF-8"))
+            throw makeError(.outOfRange("\(what)", value: "not valid UTF-8"))
         }
         return text
     }
@@ -139,10 +139,13 @@ package struct GossipCodecError: Error, Equatable, Sendable {
 extension GossipCodecError: CustomStringConvertible {
     package var description: String {
         switch kind {
-        case .truncated: "message, byte \(offset): it ends too early"
+        case .truncated: "message, byte \(offset): unexpected end of data"
         case .outOfRange(let what, let value): "message, byte \(offset): \(what) is \(value)"
         case .unknownVersion(let version):
-            "message: wire version \(version) is unknown. Run releases that are next to each other"
+            """
+            message: wire version \(version) is unknown. Keep all members within one release of \
+            each other
+            """
         case .unknownFrame(let type): "message, byte \(offset): unknown critical frame \(type)"
         }
     }

@@ -226,7 +226,7 @@ extension ByteReader {
             let author = try text("an author", upTo: WireLimit.text)
             let requested = try instant()
             let hasGrace = try byte() & 1 != 0
-            let grace = try signed("a grace", within: WireLimit.milliseconds)
+            let grace = try signed("a grace period", within: WireLimit.milliseconds)
             return .kill(
                 KillOrder(
                     run: run,
@@ -258,7 +258,7 @@ extension ByteReader {
                 LastNode(
                     job: UID(try text("a job", upTo: WireLimit.name)),
                     node: try nodeName(),
-                    fence: FencingToken(try signed("a fence"))
+                    fence: FencingToken(try signed("a fencing token"))
                 )
             )
         }
@@ -270,7 +270,7 @@ extension ByteReader {
         var shards: [SettledShard] = []
         for _ in 0..<(try count("settled shards", upTo: WireLimit.settled)) {
             let shard = try number("a shard", upTo: UInt64(VirtualShard.count - 1))
-            let behind = try signed("an instant", within: WireLimit.milliseconds)
+            let behind = try signed("a timestamp", within: WireLimit.milliseconds)
             shards.append(
                 SettledShard(
                     shard: VirtualShard(number: Int(shard)),

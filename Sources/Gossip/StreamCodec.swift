@@ -141,7 +141,7 @@ package enum StreamCodec {
         case .tooLarge: return .tooLarge(try reader.revision())
         case .audit: return .audit(try reader.auditResponse())
         case .pong: return .pong(try reader.sender())
-        case .refused: return .refused(try reader.text("a refusal", upTo: WireLimit.text))
+        case .refused: return .refused(try reader.text("an error message", upTo: WireLimit.text))
         }
     }
 

@@ -214,7 +214,7 @@ extension ByteReader {
         }
         let records = try records(count)
         guard records.allSatisfy({ $0.revision == position.revision }) else {
-            throw makeError(.outOfRange("a record's revision", value: "not its batch's"))
+            throw makeError(.outOfRange("a record's revision", value: "different from its batch's"))
         }
         return ChangeBatch(previous: previous, position: position, records: records)
     }
@@ -261,6 +261,6 @@ extension ByteReader {
     }
 
     mutating func instant() throws(GossipCodecError) -> Instant {
-        Instant(unixMilliseconds: try signed("an instant", within: WireLimit.milliseconds))
+        Instant(unixMilliseconds: try signed("a timestamp", within: WireLimit.milliseconds))
     }
 }

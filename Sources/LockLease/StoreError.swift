@@ -50,34 +50,42 @@ extension StoreError: CustomStringConvertible {
     /// One sentence: what happened, with the value, and what to do.
     package var description: String {
         switch self {
-        case .unavailable(let why): "the store is away (nothing was changed): \(why)"
-        case .unknown(let why): "the store's answer was lost; send the same request again: \(why)"
+        case .unavailable(let why): "the store is unavailable (nothing was changed): \(why)"
+        case .unknown(let why): "the store's response was lost; send the same request again: \(why)"
         case .sessionLost: "this node's session in the store has ended; open a new one"
         case .nodeNameInUse(let view):
             """
-            another node is alive under the name \(view.node.name) (pid \(view.node.processID)). \
-            Stop it, or start this one with another --name
+            another node is already running with the name \(view.node.name) (pid \
+            \(view.node.processID)). Stop it, or start this one with a different --name
             """
         case .conflict(let conflict):
-            "\(conflict.key) is not at the expected \(conflict.expected). Read it again, then retry"
-        case .ledgerChanged(let key): "others are changing \(key) (nothing was changed); try again"
+            """
+            \(conflict.key) has changed (expected: \(conflict.expected)). Read it again, then retry
+            """
+        case .ledgerChanged(let key):
+            "another request modified \(key) at the same time (nothing was changed); try again"
         case .compacted(let oldest):
-            "history before \(oldest) is gone; list again and watch from the list's revision"
+            """
+            history before \(oldest) has been compacted; list again and watch from the returned \
+            revision
+            """
         case .noSuchJob(let key): "there is no job \(key.name)"
-        case .jobBusy(let run): "run \(run) is under way and the job forbids overlap"
+        case .jobBusy(let run): "run \(run) is still running and the job forbids overlap"
         case .historyRegressed(let seen, let found):
             """
-            the store is at \(found.progress), behind \(seen.progress) which was seen before: \
-            it was restored, or lost its tail. Nothing runs until somebody accepts that: \
+            the store is at \(found.progress), but was earlier at \(seen.progress): it was \
+            restored, or lost recent writes. No jobs run until you accept its current state: \
             rota-master store accept --store URL
             """
         case .anotherStore(let seen, let found):
             """
-            this is the store \(found.storeID), and so far it was \(seen.storeID). \
-            Correct --store, or give this member an empty --data folder
+            this store has the id \(found.storeID), but this member previously used store \
+            \(seen.storeID). Correct --store, or give this member an empty --data folder
             """
-        case .tooLarge(let why): "more than the store takes at once (nothing was changed): \(why)"
-        case .full(let why): "the store's disk is full (nothing was changed): \(why). Free space"
+        case .tooLarge(let why):
+            "the request is too large for the store (nothing was changed): \(why)"
+        case .full(let why):
+            "the store's disk is full (nothing was changed): \(why). Free up disk space"
         case .corrupt(let why): "the store is damaged: \(why). Restore it from a backup"
         case .incompatible(let why): why
         }

@@ -19,7 +19,7 @@ package enum StoreURL: Equatable, Sendable {
     package init(_ text: String) throws(StoreError) {
         guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
             // The text is not echoed, because even without a scheme it may contain a password.
-            throw .incompatible("store: the setting names no kind of store. \(Self.advice)")
+            throw .incompatible("store: the URL has no scheme. \(Self.advice)")
         }
         let rest = String(text[colon...].dropFirst(3))
         switch text[..<colon] {
@@ -27,8 +27,8 @@ package enum StoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .incompatible(
                     """
-                    store: "\(text)" has no absolute path of a file. \
-                    Write it as in sqlite:///var/lib/rota/store.db
+                    store: "\(text)" does not contain an absolute file path. Use a URL such as \
+                    sqlite:///var/lib/rota/store.db
                     """
                 )
             }
@@ -36,7 +36,7 @@ package enum StoreURL: Equatable, Sendable {
         case "postgres", "postgresql": self = .postgres(text)
         case "etcd", "etcds": self = .etcd(text)
         case let scheme:
-            throw .incompatible("store: \(scheme):// is no kind of store. \(Self.advice)")
+            throw .incompatible("store: \(scheme):// is not a supported store type. \(Self.advice)")
         }
     }
 }

@@ -12,43 +12,48 @@ package final class StoreWarnings: Catalogue {
         "store-long-transaction",
         """
         [[{program}||a program]] (server process {process}) has had a transaction open for \
-        {minutes} minutes: what the store writes over piles up meanwhile and slows it down. End it
+        {minutes} minutes: dead rows cannot be vacuumed, which slows the store down. End the \
+        transaction
         """
     )
     package let preparedTransaction = Sentence<String>(
         "store-prepared-transaction",
-        "the prepared transaction {name} holds back the server's tidying up. Remove it"
+        """
+        the prepared transaction {name} prevents vacuum from removing dead rows. Commit it or roll \
+        it back
+        """
     )
     package let unusedSlot = Sentence<String>(
         "store-unused-slot",
-        "the unused replication slot {name} holds back the server's tidying up. Remove it"
+        "the unused replication slot {name} prevents vacuum from removing dead rows. Drop the slot"
     )
     package let noStandby = PlainSentence(
         "store-no-standby",
         """
-        no standby of synchronous_standby_names is connected: every write waits for one. Bring one \
-        back, or take it off that list
+        no standby in synchronous_standby_names is connected, so all writes are blocked. Reconnect \
+        a standby, or remove it from that setting
         """
     )
     package let wraparound = Sentence<Int>(
         "store-wraparound",
         """
-        the server has used {percent} % of its transaction numbers without freezing any: at 100 % \
-        it takes no writes. See that autovacuum is on and gets through
+        the server is {percent} % of the way to transaction ID wraparound: at 100 % it rejects \
+        writes. Check that autovacuum is on and completes
         """
     )
     package let compactionRefused = PlainSentence(
         "store-compaction-refused",
         """
-        etcd does not let this user compact it, which newer releases leave to root. Start etcd \
-        with --auto-compaction-mode=periodic --auto-compaction-retention=10m, or its room ends
+        this user may not compact etcd; newer etcd releases allow only root to. Start etcd with \
+        --auto-compaction-mode=periodic --auto-compaction-retention=10m, or it will run out of \
+        space
         """
     )
     package let quotaNear = Sentence<Int, Int, Int>(
         "store-quota-near",
         """
-        etcd has used {percent} % of its quota of {quota} MiB ({used} MiB hold something). At \
-        100 % it takes no more writes: defragment it, keep less, or raise --quota-backend-bytes
+        etcd has used {percent} % of its quota of {quota} MiB ({used} MiB hold data). At 100 % it \
+        rejects writes: defragment it, keep less history, or raise --quota-backend-bytes
         """
     )
     package let connectionRefused = Sentence<String>(
@@ -58,8 +63,8 @@ package final class StoreWarnings: Catalogue {
     package let fewConnections = Sentence<Int, Int>(
         "store-few-connections",
         """
-        the members use up to {needed} connections when they are busy, and the server has \
-        {available} for them
+        the members need up to {needed} connections under load, but the server has only \
+        {available} available
         """
     )
 }

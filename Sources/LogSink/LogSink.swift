@@ -217,10 +217,13 @@ extension LogError: CustomStringConvertible {
         switch self {
         case .noSuchLog(let run): "there is no log of run \(run); retention may have removed it"
         case .closed(let run): "the log of run \(run) is complete; nothing can be added to it"
-        case .full(let why): "the disk for logs is full: \(why). Free space or lower keep.log"
-        case .unavailable(let why): "the log store does not answer: \(why)"
+        case .full(let why): "the disk for logs is full: \(why). Free up space or lower keep.log"
+        case .unavailable(let why): "the log store is unavailable: \(why)"
         case .gap(let run, let end, let start):
-            "the log of run \(run) ends at \(end), before the \(start) that was to be added to"
+            """
+            the log of run \(run) ends at offset \(end), so nothing can be appended at offset \
+            \(start)
+            """
         case .misconfigured(let why): why
         }
     }

@@ -27,7 +27,7 @@ package enum LogStoreURL: Equatable, Sendable {
     package init(_ text: String) throws(LogError) {
         guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
             // The text is not echoed, because even without a scheme it may contain a password.
-            throw .misconfigured("log: the setting names no kind of log store. \(Self.advice)")
+            throw .misconfigured("log: the URL has no scheme. \(Self.advice)")
         }
         let rest = String(text[colon...].dropFirst(3))
         switch text[..<colon] {
@@ -35,8 +35,8 @@ package enum LogStoreURL: Equatable, Sendable {
             guard rest.hasPrefix("/"), rest.count > 1, !rest.hasSuffix("/") else {
                 throw .misconfigured(
                     """
-                    log: "\(text)" has no absolute path of a file. \
-                    Write it as in sqlite:///var/lib/rota/logs.db
+                    log: "\(text)" does not contain an absolute file path. Use a URL such as \
+                    sqlite:///var/lib/rota/logs.db
                     """
                 )
             }
@@ -45,7 +45,9 @@ package enum LogStoreURL: Equatable, Sendable {
             _ = try SchemaAddress(log: text)
             self = .postgres(text)
         case let scheme:
-            throw .misconfigured("log: \(scheme):// is no kind of log store. \(Self.advice)")
+            throw .misconfigured(
+                "log: \(scheme):// is not a supported log store type. \(Self.advice)"
+            )
         }
     }
 

@@ -19,8 +19,8 @@ package struct SecretMask: Sendable {
         let size = secrets.reduce(0) { $0 + $1.utf8.count }
         guard size > byteLimit else { return nil }
         return """
-            its secrets have \(size) bytes together, and no more than \(byteLimit) can be kept out \
-            of its log. Name fewer or shorter ones
+            its secrets total \(size) bytes, but at most \(byteLimit) bytes can be masked in its \
+            log. Use fewer or shorter secrets
             """
     }
 

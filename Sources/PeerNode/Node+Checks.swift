@@ -26,7 +26,7 @@ extension NodeContext {
     func checkResults() async -> [CheckResult] {
         let session: CheckResult =
             await dispatcher.isTrusted
-            ? .ok(.session, "it takes part in the race")
+            ? .ok(.session, "it has a session and can claim runs")
             : .fail(
                 .session,
                 Reasons.checks.noSession(),
@@ -145,7 +145,7 @@ extension NodeContext {
             return lag.checkResult(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }
         guard FileStore.exists(RunnerPaths.outdatedFile(in: settings.member.dataFolder)) else {
-            return .ok(.runner, "its runner answers")
+            return .ok(.runner, "its runner is responding")
         }
         return .warn(
             .runner,
@@ -160,7 +160,7 @@ extension NodeContext {
         }
         let fix = Reasons.checks.useUnits()
         if CheckResult.isInImage {
-            return .ok(.cgroups, "its container's limits hold for all runs together")
+            return .ok(.cgroups, "its container's limits apply to all runs together")
         }
         guard let group = text(at: RunnerPaths.cgroupFile(in: settings.member.dataFolder)) else {
             return .warn(.cgroups, Reasons.checks.noCgroups(), fix: fix)

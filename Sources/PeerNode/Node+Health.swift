@@ -120,7 +120,7 @@ extension NodeContext {
     private static func fields(of offset: Duration) -> KeyValuePairs<String, String> {
         [
             "others_ahead_ms": "\(offset.milliseconds)",
-            "next": "look at this host's time service: timedatectl, chronyc tracking",
+            "next": "check this host's time service: timedatectl, chronyc tracking",
         ]
     }
 
@@ -134,7 +134,7 @@ extension NodeContext {
         guard isSilent else { return log.info("runner.back") }
         log.error(
             "runner.out-of-race",
-            ["effect": "this node takes no runs", "next": "journalctl -u rota-runner"]
+            ["effect": "this node accepts no runs", "next": "journalctl -u rota-runner"]
         )
     }
 
@@ -159,7 +159,7 @@ extension NodeContext {
         }
         let fields: KeyValuePairs<String, String> = [
             "folder": settings.member.dataFolder, "effect": "output of runs is no longer kept here",
-            "next": "free some space, or have jobs keep less: keep.log, keep.runs",
+            "next": "free some space, or lower the jobs' keep.log and keep.runs",
         ]
         log.error("disk.full", fields)
     }

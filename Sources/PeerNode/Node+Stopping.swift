@@ -28,7 +28,10 @@ extension NodeContext {
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
         await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
         if unmailedRuns > 0 {
-            log.error("message.not-sent", ["runs": "\(unmailedRuns)", "why": "the node stops"])
+            log.error(
+                "message.not-sent",
+                ["runs": "\(unmailedRuns)", "why": "the node is stopping"]
+            )
         }
         await sessions.close()
         await runner.close()

@@ -78,7 +78,10 @@ extension NodeContext {
         published.writeTags(&wanted)
         if wanted != settings.ownTags(offering: published) {
             let fields: KeyValuePairs = [
-                "effect": "the rule holds, but other members wait for this node in vain",
+                "effect": """
+                the host rule is enforced but too large to advertise, so other members wait \
+                for this node needlessly
+                """,
                 "next": "give it fewer or shorter tags or tenants",
             ]
             log.warning("tenants.untold", fields)

@@ -17,15 +17,16 @@ package enum NodeCommand {
     package static let table = CommandTable(
         program: "rota-node",
         version: rotaVersion,
-        summary: "A node of a Rota cluster: holds the list, races for runs, executes and logs them",
+        summary:
+            "A node of a Rota cluster: holds the job list, claims runs, executes and logs them",
         commands: [
             Command(
                 "",
-                "Runs a node until it is told to stop",
+                "Runs a node until it is stopped",
                 details: """
-                    TERM and INT end it in good order: it claims nothing more, lets runs finish \
-                    for --grace, ends the rest, and records every outcome. HUP ends it at once \
-                    and leaves its runs to the node that is started next.
+                    TERM and INT stop it gracefully: it stops claiming, lets runs finish for \
+                    --grace, kills the rest, and records every outcome. HUP stops it immediately \
+                    and leaves its runs to the next node process.
                     """,
                 options: MemberProgram.node.options,
                 examples: [
@@ -117,7 +118,9 @@ package enum NodeCommand {
         host.taskUser = invocation.text("task-user")
         // Fail now, rather than later when the runner cannot start.
         if let user = host.taskUser, try HostUser.named(user) == nil {
-            throw MemberError("--task-user is \(user.quoted), and there is no such user. Make one")
+            throw MemberError(
+                "--task-user is \(user.quoted), but there is no such user. Create it first"
+            )
         }
         _ = try MemberError.blaming("task-addresses") { try AddressRule(host.addresses) }
         _ = try host.readRule()
@@ -162,7 +165,7 @@ package enum NodeCommand {
         }
         for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag, PodTask.nodeTag]
         where tags[own] != nil {
-            throw MemberError("--tag \(own)= is the node's own word; use another")
+            throw MemberError("--tag \(own)= is reserved; use another key")
         }
         guard tags.count < 32 else { throw MemberError("More than 31 tags; leave some out") }
         return tags

@@ -56,7 +56,9 @@ import Testing
         #expect(try await new.output(of: "export --tenant moved") == export)
         try await new.output(of: "diff --tenant moved -f -", input: export)
         let list = try await new.rota("channel", "list", "--tenant", "moved")
-        #expect(list.err.contains("channel/ops: it sends nothing until its url is written again"))
+        #expect(
+            list.err.contains("channel/ops: it cannot send anything until its url is set again")
+        )
 
         let channels = Self.manifests(of: .channel, server: server)
         try await new.output(of: "apply --tenant moved -f -", input: channels)

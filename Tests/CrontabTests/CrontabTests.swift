@@ -248,7 +248,7 @@ import Vocabulary
         }
         #expect(kept == 253 * 254 / 2)
         let last = try plan(text).lines.last?.outcome
-        let reason = "there are 5000 variables above it, and a job has at most 253"
+        let reason = "there are 5000 variables above it, but a job can have at most 253"
         #expect(last == .refused(reason))
     }
 }

@@ -14,7 +14,7 @@ import Testing
     @Test func `is refused if the variable's line is`() throws {
         let command = Array("\n@daily rm -r \"${DIR}/\"\n".utf8)
         let refusal = CrontabFile.Content.refused(
-            "it names DIR, whose line above is refused; mend that one"
+            "it uses DIR, whose assignment above was refused; fix that line"
         )
         let inLatin1 = Array("DIR=/srv/caf".utf8) + [0xE9]
         let tooLong = Array(("DIR=/tmp\nDIR=" + String(repeating: "x", count: 1 << 18)).utf8)

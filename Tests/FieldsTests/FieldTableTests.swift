@@ -96,7 +96,7 @@ private struct Car: Document, Equatable {
                 #"#/car/sets there is no field "sets": did you mean seats?"#,
                 "#/car/name this is missing; write one",
                 #"#/car/paint this is "pink"; write red, green or blue"#,
-                "#/car/drivers/1 this stands twice",
+                "#/car/drivers/1 this is a duplicate",
                 "#/car/warm_up no need",
             ]
         )

@@ -33,7 +33,10 @@ import Vocabulary
         }
         #expect(
             error?.description
-                == "message: wire version 9 is unknown. Run releases that are next to each other"
+                == """
+                message: wire version 9 is unknown. Keep all members within one release of \
+                each other
+                """
         )
     }
 

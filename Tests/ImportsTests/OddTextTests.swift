@@ -36,8 +36,8 @@ import Vocabulary
         #expect(try refusal("Accept: text/plain") == nil)
         #expect(
             try refusal("Authorization: Bearer hunter2") == """
-                executor_config.headers: every reader would see Authorization; remove it, and add \
-                credentials later
+                executor_config.headers: anyone who can read the job would see Authorization; \
+                remove it, and add credentials later
                 """
         )
     }
@@ -56,7 +56,7 @@ import Vocabulary
     @Test func `gives no time zone to a timer that has two`() throws {
         let timer = "[Timer]\nOnCalendar=1:00 Asia/Tokyo\nOnCalendar=2:00 Europe/Berlin\n"
         let refused = try ImportKind.systemd.job(in: timer + "[Service]\nExecStart=/a")
-        #expect(refused.refusal == "Timer.OnCalendar: a job has one time zone")
+        #expect(refused.refusal == "Timer.OnCalendar: a job can have only one time zone")
         #expect(refused.spec["time_zone"] == nil)
     }
 

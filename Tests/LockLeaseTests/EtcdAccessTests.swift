@@ -137,7 +137,7 @@ import Vocabulary
             EtcdTransaction(success: [.put(keys.cursor(UID("uid")), [0xFF])])
         )
         await #expect(
-            throws: StoreError.corrupt("etcd, prefix \(settings.prefix): job uid makes no sense")
+            throws: StoreError.corrupt("etcd, prefix \(settings.prefix): cannot decode job uid")
         ) {
             try await store.cursors(of: [UID("uid")])
         }

@@ -213,9 +213,9 @@ import Vocabulary
         let stranger = GatewayError(status: 404, body: Array("Not Found\n".utf8), from: "h:1")
         #expect(
             StoreError(stranger).description
-                == "store: h:1 answered HTTP 404: it is no etcd with a v3 JSON gateway. "
-                + "If it is etcd 3.4 with a configuration file, "
-                + "write enable-grpc-gateway: true into that"
+                == "store: h:1 answered HTTP 404: it is not an etcd server with a v3 JSON "
+                + "gateway. For etcd 3.4 with a configuration file, add "
+                + "enable-grpc-gateway: true to that file"
         )
         #expect(
             GatewayError(status: 502, body: [], from: "h:1") == .lost("h:1 answered HTTP 502")

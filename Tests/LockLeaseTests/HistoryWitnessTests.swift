@@ -112,7 +112,7 @@ import Vocabulary
         await model.loseNextClaimResponse()
         let id = RequestID("2")
         let lost = await refusal { try await store.claim(session, id: id, items: [item]) }
-        #expect(lost == .unknown("the answer was lost on purpose"))
+        #expect(lost == .unknown("the response was dropped on purpose"))
         _ = try await store.identify()
         let again = try await store.claim(session, id: id, items: [item])
         #expect(again[0].grants.count == 1)

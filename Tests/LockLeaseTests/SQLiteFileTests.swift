@@ -110,7 +110,7 @@ import Vocabulary
         try text.write(to: URL(filePath: path))
         #expect(
             throws: StoreError.incompatible(
-                "\(path) is not a store of Rota. Name another file"
+                "\(path) is not a Rota store. Use another file"
             )
         ) { try SQLiteLeaseStore(path: path) }
         #expect(try Data(contentsOf: URL(filePath: path)) == text)
@@ -125,7 +125,7 @@ import Vocabulary
         let before = try Data(contentsOf: URL(filePath: path))
         #expect(
             throws: StoreError.incompatible(
-                "\(path) is a database, but not a store of Rota. Name another file"
+                "\(path) is a database, but not a Rota store. Use another file"
             )
         ) { try SQLiteLeaseStore(path: path) }
         #expect(try Data(contentsOf: URL(filePath: path)) == before)
@@ -139,7 +139,7 @@ import Vocabulary
         }
         #expect(
             throws: StoreError.incompatible(
-                "the store \(path) has schema 7; this release knows 3. Run the newer release"
+                "the store \(path) has schema 7; this release supports 3. Run the newer release"
             )
         ) { try SQLiteLeaseStore(path: path) }
     }

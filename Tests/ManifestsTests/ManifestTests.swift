@@ -110,8 +110,8 @@ extension ManifestCheck {
         )
         #expect(
             found.lines == [
-                "#/0/spec/after: These jobs form a circle: a after b after a",
-                "#/2/spec/after: These jobs form a circle: c after d after c",
+                "#/0/spec/after: These jobs form a cycle: a after b after a",
+                "#/2/spec/after: These jobs form a cycle: c after d after c",
             ]
         )
     }

@@ -69,7 +69,9 @@ struct `What a master says needs somebody` {
         try await requireEventually {
             let words = try await items(yard)["lonely"]?["what"]?.string ?? ""
             return words.hasPrefix("due since ")
-                && words.hasSuffix("no node may run it: n1 does not match where: room=cellar")
+                && words.hasSuffix(
+                    "no node may run it: n1 does not match the job's where field: room=cellar"
+                )
         }
         #expect(try await items(yard).keys.sorted() == ["lonely"])
         #expect(try await items(yard)["lonely"]?["hint"] == "rota why lonely")

@@ -64,7 +64,7 @@ struct `Members as a master tells of them` {
         unheard.isKnownIndirectly = true
         #expect(snapshot.incidents(of: unheard).isEmpty)
         let findings = FleetChecks.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
-        #expect(findings.contains(.ok(.replica, "it has not told of its list yet")))
+        #expect(findings.contains(.ok(.replica, "it has not reported its job list revision yet")))
         // Who said goodbye is no trouble.
         await ill.gossip.leave()
         try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "left" }

@@ -145,7 +145,7 @@ struct `Edits through a master` {
         for value in ["12e4", "2.0", "1.50"] {
             let refused = try await yard.ask("POST", "/v1/jobs", text: body(value))
             #expect(refused.status == 422)
-            let sentence = "this is \(value); write text, in quotes if need be"
+            let sentence = "this is \(value); write a string, quoted if necessary"
             #expect(refused.document["detail"] == .string(sentence))
             #expect(refused.document["errors"]?.array?.first?["detail"] == .string(sentence))
             let items = "{\"items\":[\(body(value))]}"

@@ -100,7 +100,10 @@ import Vocabulary
         )
         #expect(
             try lines(timeline, on: at("2026-06-01T01:00:00Z")).last
-                == "freeze: it lies in 2026-06-01T08:00..2026-06-01T10:00: left out"
+                == """
+                freeze: this time falls within 2026-06-01T08:00..2026-06-01T10:00, so the run \
+                is excluded
+                """
         )
     }
 
@@ -131,7 +134,7 @@ import Vocabulary
         #expect(timeline.timeIgnoringCalendars(atOrBefore: instant) == instant)
         #expect(
             try lines(timeline, on: instant) == [
-                "there is no calendar nope: nothing is due until there is"
+                "there is no calendar nope: nothing is due until it is created"
             ]
         )
     }

@@ -66,7 +66,9 @@ import Vocabulary
                     #expect(await spec(kind, "a", desk)?[field] == .string(theirs))
                 }
                 let again = await desk.rota("\(kind) edit a --from-saved")
-                #expect(again.errors.contains("Both of you changed 1 member of \(kind)/a"))
+                #expect(
+                    again.errors.contains("You and another user both changed 1 member of \(kind)/a")
+                )
                 // A channel is replaced after a question.
                 let refusal: ExitCode = kind == "channel" ? .refused : .conflict
                 #expect(await desk.rota("\(kind) add a \(adding)").code == refusal)

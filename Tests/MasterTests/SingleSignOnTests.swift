@@ -137,7 +137,9 @@ struct `Single sign-on` {
         #expect(
             try await refusals(yard) == [
                 [
-                    "reason: No group of ada has a role here. The provider has sent \(groups).",
+                    """
+                    reason: None of the groups of ada has a role here. The provider sent \(groups).
+                    """,
                     "subject: \(provider.issuer) 7",
                     "claims: aud, exp, groups, iss, nonce, preferred_username, sub",
                     "groups: \(groups)",
@@ -205,7 +207,9 @@ struct `Single sign-on` {
         }
         let claims: [String: Value] = ["aud": ["rota", "other"], "groups": ["it"]]
         #expect(try await provider.signIn(Browser(yard), claims).status == 403)
-        #expect(try await refusals(yard) == [["reason: The provider's ID token has a wrong aud."]])
+        #expect(
+            try await refusals(yard) == [["reason: The provider's ID token has an invalid aud."]]
+        )
         try await yard.end()
     }
 }

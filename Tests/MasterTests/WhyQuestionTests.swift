@@ -181,7 +181,7 @@ import Vocabulary
 
     @Test(
         arguments: [
-            ([:], "from is an instant, as in 2026-12-01T06:00:00Z."),
+            ([:], "from must be a time such as 2026-12-01T06:00:00Z."),
             (
                 ["from": "2026-12-02T00:00:00Z", "to": "2026-12-01T00:00:00Z"],
                 "to is 2026-12-01T00:00:00Z, which is before from, 2026-12-02T00:00:00Z."
@@ -189,12 +189,13 @@ import Vocabulary
             (
                 ["from": "2026-12-02T00:00:00Z", "to": "2028-12-01T00:00:00Z"],
                 """
-                to is 2028-12-01T00:00:00Z, which is still to come; it is 2027-01-15T08:00:00Z now.
+                to (2028-12-01T00:00:00Z) is in the future; the current time is \
+                2027-01-15T08:00:00Z.
                 """
             ),
             (
                 ["from": "2026-12-01T00:00:00Z", "to": "2026-12-01T00:00:00Z", "limit": 10_001],
-                "limit is a number from 1 to 10000."
+                "limit must be a number from 1 to 10000."
             ),
             (
                 ["from": "2026-12-01T00:00:00Z", "to": "2026-12-01T00:00:00Z", "again": "yes"],

@@ -115,7 +115,7 @@ import Vocabulary
     @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
         let retry = trigger(.retry(of: RunID("01R1")), attempt: 2)
         #expect(retry.waitReason(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")
-        #expect(retry.waitReason(at: at(21)).text == "for its turn as attempt 2")
+        #expect(retry.waitReason(at: at(21)).text == "for its turn to start attempt 2")
     }
 
     @Test func `names each node's obstacle, once, when a start waits and no node is able`() {
@@ -419,7 +419,7 @@ import Vocabulary
                 facts.waiting = hasStarted ? [] : [start]
             }
         )
-        let words = "the start that was due 2026-01-01T00:10:00Z still waited for the pool shop"
+        let words = "the run due at 2026-01-01T00:10:00Z was still waiting for the pool shop"
         #expect(report.lines.contains { $0.contains(words) }, "\(report.lines)")
         #expect(report.remedies.first?.command == "rota pool list")
     }
@@ -469,7 +469,7 @@ import Vocabulary
         #expect(words.eligibleSummary?.text == "n2")
         #expect(
             words.ineligibleSummary?.text
-                == "n1 has release \(release), and the job needs \(needed)"
+                == "n1 runs release \(release), but the job needs \(needed)"
         )
         let isMet = members.map {
             JobRequirements(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
@@ -493,7 +493,9 @@ import Vocabulary
         #expect(placement.eligible == ranked)
         #expect(Set(placement.entries.map(\.node.text)) == ["n1", "n2", "n3", "n4", "n5"])
         let ineligibleSummary = placement.ineligibleSummary?.text ?? ""
-        for words in ["n2 is draining", "n3 does not match where: gpu=1", "n4 is not alive"] {
+        for words in [
+            "n2 is draining", "n3 does not match the job's where field: gpu=1", "n4 is not alive",
+        ] {
             #expect(ineligibleSummary.contains(words))
         }
         #expect(

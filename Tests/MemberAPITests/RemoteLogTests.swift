@@ -30,7 +30,7 @@ import Vocabulary
         #expect(last.isComplete && last.next == 2 && last.lines.count == 2)
         let text = last.lines.last.map { String(decoding: $0.line.text, as: UTF8.self) }
         #expect(
-            text == "n1, which holds this log, does not answer; n2 has a copy up to byte 2"
+            text == "n1, which holds this log, does not respond; n2 has a copy up to byte 2"
         )
         #expect(last.lines.last?.line.stream == .note)
         let again = noted(page(next: 2, end: 2), from: 2)

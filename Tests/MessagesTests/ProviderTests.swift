@@ -57,9 +57,9 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
     @Test func `of several replicas counts as that which came furthest`() {
         let denied = Attempt.hostFailure(.refused, "denied")
         let taken = Attempt(ofReplicas: [denied, Attempt(.sent, "200")])
-        #expect(taken == Attempt(.sent, "1 of 2 replicas took it: 200"))
+        #expect(taken == Attempt(.sent, "1 of 2 replicas accepted it: 200"))
         let untaken = Attempt(ofReplicas: [denied, Attempt(.later, "503")])
-        #expect(untaken == .hostFailure(.later, "0 of 2 replicas took it: 503"))
+        #expect(untaken == .hostFailure(.later, "0 of 2 replicas accepted it: 503"))
     }
 }
 

@@ -39,8 +39,8 @@ import Vocabulary
         for caller in [bo, .editor] {
             #expect(
                 await refusal { try await operations.runs.start(name, as: caller) }
-                    == "\(name) comes after the approval sign-off, "
-                    + "so only ada may start it by hand."
+                    == "\(name) comes after the approval sign-off, so only ada may start it "
+                    + "manually."
             )
         }
         #expect(await waiting().isEmpty)

@@ -143,7 +143,7 @@ extension Workshop {
     func `is refused for one that is no text, which is not quoted`(field: String) async {
         let number = manifest("channel", "ops", sealed.with(plain).with([field: 20_261_226]))
         let faults = await workshop.problem(of: [number])?.errors
-        #expect(faults?.map(\.detail) == ["this is no text; write it in quotes"])
+        #expect(faults?.map(\.detail) == ["this is not a string; write it in quotes"])
     }
 
     @Test func `tells a token of an app nothing by being unchanged`() async throws {

@@ -87,7 +87,7 @@ final class `A delivery to the runner`: Sendable {
         let handed = try delivery(within: .seconds(3_600))
         runner.answerNextQuestion()
         let attempt = await link.deliver(handed)
-        #expect(attempt == .hostFailure(.unknown, "the node's runner has not answered").heldUp)
+        #expect(attempt == .hostFailure(.unknown, "the node's runner did not respond").heldUp)
         #expect(runner.questions.count == 2)
         guard case .deliver(_, let heard) = runner.heard[0] else {
             Issue.record("it has heard \(runner.heard)")

@@ -134,7 +134,7 @@ import Vocabulary
         let busy = self.fake([
             "DELETE /v1/calendars/cn-workdays": Canned.problem(
                 409,
-                "In conflict with the present state",
+                "Conflict with the current state",
                 detail: "cn-workdays is used by etl/orders, hello."
             )
         ])

@@ -51,8 +51,8 @@ import Vocabulary
             behind: 12,
             key: 1,
             troubles: """
-                "its clock is 340 ms behind this master's","its list is 12 revisions behind",\
-                "it seals with key 1, not 2"
+                "its clock is 340 ms behind this master's","its list is 12 revisions behind","it \
+                encrypts with key 1 instead of 2"
                 """
         ),
         member("n3", offset: 73_000, clock: "out", troubles: "\"its clock is far off\""),
@@ -167,9 +167,9 @@ import Vocabulary
                 ),
                 "POST /v1/cluster/keys/2:use": Canned.problem(
                     409,
-                    "In conflict with the present state",
+                    "Conflict with the current state",
                     detail: "Key 2 is not on every member that is there: n2 (no answer).",
-                    hint: "rota cluster key list, until none lacks it"
+                    hint: "rota cluster key list, until every member has the key"
                 ),
             ])
         )

@@ -130,8 +130,8 @@ import Vocabulary
                 guard body.contains("/opt/a\"") else { return master.answer(call) }
                 return Canned.json(
                     """
-                    {"title":"A field is wrong","detail":"Nothing was applied: 1 fault.",\
-                    "errors":[{"pointer":"#/items/0/spec/shell","detail":"no such thing"}]}
+                    {"title":"Invalid field","detail":"Nothing was applied: 1 \
+                    fault.","errors":[{"pointer":"#/items/0/spec/shell","detail":"no such thing"}]}
                     """,
                     status: 422
                 )

@@ -84,7 +84,7 @@ import Vocabulary
         #expect(code == .timedOut)
         #expect(fake.state.withLock { $0.waited } <= .seconds(6))
         #expect(fake.output == "one\n")
-        #expect(fake.errors.contains("run \(id) is still under way"))
+        #expect(fake.errors.contains("run \(id) is still running"))
     }
 
     @Test func `a log is taken up again once its master is back`() async {
@@ -173,15 +173,14 @@ import Vocabulary
         #expect(whole.errors.isEmpty)
         let other = hits(["out", "out"], count: 2)
         await other.rota("run", "logs", id, "--grep", "x", "--stderr")
-        #expect(other.errors == "No line of standard error has this text; 2 others have.\n")
+        #expect(other.errors == "No line of standard error contains this text; 2 others have.\n")
         let much = hits(["out", "err"], count: 5_000)
         await much.rota("run", "logs", id, "--grep", "x", "--stderr")
         #expect(much.output == "x1\n")
         #expect(
             much.errors == """
-                (of 5000 lines with this text, on any stream, only the first 2 were looked at: \
-                1 of them is shown)
-                  All of them: rota run logs \(id) --stderr | grep -F -e x
+                (5000 lines match across all streams; of the first 2, 1 is on this stream)
+                  To see all matches: rota run logs \(id) --stderr | grep -F -e x
 
                 """
         )

@@ -20,7 +20,7 @@ import Vocabulary
     @Test func `asks nobody, and says what it could not check`() async {
         #expect(await fake.rota(line: "apply --check -f /good") == .done)
         #expect(fake.calls.isEmpty)
-        #expect(fake.output == "✓ 2 manifests without a fault\n")
+        #expect(fake.output == "✓ 2 manifests checked, no errors\n")
         #expect(fake.errors.hasPrefix("Not checked: whether the cluster has pool/db.\n"))
     }
 

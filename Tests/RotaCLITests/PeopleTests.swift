@@ -25,7 +25,7 @@ import Testing
     func `asks first on a terminal`(input: String, code: ExitCode, calls: Int) async {
         let fake = world(terminals: [.input, .errors], typing: input)
         #expect(await fake.rota(line: "user add ada --tenant shpo") == code)
-        #expect(fake.errors.hasPrefix("There is no tenant shpo. Make it? [y/N] "))
+        #expect(fake.errors.hasPrefix("There is no tenant shpo. Create it? [y/N] "))
         #expect(fake.errors.contains("Made the new tenant shpo.") == (code == .done))
         #expect(fake.calls.count == calls)
     }

@@ -105,7 +105,7 @@ import Vocabulary
     @Test func `starts that wait are listed and taken back`() async {
         let start =
             #"{"id":8,"job":"etl","instant":"2026-11-20T11:55:00Z","cause":"manual","#
-            + #""cause_detail":"ann","waits":"for a node to take it"}"#
+            + #""cause_detail":"ann","waits":"for a node to claim it"}"#
         let fake = script([
             "GET /v1/triggers?limit": [Canned.json(Canned.list(start))],
             "GET /v1/triggers?job=etl": [none],
@@ -117,7 +117,7 @@ import Vocabulary
         #expect(await fake.rota("run", "list", "--state", "waiting", "-o", "name") == .done)
         #expect(fake.output.hasSuffix("start/8\n"))
         #expect(await fake.rota("run", "list", "--state", "waiting", "--job", "etl") == .done)
-        #expect(fake.transcript.contains("Nothing waits to be started."))
+        #expect(fake.transcript.contains("Nothing is waiting to start."))
         #expect(await fake.rota("run", "list", "--state", "waiting,failed") == .usage)
         #expect(await fake.rota("kill", "start/8", "--yes") == .done)
         #expect(await fake.rota("job", "cancel", "etl") == .done)
@@ -237,7 +237,7 @@ import Vocabulary
         #expect(short.transcript.contains("The log of run \(id) was cut at byte 2"))
         let broken = FakeWorld(answer: { _ throws(APITransportError) in throw .cut("reset") })
         #expect(await broken.rota("run", "logs", id) == .unreachable)
-        #expect(broken.transcript.contains("The answer was cut before it was whole"))
+        #expect(broken.transcript.contains("The response was cut off"))
     }
 
     @Test func `logs are read page by page, from a run or a job's newest`() async throws {

@@ -71,7 +71,8 @@ import Vocabulary
         #expect(body?["items"]?.array?.compactMap { $0["name"]?.string } == ["a", "b", "c", "d"])
         #expect(
             fake.errors == """
-                Not read, so that --prune deletes their jobs: /jobs/5.yml.txt, /jobs/old/6.yaml~
+                Not read, so --prune will delete the jobs they define: /jobs/5.yml.txt, \
+                /jobs/old/6.yaml~
                 Not read: /jobs/notes.md
 
                 """
@@ -107,7 +108,7 @@ import Vocabulary
             let errors = (0..<count).map { number -> Value in
                 ["pointer": .string("#/items/1/spec/f\(number)"), "detail": "wrong"]
             }
-            let problem: Value = ["title": "A field is wrong", "errors": .array(errors)]
+            let problem: Value = ["title": "Invalid field", "errors": .array(errors)]
             let answer = Canned.json(
                 String(decoding: JSON.bytes(problem), as: UTF8.self),
                 status: 422

@@ -177,7 +177,7 @@ import Vocabulary
             "GET /v1/jobs/c": Canned.problem(412, "It was changed", detail: "By wang, 40 s ago."),
             "GET /v1/jobs/d": Canned.problem(
                 422,
-                "The schedule cannot be read",
+                "Invalid schedule",
                 detail: "Hour 25."
             ),
             "GET /v1/jobs/e": Canned.problem(503, "The store is away"),

@@ -39,13 +39,13 @@ import Vocabulary
     @Test(
         arguments: [
             (200, #"{"code": 200}"#, nil), (200, "ok", nil),
-            (200, #"{"code": 500, "msg": "busy"}"#, .failed("the executor has refused it: busy")),
+            (200, #"{"code": 500, "msg": "busy"}"#, .failed("the executor rejected the run: busy")),
             (
                 200, #"[{"executeResult": {"code": 500, "msg": "no task"}}]"#,
-                .failed("the executor has refused it: no task")
+                .failed("the executor rejected the run: no task")
             ),
-            (404, "<html>", .failed("the executor has answered HTTP 404, without a reason")),
-            (502, "<html>", .abandoned("the executor has answered HTTP 502, without a reason")),
+            (404, "<html>", .failed("the executor returned HTTP 404, without a reason")),
+            (502, "<html>", .abandoned("the executor returned HTTP 502, without a reason")),
         ] as [(Int, String, RunMachine.Ending?)]
     )
     func `gives the true reason`(status: Int, body: String, ending: RunMachine.Ending?) {

@@ -215,7 +215,9 @@ extension HTTPRunnerTests {
         let trial = HTTPTrial(asynchronous(), http, callback: Self.here)
         try await requireEventually { !trial.notes.isEmpty }
         trial.loop.call { trial.runner.end(.terminate, in: ProcessSnapshot()) }
-        #expect(try await trial.ending() == .abandoned("its server was told to end it: HTTP 204"))
+        #expect(
+            try await trial.ending() == .abandoned("its server was asked to cancel it: HTTP 204")
+        )
         let call = try #require(http.calls.last)
         #expect(call.method == "DELETE" && call.url == "https://a.example/jobs/7")
         #expect(call.header("Authorization") == "Bearer t")

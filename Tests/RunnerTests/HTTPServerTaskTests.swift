@@ -162,7 +162,7 @@ import Vocabulary
         #expect(try await world.log(of: order).dropLast() == ["out short", "out and stout"])
         task.expectedStatus = [200...204]
         let report = try await world.run(.http(task))
-        #expect(report.reason == "HTTP 418; what counts as success is 200 to 204")
+        #expect(report.reason == "HTTP 418; expected 200 to 204")
         server.stop()
     }
 }

@@ -94,7 +94,7 @@ struct LogOutageTests {
         #expect(await second.manager.adoptOrphans() == 0)
         let log = try await second.log(of: order)
         #expect(
-            log == ["out a", "note the runner was ended before it had written all of this log"]
+            log == ["out a", "note the runner stopped before it had written all of this log"]
         )
         #expect(await second.manager.reported.map(\.report.state) == [.succeeded])
         await second.manager.recorded(order.grant.run)
@@ -193,7 +193,7 @@ struct LogOutageTests {
         rest.succeeded(find, end: 6)
         let said = rest.next(at: now)
         #expect(
-            lines(said) == ["7 bytes are missing here: the log store did not take them in time"]
+            lines(said) == ["7 bytes are missing here: the log store did not accept them in time"]
         )
         guard let said, case .append(_, at: 6) = said else {
             Issue.record("append")

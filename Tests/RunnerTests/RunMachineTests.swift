@@ -76,7 +76,7 @@ import Vocabulary
         (.code(127), "failed, exit 127: exit 127: the shell found no such command"),
         (.signal(11), "failed, signal 11: ended by signal 11, which Rota did not send"),
         (.httpStatus(204), "succeeded, HTTP 204"),
-        (.httpStatus(503), "failed, HTTP 503: HTTP 503; what counts as success is 200 to 299"),
+        (.httpStatus(503), "failed, HTTP 503: HTTP 503; expected 200 to 299"),
     ])
     func `the exit decides`(status: Vocabulary.ExitStatus, verdict: String) {
         let lines = transcript([
@@ -132,7 +132,7 @@ import Vocabulary
                 (10_160, .deadlineReached), (10_170, .treeGone), (10_171, .outputClosed),
             ]) == [
                 "0 start", "100 note: killed by ann", "100 TERM", "100 wake at 10100",
-                "10100 note: still there after its grace; sending KILL", "10100 KILL",
+                "10100 note: still running after the grace period; sending KILL", "10100 KILL",
                 "10100 wake at 20100", "10100 wake at 10150", "10110 check", "10110 wake at 10160",
                 "10160 KILL", "10160 check", "10160 wake at 10210", "10170 wake at 11170",
                 "10171 killed, signal 9: killed by ann; "
@@ -230,7 +230,8 @@ import Vocabulary
                 "0 start", "2000 name leftovers", "2000 TERM",
                 "2000 note: the task is over; 3 processes that it left behind were ended: "
                     + "sh, sleep",
-                "3000 note: still there after its grace; sending KILL", "3000 KILL", "3050 KILL",
+                "3000 note: still running after the grace period; sending KILL", "3000 KILL",
+                "3050 KILL",
                 "3052 succeeded, exit 0: 3 processes that it left behind were ended: sh, sleep",
             ]
         )
@@ -283,7 +284,8 @@ import Vocabulary
     }
 
     @Test func `a pipe held outside the session delays the end for a short while only`() {
-        let held = "the output is still held open by a process outside the run; not read on"
+        let held =
+            "a process outside the run still holds the output open; further output is not logged"
         let ended = transcript([
             (0, .granted), (0, .started), (0, .ended(.exit(.code(0)))), (1, .treeGone),
             (1_999, .deadlineReached), (2_000, .deadlineReached),

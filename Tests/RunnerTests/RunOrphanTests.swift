@@ -37,7 +37,7 @@ final class RunOrphanTests: Sendable {
         try await second.sink.open(order.grant.run, job: order.grant.key.job, keep: Retention())
         #expect(await second.manager.adoptOrphans() == 1)
         let log = try await second.log(of: order)
-        let note = "the runner was started again; what was left of this run has been ended"
+        let note = "the runner restarted; any remaining processes of this run were stopped"
         #expect(log == ["note \(note)"])
         let report = try await second.report(of: order)
         #expect(report.state == .lost)

@@ -256,7 +256,7 @@ extension SQLTaskTests {
         let second = RunOrder.sql(once(database))
         let report = try await world.run(second)
         #expect(report.state == .succeeded)
-        let note = "note its effect is there already, by run \(first.grant.run); nothing was done"
+        let note = "note already committed by run \(first.grant.run); nothing was done"
         #expect(try await world.log(of: second) == [note])
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
         // Another instant, and another part of this one, are other effects.

@@ -43,7 +43,7 @@ import Vocabulary
         word: String
     ) async throws {
         let manner = try #require(MailServer.Manner(rawValue: word))
-        let wanted = "in clear, since STARTTLS has failed: \(Self.envelope) clear"
+        let wanted = "unencrypted, because STARTTLS failed: \(Self.envelope) clear"
         #expect(try await send(at: manner) == Attempt(.sent, wanted))
         #expect(try await send(at: manner, with: ["starttls": true]).outcome == .later)
     }

@@ -99,7 +99,7 @@ private final class Provider: Sendable {
         let start = SystemClock.monotonic
         let attempt = try await Delivery(by: spec).tried()
         #expect(start.duration(to: SystemClock.monotonic) < Sender.timeout)
-        #expect(attempt == Attempt(.sent, "1 of 3 replicas took it: 200 {}"))
+        #expect(attempt == Attempt(.sent, "1 of 3 replicas accepted it: 200 {}"))
         #expect(taking.paths == ["/api/v2/alerts"] && failing.bodies == taking.bodies)
     }
 

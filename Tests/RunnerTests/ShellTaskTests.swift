@@ -37,7 +37,7 @@ struct ShellTaskTests {
         #expect(two.state == .succeeded && two.exit == .code(2) && two.reason.isEmpty)
         let zero = try await world.run(order("exit 0") { $0.successCodes = [2, 3] })
         #expect(zero.state == .failed)
-        #expect(zero.reason == "exit 0; what counts as success is 2, 3")
+        #expect(zero.reason == "exit 0; expected 2, 3")
     }
 
     @Test func `a limit that ended the task is named`() async throws {
@@ -51,7 +51,7 @@ struct ShellTaskTests {
                 $0.limits.fileSize = 4_096
             }
         )
-        #expect(size.reason.hasPrefix("a file of it grew to its limit of 4KB"))
+        #expect(size.reason.hasPrefix("it reached its file size limit of 4KB"))
     }
 
     @Test func `mask and niceness are the task's own`() async throws {

@@ -61,7 +61,7 @@ struct StuckRunTests {
         #expect(reaped == leader)
         let report = try await world.report(of: order)
         #expect(report.state == .failed && report.exit == nil)
-        #expect(report.reason.hasPrefix("it has ended, and nobody knows how: cannot ask how"))
+        #expect(report.reason.hasPrefix("it exited with an unknown status: cannot ask how"))
     }
 
     @Test func `a stopped process that hears no kill`() async throws {

@@ -67,8 +67,8 @@ import Vocabulary
         )
         #expect(
             found == [
-                "a: in", "b: is draining", "c: does not match where: disk=ssd",
-                "d: does not match where: nodes a, b, c",
+                "a: in", "b: is draining", "c: does not match the job's where field: disk=ssd",
+                "d: does not match the job's where field: nodes a, b, c",
             ]
         )
     }
@@ -136,7 +136,7 @@ import Vocabulary
         let pinned = spec { $0.route = .node(names[2]) }
         let away = members { $0.remove(at: 2) }
         #expect(lines(members(), pinned)[2] == "c: in")
-        #expect(lines(away, pinned).allSatisfy { $0.hasSuffix("the route names c") })
+        #expect(lines(away, pinned).allSatisfy { $0.hasSuffix("the job's route pins it to c") })
         let doubtful = members {
             $0[2].isClockSkewed = true
             $0[2].isStale = true

@@ -107,7 +107,7 @@ import Vocabulary
             to: "#/b"
         )
         #expect(problem.errors.count == 101 && problem.errors[99].pointer == "#/b/99")
-        #expect(problem.errors.last?.detail == "there are more than 100 faults; mend these first")
+        #expect(problem.errors.last?.detail == "there are more than 100 errors; fix these first")
         #expect(
             Problem(.fieldInvalid, .relaying(""), errors: Array(faults[..<100])).errors.count == 100
         )

@@ -44,7 +44,10 @@ import Vocabulary
     }
 
     @Test func `is proven if it never began, or its handler has said so`() {
-        #expect(doubt(.lost, "not started: its node has not heard of its claim", worker) == nil)
+        #expect(
+            doubt(.lost, "not started: its node never received the response to its claim", worker)
+                == nil
+        )
         #expect(doubt(.lost, "its worker w/1 has given it up", worker) == nil)
         #expect(doubt(.lost, "its worker w/1 has gone silent", nil) == .handlerSilent)
         for state in RunState.allCases where state != .lost {

@@ -1,13 +1,13 @@
 // The help of fields in Chinese. A test says which are missing, and which are no longer used.
 
 export default {
-  "A file on every node with the authorities whose servers are trusted, as PEM, if not the system's.":
+  "A PEM file on every node with the certificate authorities to trust, instead of the system's.":
     '每个节点上用于验证服务器的 CA 证书文件（PEM 格式），默认使用系统的。',
   'A line for the shell, or several.': '一行或多行 shell 命令。',
-  "A master's address, at which the provider can tell of a delivery.": '主控的地址，供服务商回传投递结果。',
+  "The URL of a master to which the provider can send delivery receipts.": '主控的地址，供服务商回传投递结果。',
   'A node has to be one of these.': '节点须为其中之一。',
   'A node has to have each of these tags, with the same value.': '节点须具有所有这些标记，且值相同。',
-  "A program's path and its arguments, which no shell takes apart.": '程序的路径及参数，不经 shell 解析。',
+  "A program's path and arguments, run without a shell.": '程序的路径及参数，不经 shell 解析。',
   'A recipient gets one message for each text that this comes to, over all runs.':
     '在所有运行中，此项生成的文本相同时，每个收件人只收到一条消息。',
   'A regular expression that has to be found in the first MiB of the answer.':
@@ -15,14 +15,14 @@ export default {
   'A regular expression that the whole of a value has to match.': '参数值须完整匹配的正则表达式。',
   'A skipped time fires at the next minute, or not at all. If not given: skip for a schedule whose second, minute or hour begins with *, else next.':
     '被跳过的时刻在下一分钟触发，或不触发。默认：计划的秒、分或小时以 * 开头时为 skip，否则为 next。',
-  "A template's name, or a template in place of Rota's own words.":
+  "A template name or an inline template, to replace the default alert text.":
     '模板名称，或直接填写模板，用于代替 Rota 的内置文案。',
-  "A template's name, or a template in place.": '模板名称，或直接填写模板。',
+  "A template's name, or an inline template.": '模板名称，或直接填写模板。',
   'A text with its #! line, which names the program that runs it.': '脚本内容，其 #! 行指定运行它的程序。',
   'A timer that has not started so long after its time expires. Without it, none does.':
     '定时器到时后这么久仍未启动即过期。不填则永不过期。',
   'An instant that has not started after this long counts as missed. So does one that is 5s late when a newer one is due.': '计划时间过后这么久仍未启动，即视为错过。已迟 5 秒且有更新的计划时间到期时，同样视为错过。',
-  "As whom it runs, if the host's rule allows that user.": '以哪个用户的身份运行，须为主机规则所允许。',
+  "The user to run as, which the host rule must allow.": '以哪个用户的身份运行，须为主机规则所允许。',
   'For late: how long a start may be overdue.': '用于 late：启动最多可延迟多久。',
   'For too-long: how long a run may be open.': '用于 too-long：一次运行最多可持续多久。',
   'Further Alertmanagers, which are all told what url is told.': '其他 Alertmanager，都会收到与 url 相同的内容。',
@@ -35,7 +35,7 @@ export default {
   'How long a run is kept.': '运行记录的保留时长。',
   'How long a run may take before it is ended. Without it, as long as it likes.':
     '运行超过此时长将被终止。不填则不限时。',
-  "How long a timer's key starts nothing more once it is done, cancelled or expired.":
+  "How long a done, cancelled or expired timer is kept, so that its key cannot start another run.":
     '定时器完成、取消或过期后，其键在多长时间内不再启动任何运行。',
   'How long after the level before.': '距上一级的时长。',
   "How long an instant of the job's own schedule waits for the jobs in after.":
@@ -79,9 +79,9 @@ export default {
   'Missed instants that are older than this never run.': '错过超过此时长的计划时间不再运行。',
   'Moves an instant on or back to a day that is allowed, instead of leaving it out.':
     '将计划时间顺延或提前到允许的日期，而不是跳过。',
-  "ODBC's connection string without a password, or the name of a data source.":
+  "An ODBC connection string without a password, or the name of a data source.":
     '不含密码的 ODBC 连接串，或数据源名称。',
-  "Of a chain's first job: the whole chain works on one instant at a time.":
+  "Makes the whole chain finish one scheduled time before the next. Set it on the first job.":
     '用于任务链的首个任务：整条链一次只处理一个计划时间。',
   'Of the runs that wait for a pool, the higher goes first.': '等待资源池的运行中，优先级高的先启动。',
   'One line that has to stand alone. A template needs this or text.': '一行可独立表意的标题。模板须有此项或 text。',
@@ -97,33 +97,33 @@ export default {
   'Texts by their names, which each run finds in a fresh folder, $ROTA_FILES. It starts there unless it has a directory.':
     '文件名及其内容，每次运行时放入新目录 $ROTA_FILES。未设置 directory 时从该目录启动。',
   'The application that carries it out.': '执行任务的应用。',
-  "The authorities whose servers are trusted, as PEM, if not the system's.":
+  "A PEM file of certificate authorities to trust instead of the system's.":
     '用于验证服务器的 CA 证书（PEM 格式），默认使用系统的。',
   'The bits that are taken from the modes of new files, as octal digits in quotes.':
     '从新文件权限中去掉的位，写成带引号的八进制数。',
   'The body, as plain text.': '正文，纯文本。',
   'The certificate that the request shows, as PEM.': '请求出示的证书（PEM 格式）。',
-  "The certificate's key. It has to be where the host allows secrets.": '证书的私钥，须位于主机允许存放密钥的位置。',
+  "The certificate's key. It must be in a folder that the host allows for secrets.": '证书的私钥，须位于主机允许存放密钥的位置。',
   'The channel that is told first.': '首先通知的渠道。',
   'The channel that sends it.': '发送消息的渠道。',
   "The channel, if not the policy's own.": '通知渠道，默认使用告警策略的渠道。',
   'The exit codes by which it says that there was nothing to do.': '表示无事可做的退出码。',
   'The exit codes that count as success. If not given: 0.': '视为成功的退出码。默认：0。',
-  'The first delay is up to this long. It doubles with each attempt.': '首次重试间隔的上限，此后每次翻倍。',
+  'The maximum delay before the first retry. It doubles with each attempt.': '首次重试间隔的上限，此后每次翻倍。',
   "The folder in which it starts: a path, or ~ for the home folder of its user. If not given: $ROTA_FILES if it has a script or a file, else /, or the node's data folder if neither job nor node names a user.":
     '启动目录：路径，或用 ~ 表示用户的主目录。默认：有脚本或文件时为 $ROTA_FILES；否则为 /，若任务和节点均未指定用户，则为节点的数据目录。',
   'The greatest number.': '允许的最大值。',
   "The header or JSON pointer from which each of the job's parameters is taken.":
     '任务的各个参数取自哪个请求头或 JSON 指针。',
-  "The job's number for executors and scripts, if not one made from its uid.":
+  "The job's numeric id for executors and scripts. By default, derived from its uid.":
     '供执行器和脚本使用的任务编号，默认由 uid 生成。',
   'The jobs that must have succeeded first: a name, or a list. {JOB: failed} and {JOB: ended} wait for other ends.':
     '须先成功的任务：一个名称或列表。{JOB: failed} 和 {JOB: ended} 用于等待其他结果。',
   'The kinds of incident that it tells of. With succeeded, it tells of every end.':
     '要通知的事件类型。包含 succeeded 时，每次运行结束都会通知。',
-  "The language of Rota's own words, and of templates.": 'Rota 内置文案和模板使用的语言。',
+  "The language of the default alert text and of templates.": 'Rota 内置文案和模板使用的语言。',
   'The least number.': '允许的最小值。',
-  'The longest delay of its instants. Each job gets its own fixed delay.':
+  'The maximum delay added to scheduled times. Each job gets its own fixed delay.':
     '计划时间的最长延迟。每个任务都有自己固定的延迟。',
   'The longest delay. If not given, it is at least backoff.': '最长的重试间隔。不填时不小于 backoff。',
   'The memory of the whole run; without cgroups, of each process.': '整次运行的内存上限；没有 cgroups 时按每个进程计。',
@@ -137,7 +137,7 @@ export default {
   'The password, by the name of a secret.': '密码，填写密钥名称。',
   'The password, token or key, which is sealed; or secret:NAME, or file:PATH on every node.':
     '密码、令牌或密钥，会加密保存；也可填 secret:NAME，或每个节点上的 file:PATH。',
-  "The path at which a JSON answer has the provider's id of the message.": '服务商的消息 ID 在 JSON 响应中的路径。',
+  "The path of the provider's message id in a JSON response.": '服务商的消息 ID 在 JSON 响应中的路径。',
   'The pool in which each of its runs needs a place.': '每次运行都需占用名额的资源池。',
   'The processor time of each process, in whole seconds.': '每个进程的 CPU 时间，以整秒计。',
   "The request's body, a template.": '请求体，支持模板。',
@@ -146,7 +146,7 @@ export default {
   "The request's headers; their values are templates.": '请求头，其值为模板。',
   "The request's headers. Authorization has to have {{secret}} in it.": '请求头。Authorization 中必须包含 {{secret}}。',
   "The request's method.": '请求方法。',
-  "The room for one run's log. Of a longer one, the beginning and the end are kept.":
+  "The size limit of one run's log. A longer log keeps its beginning and end.":
     '单次运行的日志大小上限。超出时保留开头和末尾。',
   "The sender: an address or Name <address>, a number, or Aliyun's signature.":
     '发送方：地址或 Name <address>、号码，或阿里云签名。',
@@ -158,8 +158,8 @@ export default {
   'The token, by the name of a secret.': '令牌，填写密钥名称。',
   "The user, account or key's id that goes with secret.": '与 secret 对应的用户、账号或密钥 ID。',
   "The user's name, a template.": '用户名，支持模板。',
-  "The user's password, by the name of a secret.": '用户的密码，填写密钥名称。',
-  'The users and tokens that may answer, and start the jobs after it by hand. If not given: every operator.':
+  "The user's password, as a reference to a secret.": '用户的密码，填写密钥名称。',
+  'The users and tokens that may approve or refuse, and start downstream jobs manually. By default, every operator.':
     '可审批并手动启动后续任务的用户和令牌。默认：所有操作员。',
   'The values for that template.': '该模板的变量值。',
   "The values that this schedule gives the job's parameters.": '此计划传给任务的参数值。',
@@ -167,8 +167,8 @@ export default {
   'The zone of quiet.': 'quiet 所用的时区。',
   'Values that a start can give, by name. Shell tasks get them as variables, and templates as {{parameters.NAME}}.':
     '启动时可按名称传入的值。Shell 任务通过环境变量获取，模板通过 {{parameters.NAME}} 获取。',
-  'What a JSON answer has at each path if it is to be tried again.': '需要重试时，JSON 响应中各路径的值。',
-  'What a JSON answer has at each path if the message was taken.': '消息被接收时，JSON 响应中各路径的值。',
+  'The values, by path, in a JSON response that mean the message should be retried.': '需要重试时，JSON 响应中各路径的值。',
+  'The values, by path, in a JSON response that mean the message was accepted.': '消息被接收时，JSON 响应中各路径的值。',
   'What becomes of a run whose node died. It stays lost, or starts again elsewhere up to N times (retry(N)), and may then do its work twice. N is at most 100.':
     '节点宕机后如何处理其运行：保持丢失状态，或在其他节点重新启动最多 N 次（retry(N)），后者可能重复执行。N 不超过 100。',
   'What becomes of instants that nobody started in time. The newest runs (latest), none (skip), or up to N, the oldest first (all(N)). N is at most 10000.':
@@ -181,7 +181,7 @@ export default {
   'What is at the other end.': '接收端的类型。',
   'What it means, for whoever starts the job.': '参数的含义，供启动任务的人参考。',
   'What it reads on standard input.': '从标准输入读到的内容。',
-  "What its address ends in, a secret. If not given: the job's uid, which is none.":
+  "The secret last segment of the ping URL. By default, the job's uid, which is not secret.":
     '地址的末尾部分，须保密。默认为任务的 uid，而 uid 并不保密。',
   'What its values have to be.': '参数值的类型。',
   'What the channel is for.': '渠道的用途。',
@@ -211,11 +211,11 @@ export default {
     '连接是必须加密还是从不加密。默认：设置了 user 或 authorities 时必须加密，否则在服务器支持时加密。',
   'Whether the log of messages leaves its text out.': '是否在消息日志中省略正文。',
   'Whether the statement takes effect completely or not at all.': '是否保证语句要么全部生效，要么完全不生效。',
-  'Whether the task gets the body, which may then have 64 KiB. Without it, 1 MiB.':
+  'Whether the task receives the request body. The body's limit is 64 KiB if so, else 1 MiB.':
     '是否将请求体交给任务。启用时请求体上限为 64 KiB，否则为 1 MiB。',
   'Whether the worker waits, or its process ends, if the handler ignores a kill.':
     '处理函数无视终止时，Worker 是等待还是结束自身进程。',
-  "Which of the application's executors is asked first.": '优先请求应用的哪个执行器。',
+  "Which of the application's executors is tried first.": '优先请求应用的哪个执行器。',
   'Which of those nodes goes first. Others cover for it, except with node=NAME.':
     '优先使用其中哪个节点。其他节点可替补，node=NAME 时除外。',
   'Which time round a repeated time fires. If not given: both for a schedule whose second, minute or hour begins with *, else first.':
@@ -227,9 +227,9 @@ export default {
   "Who is told there, if not the channel's own to.": '在该渠道通知谁，默认使用渠道的 to。',
   "Who is told there, if not the channel's own to. {{owner}} is the job's.":
     '在该渠道通知谁，默认使用渠道的 to。{{owner}} 是任务的负责人。',
-  'Who looks after it. Lists and policies can go by this.': '任务的负责人。列表和告警策略可据此筛选。',
+  'Who is responsible for the job. Lists and policies can filter by it.': '任务的负责人。列表和告警策略可据此筛选。',
   'Whom a chat is to call by name.': '要在群聊中点名提醒的人。',
-  'Whom it asks. After the host it is a template, but one without secrets.':
+  'The URL to request. After the host it is a template, which cannot use secrets.':
     '请求地址。主机之后的部分是模板，但不能使用密钥。',
   'With this, a run whose statement finds and changes no row counts as skipped.':
     '设置后，若语句未查到也未修改任何行，该次运行视为无事可做。',
@@ -252,7 +252,7 @@ export default {
   "The words in place of the image's CMD.": '用于代替镜像的 CMD。',
   "The words in place of the image's ENTRYPOINT; its CMD is then left out.":
     '用于代替镜像的 ENTRYPOINT；此时不再使用镜像的 CMD。',
-  "The folder of the container in which it starts. If not given: the image's.":
+  "The working directory in the container. By default, the image's.":
     '容器内的工作目录。默认使用镜像的设置。',
   'Paths of the host that it sees, as HOST:CONTAINER; with :ro only to read.':
     '容器可见的主机路径，写作 HOST:CONTAINER；加 :ro 为只读。',
@@ -262,9 +262,9 @@ export default {
     '何时拉取镜像：节点上没有时、每次运行前，或从不。',
   'How long a pull may take.': '拉取镜像的最长时间。',
   "The Kubernetes cluster, by its name in the nodes' host rule.": 'Kubernetes 集群，使用其在节点主机规则中的名称。',
-  'Where the Pod is created, if the host rule allows it to the tenant.': '创建 Pod 的位置，须由主机规则允许该租户使用。',
+  'The Pod's namespace, which the host rule must allow for the tenant.': '创建 Pod 的位置，须由主机规则允许该租户使用。',
   "The Pod's spec, as Kubernetes takes it.": 'Pod 的 spec，格式与 Kubernetes 相同。',
-  "The container whose log and end are the run's. If not given: the first.": '以哪个容器的日志和结果作为运行的日志和结果。默认为第一个。',
+  "The container that supplies the run's log and outcome. By default, the first.": '以哪个容器的日志和结果作为运行的日志和结果。默认为第一个。',
   'How long the Pod may wait, as for room or for its image.': 'Pod 最多可等待多久，例如等待资源或镜像。',
   "The Pod's labels.": 'Pod 的标签。',
   "The Pod's annotations.": 'Pod 的注解。',

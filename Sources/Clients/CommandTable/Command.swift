@@ -42,12 +42,12 @@ package struct Command: Equatable, Sendable {
         func isGiven(_ name: String) -> Bool { invocation.options[name] != nil }
         for option in options where isGiven(option.name) {
             if let other = option.excluded.first(where: isGiven) {
-                return "--\(other) and --\(option.name) exclude each other. Give one of them"
+                return "--\(other) and --\(option.name) cannot be used together. Use one of them"
             }
             if let requiredOptionsText = option.requiredOptionsText,
                 !option.requiredOptions.contains(where: isGiven)
             {
-                return "--\(option.name) goes with \(requiredOptionsText)"
+                return "--\(option.name) requires \(requiredOptionsText)"
             }
         }
         return nil

@@ -182,7 +182,7 @@ struct CommandLineReader {
         guard let line = table.suggestedLines[path.joined(separator: " ")] else {
             throw usageError(.argumentUnexpected(extra))
         }
-        throw usageError(.other("\(extra.quoted) is one word too many. Use: \(line)"))
+        throw usageError(.other("unexpected argument \(extra.quoted). Use: \(line)"))
     }
 
     private func usageError(_ problem: UsageError.Problem) -> UsageError {

@@ -36,7 +36,7 @@ extension CommandTable {
             )
         } else {
             sections += Self.section("Options:", options)
-            sections += Self.section("Options of every command:", globalRows)
+            sections += Self.section("Global options:", globalRows)
         }
         return sections.joined(separator: "\n\n") + "\n"
     }
@@ -51,8 +51,8 @@ extension CommandTable {
             return (entry.word, entry.summary + list)
         }
         sections += Self.section("Commands:", rows)
-        if path.isEmpty { sections += Self.section("Options of every command:", globalRows) }
-        sections.append("Read on: \(name(of: path)) COMMAND --help")
+        if path.isEmpty { sections += Self.section("Global options:", globalRows) }
+        sections.append("More help: \(name(of: path)) COMMAND --help")
         return sections.joined(separator: "\n\n") + "\n"
     }
 

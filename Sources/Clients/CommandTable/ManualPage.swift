@@ -19,7 +19,7 @@ extension CommandTable {
             ".SH COMMANDS",
         ]
         lines += commands.filter { $0.visibility == .listed }.flatMap(manualLines)
-        lines += [".SH OPTIONS OF EVERY COMMAND"] + globalRows.flatMap(Self.item)
+        lines += [".SH GLOBAL OPTIONS"] + globalRows.flatMap(Self.item)
         for (title, text) in topics {
             lines +=
                 [".SH \(title.uppercased().roff)", ".nf"]

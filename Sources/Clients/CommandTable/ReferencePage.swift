@@ -17,7 +17,7 @@ extension CommandTable {
             return ["[`\(name)`](#\(anchor))", command.summary.markdown]
         }
         var parts = ["# \(program)", summary.markdown + "."] + introduction
-        parts += ["## Options of every command", Self.table(of: globalRows)]
+        parts += ["## Global options", Self.table(of: globalRows)]
         parts += ["## Commands", MarkdownTable.text(["command", "what it does"], index)]
         for command in listed { parts += section(of: command) + notes(command) }
         return parts.joined(separator: "\n\n") + "\n"

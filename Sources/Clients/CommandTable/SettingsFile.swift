@@ -31,7 +31,7 @@ package struct SettingsFile: Equatable, Sendable {
         where !line.isEmpty && line.first != "#" {
             guard let (name, value) = Self.split(line) else {
                 // Do not quote the line: it may contain a password.
-                errors.append("\(path):\(number): this line sets nothing. Write NAME = VALUE")
+                errors.append("\(path):\(number): this line is not a setting. Write NAME = VALUE")
                 continue
             }
             let setting = Setting(name: name, value: value, line: number)
@@ -89,12 +89,14 @@ package struct SettingsFile: Equatable, Sendable {
                 + (near.map { "Did you mean \($0)?" } ?? "See --help")
         }
         if option.count == .once, let first = settings.first(where: { $0.name == name }) {
-            return "\(name) is set in line \(first.line) already. Leave one out"
+            return "\(name) is already set on line \(first.line). Remove one of them"
         }
         guard !value.isEmpty else {
             return "\(name) has no value. Write \(name) = \(option.valueName), or leave it out"
         }
-        return option.expectation(unmetBy: value).map { "\(name) is \(value.quoted). Write \($0)" }
+        return option.expectation(unmetBy: value).map {
+            "\(name) cannot be \(value.quoted). Expected \($0)"
+        }
     }
 }
 

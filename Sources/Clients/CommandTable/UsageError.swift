@@ -37,18 +37,18 @@ extension UsageError: CustomStringConvertible {
     package var description: String {
         var lines = ["\(command): \(sentence)"]
         if showsExample, let example { lines.append("  Example: \(example)") }
-        lines.append("  Read on: \(command) --help")
+        lines.append("  More help: \(command) --help")
         return lines.joined(separator: "\n")
     }
 
     private var sentence: String {
         switch problem {
         case .commandMissing(let choices):
-            "which command? One of \(choices.joined(separator: ", "))"
+            "a command is required. Use one of \(choices.joined(separator: ", "))"
         case .unknownCommand(let word, let known, let nearest):
             "there is no command \(word.quoted)"
                 + (nearest.map(Self.didYouMean)
-                    ?? ". Write one of \(known.joined(separator: ", "))")
+                    ?? ". Use one of \(known.joined(separator: ", "))")
         case .unknownOption(let option, let nearest):
             "there is no option \(option.escapingInvisibles)" + Self.didYouMean(nearest)
         case .valueMissing(let option, let value):
@@ -56,13 +56,13 @@ extension UsageError: CustomStringConvertible {
         case .valueUnexpected(let option, let value):
             "--\(option) takes no value, but got \(value.quoted). Write just --\(option)"
         case .badValue(let name, let value, let expected):
-            "\(name) is \(value.quoted). Write \(expected)"
+            "\(name) cannot be \(value.quoted). Expected \(expected)"
         case .givenTwice(let option):
             "--\(option) is given twice. Give it once"
         case .argumentMissing(let name, let summary):
             "\(name) is missing: \(summary)"
         case .argumentUnexpected(let word):
-            "\(word.quoted) is one word too many. Quote words that belong together"
+            "unexpected argument \(word.quoted). Quote values that contain spaces"
         case .other(let sentence):
             sentence
         }

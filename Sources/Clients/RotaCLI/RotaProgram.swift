@@ -71,7 +71,7 @@ package enum RotaProgram {
         let verbosity: Verbosity = invocation.has(GlobalOption.verbose) ? .verbose : .normal
         do throws(Failure) {
             guard let action = Commands.all[path] else {
-                throw Failure(.failed, "rota \(path) does nothing")
+                throw Failure(.failed, "rota \(path) is not implemented")
             }
             if let conflict = RotaTable.table.command(at: invocation.path)?.optionConflict(
                 in: invocation
@@ -132,7 +132,10 @@ package enum RotaProgram {
             let known = table.subcommands(after: []).map(\.word) + topics
             let near = words[0].nearest(among: known).map { ". Did you mean \"\($0)\"?" } ?? ""
             let text =
-                "rota help: nothing is known of \(words.joined(separator: " ").quoted)\(near)\n"
+                """
+                rota help: there is no command or topic \
+                \(words.joined(separator: " ").quoted)\(near)\n
+                """
             world.terminal.write(Array(text.utf8), to: .errors)
             return .usage
         }

@@ -58,13 +58,16 @@ package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertibl
     package var description: String {
         switch self {
         case .malformed:
-            "That is no whole invitation. Copy all of the line from rota cluster invite."
+            "The invitation is incomplete. Copy the whole line from rota cluster invite."
         case .fingerprintMismatch(let address):
-            "The server at \(address) is not of the cluster that has invited you; it was told "
-                + "nothing. Check the address, and whether a proxy is in between."
+            "The server at \(address) does not belong to the cluster that issued the invitation; "
+                + "no secret was sent to it. Check the address, and whether a proxy is in between."
         case .invalidSignature:
-            "The invitation is not this cluster's, or its key was changed since."
-        case .expired(let end): "The invitation ran out at \(end)."
+            """
+            The invitation is for another cluster, or the cluster key has changed since it was \
+            issued.
+            """
+        case .expired(let end): "The invitation expired at \(end)."
         }
     }
 }

@@ -10,17 +10,17 @@ internal import Sealing
 package enum AuthorityCommand {
     package static let command = Command(
         "authority generate",
-        "Makes a new certificate authority: authority.pem and authority.key",
+        "Creates a certificate authority: authority.pem and authority.key",
         details: """
-            Copy the first file to every member, as its tls-authority, and to every client. \
-            Only masters get the second, as their tls-authority-key. Members that serve HTTPS \
-            already notice the new files by themselves; restart the others.
+            Copy authority.pem to every member, as its tls-authority, and to every client. Copy \
+            authority.key only to masters, as their tls-authority-key. Members that already serve \
+            HTTPS load the new files automatically; restart the others.
             """,
-        arguments: [Argument("FOLDER", "Where the two files go", from: .files)],
+        arguments: [Argument("FOLDER", "The folder to write the two files to", from: .files)],
         examples: [
             Example(
                 "rota-master authority generate new",
-                "To turn HTTPS on, or after a master was stolen"
+                "To enable HTTPS, or after a master was compromised"
             )
         ]
     )
@@ -33,7 +33,7 @@ package enum AuthorityCommand {
         )
         if let path = [layout.authorityFile, layout.authorityKeyFile].first(where: FileStore.exists)
         {
-            throw MemberError("\(path) is there already. Name another folder")
+            throw MemberError("\(path) already exists. Choose another folder")
         }
         let authority = try makeAuthority()
         try FileStore.makeFolder(layout.settingsFolder)
@@ -43,7 +43,7 @@ package enum AuthorityCommand {
             with: Array(authority.certificate.pem.utf8),
             mode: 0o644
         )
-        print("✓ made \(layout.authorityFile) and \(layout.authorityKeyFile)")
+        print("✓ created \(layout.authorityFile) and \(layout.authorityKeyFile)")
         return 0
     }
 

@@ -10,21 +10,25 @@ struct HostInstaller {
     static let options: [Option] =
         MemberOptions.storeOptions.filter { $0 != MemberOptions.configOption } + [
             .text("name", "NAME", "The node's name; the master's is NAME-master (the host's name)"),
-            .text("address", "ADDRESS", "Where other hosts find this one, in numbers (looked up)"),
+            .text(
+                "address",
+                "ADDRESS",
+                "The IP address at which other hosts reach this one (detected)"
+            ),
             .number("port", "PORT", "The first of the host's four ports (8470)", in: 1...65_532),
             .text(
                 "config-folder",
                 "FOLDER",
-                "Where settings and keys go (/etc/rota; without root ~/.config/rota)",
+                "The folder for settings and keys (/etc/rota; without root ~/.config/rota)",
                 from: .files
             ),
             .text(
                 "data",
                 "FOLDER",
-                "Where data goes (/var/lib/rota; without root ~/.local/state/rota)",
+                "The data folder (/var/lib/rota; without root ~/.local/state/rota)",
                 from: .files
             ),
-            .flag("no-start", "Write the files, and leave it to you to start the members"),
+            .flag("no-start", "Write the files, but do not start the members"),
         ]
 
     private static let serviceUser = "rota"
@@ -58,7 +62,7 @@ struct HostInstaller {
             guard let address = SocketAddress(SocketAddress.join(text, 0)), !address.isWildcard
             else {
                 throw MemberError(
-                    "--address is \(text.quoted). Write it in numbers and without a port"
+                    "--address is \(text.quoted). Use an IP address without a port"
                 )
             }
             plan.address = address
@@ -108,7 +112,7 @@ struct HostInstaller {
         if let installer {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
                 let service = try HostUser.named(Self.serviceUser)
-            else { throw MemberError("\(installer) has failed, and nothing else was done") }
+            else { throw MemberError("\(installer) failed, and nothing else was done") }
             user = service
         }
         try FileStore.makeFolder(plan.layout.settingsFolder)
@@ -185,11 +189,11 @@ struct HostInstaller {
                 ) == 0
             else {
                 throw MemberError(
-                    "this host is set up, but \(program.name) does not start. "
-                        + "See rota doctor --local"
+                    "this host is set up, but \(program.name) failed to start. See rota doctor "
+                        + "--local"
                 )
             }
-            print("✓ \(program.name) runs, and starts at every boot")
+            print("✓ \(program.name) is running, and starts at every boot")
         }
     }
 }

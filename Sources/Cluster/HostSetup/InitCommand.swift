@@ -14,11 +14,11 @@ internal import Vocabulary
 package enum InitCommand {
     package static let command = Command(
         "init",
-        "Makes a new cluster with this host as its first, and starts it",
+        "Creates a new cluster on this host, and starts it",
         details: """
-            Makes the store, the cluster's key and certificate authority, the settings of a master \
-            and a node, and an admin's token, which it saves as a context of rota. On a terminal \
-            it asks for the store. SQLite, the standard one, carries this host only.
+            Creates the store, the cluster key, a certificate authority, settings for a master and \
+            a node, and an admin token, which it saves in a rota context. On a terminal it prompts \
+            for the store. SQLite, the default, supports only this one host.
             """,
         options: HostInstaller.options,
         examples: [
@@ -39,8 +39,8 @@ package enum InitCommand {
         let layout = host.plan.layout
         guard !FileStore.exists(layout.keyFile) else {
             throw MemberError(
-                "this host is set up already: \(layout.keyFile) is there. See how it is: "
-                    + "rota doctor --local"
+                "this host is already set up: \(layout.keyFile) exists. To check it: rota doctor "
+                    + "--local"
             )
         }
         let url =
@@ -57,7 +57,7 @@ package enum InitCommand {
             try await requireUnused(store)
             return try await makeAdmin(store, "https://\(address)")
         }
-        print("✓ the store is made")
+        print("✓ created the store")
         let ring = KeyRing(first: .random())
         let authority = try AuthorityCommand.makeAuthority()
         let trusted = authority.certificate.pem
@@ -73,7 +73,7 @@ package enum InitCommand {
             )
         )
         try host.start()
-        if let link { print("Sign in as admin, once: \(link)") }
+        if let link { print("Sign in as admin (one-time link): \(link)") }
         let isSingleHost = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
         print(
             isSingleHost
@@ -85,7 +85,7 @@ package enum InitCommand {
     private static func promptForStore() throws -> String? {
         guard Terminal.isTerminal(.input), Terminal.isTerminal(.errors) else { return nil }
         let question = """
-            Which store shall the cluster share?
+            Which store should the cluster use?
               for a fleet    postgres://USER:PASSWORD@HOST/DATABASE or etcd://HOST:2379/rota
               for one host   just press Enter
             Store:\u{20}
@@ -102,8 +102,8 @@ package enum InitCommand {
         let first = try await store.snapshot(after: start, limit: 1).records.first?.key
         guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }
         throw MemberError(
-            "a cluster uses this store already; \(first.name) is a member. Name another store, "
-                + "or join that cluster: rota cluster invite --role master"
+            "a cluster already uses this store; \(first.name) is a member. Use another store, or "
+                + "join that cluster: rota cluster invite --role master"
         )
     }
 
@@ -127,7 +127,7 @@ package enum InitCommand {
                 try save(context, in: UserFolders([:], home: person.home))
             }
         } catch {
-            print("! \(person.name) has got no context: \(error). Use sudo rota")
+            print("! cannot save a context for \(person.name): \(error). Use sudo rota")
         }
     }
 
@@ -137,11 +137,11 @@ package enum InitCommand {
             var file = FileStore.exists(path)
                 ? ContextFile(try FileStore.read(path)) : ContextFile()
         else {
-            throw MemberError("\(path) is not the JSON that rota wrote. Move it away")
+            throw MemberError("\(path) is not a valid rota context file. Move or delete it")
         }
         let name = file.add(context, like: "local")
         try FileStore.makeFolder(folders.configuration, mode: 0o700)
         try FileStore.replace(path, with: file.bytes)
-        print("✓ an admin's token is in \(path), as context \(name)")
+        print("✓ saved an admin token in \(path), as context \(name)")
     }
 }

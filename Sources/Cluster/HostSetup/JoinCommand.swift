@@ -18,15 +18,17 @@ package enum JoinCommand {
     package static func command(of program: MemberProgram) -> Command {
         Command(
             "join",
-            "Makes this host a \(program.rawValue) of the cluster that has invited it, and "
-                + "starts it",
+            "Joins this host to a cluster as a \(program.rawValue), and starts it",
             details: """
-                Checks the master's certificate by the invitation, fetches the keys and the \
-                store's address, tries the store, and writes the settings. Name a store only if \
-                this host reaches the cluster's store at another address than the master does.
+                Verifies the master's certificate against the invitation, fetches the keys and the \
+                store's address, tests the store, and writes the settings. Specify a store only if \
+                this host reaches it at a different address than the master does.
                 """,
             arguments: [
-                Argument("INVITATION", "From rota cluster invite; - reads it from standard input")
+                Argument(
+                    "INVITATION",
+                    "The output of rota cluster invite; - reads it from standard input"
+                )
             ],
             options: HostInstaller.options,
             examples: [
@@ -50,8 +52,8 @@ package enum JoinCommand {
         )
         guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
             throw MemberError(
-                "this invitation is not for a \(program.rawValue). Ask for one: "
-                    + "rota cluster invite --role \(program.rawValue)"
+                "this invitation is not for a \(program.rawValue). Create one: rota cluster invite "
+                    + "--role \(program.rawValue)"
             )
         }
         var host = try HostInstaller(invocation, for: program)
@@ -62,7 +64,7 @@ package enum JoinCommand {
         try await host.asMember {
             try await requireStore(response.storeID, at: secrets.storeURL)
         }
-        print("✓ the master at \(invitation.address) and the store answer")
+        print("✓ the master at \(invitation.address) and the store are reachable")
         host.chooseAddress(seen: response.seenAt)
         try host.prepareHost()
         try host.write(secrets)
@@ -98,7 +100,7 @@ package enum JoinCommand {
         let response = try await client.send(call)
         let value = JSON.parseIfValid(response.body) ?? .null
         guard response.status == 200 else {
-            let detail = value["detail"]?.string ?? "The master answers \(response.status)."
+            let detail = value["detail"]?.string ?? "The master returned HTTP \(response.status)."
             throw MemberError(
                 (detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).sanitized
             )
@@ -113,9 +115,9 @@ package enum JoinCommand {
         )
         guard present.clusterID != ring.clusterID else { return }
         throw MemberError(
-            "this host belongs to another cluster, \(present.clusterFingerprint). "
-                + "Stop its members, "
-                + "and move \(layout.keyFile) and all in \(layout.dataFolder) away"
+            "this host belongs to another cluster, \(present.clusterFingerprint). Stop its "
+                + "members, then move \(layout.keyFile) and the contents of \(layout.dataFolder) "
+                + "elsewhere"
         )
     }
 
@@ -123,18 +125,24 @@ package enum JoinCommand {
     private static func requireStore(_ id: String, at url: String) async throws {
         let advice =
             url.hasPrefix("sqlite:")
-            ? "SQLite carries one host. Move to PostgreSQL or etcd: rota-master store move --help"
-            : "Say where this host finds it: --store URL"
+            ? """
+            SQLite supports only one host. Move to PostgreSQL or etcd: rota-master store move \
+            --help
+            """
+            : "Specify the store's address for this host: --store URL"
         let found: StoreIdentity
         do {
             let store = try openStore(url, mustExist: true)
             found = try await withStoreRetries { try await store.identify() }
         } catch {
-            throw MemberError("this host does not reach the cluster's store: \(error). \(advice)")
+            throw MemberError("this host cannot reach the cluster's store: \(error). \(advice)")
         }
         guard found.id == id else {
             throw MemberError(
-                "this host finds another store than the cluster's at that address. \(advice)"
+                """
+                the store that this host reaches at that address is not the cluster's store. \
+                \(advice)
+                """
             )
         }
     }

@@ -16,7 +16,7 @@ internal import Vocabulary
 package enum LocalDoctor {
     package static let command = Command(
         "doctor",
-        "Prints what rota doctor --local shows of this program, as JSON",
+        "Prints this program's results for rota doctor --local, as JSON",
         options: [.text("config", "FILE", "The settings to check", from: .files)],
         visibility: .hidden
     )
@@ -36,7 +36,7 @@ package enum LocalDoctor {
         } catch {
             let fix =
                 "\(error)".contains("Permission denied") && HostUser.ownID != 0
-                ? "sudo rota doctor --local" : "mend it, then systemctl restart \(program.name)"
+                ? "sudo rota doctor --local" : "fix it, then systemctl restart \(program.name)"
             let failures = "\(error)".split(separator: "\n").map {
                 CheckResult.fail(.settings, String($0), fix: fix)
             }
@@ -78,7 +78,7 @@ package enum LocalDoctor {
         let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
-        var results = [CheckResult.ok(.settings, "its settings are right")]
+        var results = [CheckResult.ok(.settings, "its settings are valid")]
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await CheckResult.store {
@@ -88,7 +88,7 @@ package enum LocalDoctor {
             results.append(
                 .warn(
                     .members,
-                    "it listens at any port, and cannot be asked",
+                    "it listens on a random port, so it cannot be checked",
                     fix: "set listen = HOST:PORT"
                 )
             )
@@ -103,12 +103,12 @@ package enum LocalDoctor {
             let own = MemberDoctor.checkResults(in: response)
         {
             if store.status != .ok { results.append(store) }
-            return (results + [.ok(.members, "it runs")]).views(of: name) + own
+            return (results + [.ok(.members, "it is running")]).views(of: name) + own
         } else {
             results.append(
                 .fail(
                     .members,
-                    "it does not answer at \(address)",
+                    "it does not respond at \(address)",
                     fix: "systemctl start \(program.name); journalctl -u \(program.name)"
                 )
             )

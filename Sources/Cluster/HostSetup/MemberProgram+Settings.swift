@@ -7,31 +7,31 @@ internal import Vocabulary
 
 extension MemberProgram {
     private static let nodeOptions: [Option] = [
-        .repeated("tag", "KEY=VALUE", "A tag that jobs may select by"),
-        .number("slots", "N", "Runs taken at once (64)", in: 1...100_000),
+        .repeated("tag", "KEY=VALUE", "A tag that jobs can use to select this node"),
+        .number("slots", "N", "The maximum number of concurrent runs (64)", in: 1...100_000),
         .number(
             "catch-up-rate",
             "N",
-            "Missed runs made up for in a second, behind on-time work (20)",
+            "Missed runs to catch up per second; on-time runs go first (20)",
             in: 1...100_000
         ),
         .text(
             "host-rule",
             "FILE",
-            "What this host allows tasks (/etc/rota/host.rule)",
+            "The file that limits what tasks may do here (/etc/rota/host.rule)",
             from: .files
         ),
         .repeated(
             "secrets",
             "FOLDER",
-            "Where jobs may find secrets (/etc/rota/secrets)"
+            "A folder of secrets that jobs may read (/etc/rota/secrets)"
         ),
         .text(
             "task-addresses",
             "RULE",
-            "What HTTP tasks may reach, as in deny 10.0.0.0/8, allow 10.1.2.3"
+            "The addresses HTTP tasks may reach, as in deny 10.0.0.0/8, allow 10.1.2.3"
         ),
-        .text("task-user", "USER", "As whom tasks run that name no user (the node's own)"),
+        .text("task-user", "USER", "The user for tasks that specify none (the node's user)"),
         .text(
             "runner",
             "HOW",
@@ -41,64 +41,68 @@ extension MemberProgram {
         .text(
             "after-stop",
             "HOW",
-            "Whether it stays in the list of members once it is stopped (listed)",
+            "Whether the node stays in the member list after it stops (listed)",
             from: .choices(["listed", "forgotten"])
         ),
-        .text("log-store", "URL", "Where output is kept (a file in --data)"),
+        .text("log-store", "URL", "The database for run output (a file in --data)"),
         .text(
             "log-store-file",
             "FILE",
-            "A file with that URL, for one with a password",
+            "A file with the log store's URL, if that contains a password",
             from: .files
         ),
-        .text("log-limit", "SIZE", "Room for the logs of all runs together (4GB)"),
-        .text("otlp-endpoint", "URL", "Where runs go as spans, by OTLP over HTTP (nowhere)"),
+        .text("log-limit", "SIZE", "The total size limit for the logs of all runs (4GB)"),
+        .text("otlp-endpoint", "URL", "Export runs as spans to this OTLP/HTTP endpoint (off)"),
         .text(
             "otlp-headers-file",
             "FILE",
-            "Headers for that collector, one in each line",
+            "A file of headers for the OTLP endpoint, one per line",
             from: .files
         ),
-        .duration("session-term", "DURATION", "Life of an unrenewed session (10s)"),
-        .duration("grace", "DURATION", "How long runs may finish on a stop (20s)"),
+        .duration(
+            "session-term",
+            "DURATION",
+            "The time after which an unrenewed session expires (10s)"
+        ),
+        .duration("grace", "DURATION", "The time that runs get to finish at shutdown (20s)"),
     ]
 
     private static let masterOptions: [Option] = [
         .text(
             "public-url",
             "URL",
-            "What browsers call, if not this master itself; links begin with it"
+            "The base URL for browsers and links, if not this master's own"
         ),
-        .text("cluster-name", "NAME", "What alerts call the cluster (the host of its links)"),
+        .text("cluster-name", "NAME", "The cluster's name in alerts (the host name in its links)"),
         .text(
             "alert-addresses",
             "RULE",
-            "What it may reach to tell all tenants that no node is alive, as task-addresses"
+            "The addresses it may reach to alert tenants that no node is alive; see task-addresses"
         ),
-        .repeated("trusted-proxy", "ADDRESS", "A reverse proxy whose X-Forwarded-For is believed"),
+        .repeated("trusted-proxy", "ADDRESS", "A reverse proxy whose X-Forwarded-For is trusted"),
         .number(
             "token-rate",
             "N",
-            "Requests a second of one token or user; 0: any (2000)",
+            "Requests per second per token or user; 0: no limit (2000)",
             in: 0...1_000_000
         ),
         .number(
             "tenant-rate",
             "N",
-            "Requests a second about one tenant; 0: any (5000)",
+            "Requests per second per tenant; 0: no limit (5000)",
             in: 0...1_000_000
         ),
         .duration("audit-age", "DURATION", "How long the audit log is kept (365d)"),
-        .text("oidc-issuer", "URL", "Turns single sign-on on, with this OpenID Connect provider"),
-        .text("oidc-client-id", "ID", "What Rota is called at the provider (rota)"),
-        .text("oidc-client-secret-file", "FILE", "A file with its secret there", from: .files),
+        .text("oidc-issuer", "URL", "Enable single sign-on with this OpenID Connect provider"),
+        .text("oidc-client-id", "ID", "Rota's client ID at the provider (rota)"),
+        .text("oidc-client-secret-file", "FILE", "A file with the client secret", from: .files),
         .repeated(
             "oidc-role",
             "GROUP=ROLE@TENANT",
-            "What a group may do; the tenant * is the whole cluster"
+            "Grant a role to a group; the tenant * is the whole cluster"
         ),
         .text("oidc-groups-claim", "NAME", "The claim with the groups, or its path (groups)"),
-        .text("oidc-scopes", "WORDS", "What the provider is asked for (openid profile email)"),
+        .text("oidc-scopes", "WORDS", "The scopes to request (openid profile email)"),
     ]
 
     /// The flags of the running daemon.

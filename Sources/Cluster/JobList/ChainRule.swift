@@ -52,7 +52,8 @@ enum ChainRule {
         guard !batch.records.isEmpty else { return "\(revision) changes nothing" }
         for record in batch.records {
             guard record.revision == revision else {
-                return "\(record.key) is of revision \(record.revision), its batch of \(revision)"
+                return
+                    "\(record.key) has revision \(record.revision), but its batch has \(revision)"
             }
             if let why = validationError(in: record) { return why }
         }

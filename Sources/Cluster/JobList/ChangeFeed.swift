@@ -51,17 +51,18 @@ extension FeedError: CustomStringConvertible {
         switch self {
         case .compacted(let horizon, let head):
             """
-            that revision is not in the kept history, which goes from \(horizon) to \(head). \
-            List again and watch from the list's revision
+            that revision is not in the retained history (\(horizon) to \(head)). List again and \
+            watch from the revision returned
             """
         case .reset(let head):
             """
-            that revision is of a history that ended when the store was restored; the list is at \
-            \(head) now. List again and watch from the list's revision
+            that revision is from before the store was restored; the job list is now at \(head). \
+            List again and watch from the revision returned
             """
-        case .future(let head): "this copy of the list stands at \(head). Ask again in a second"
-        case .unavailable(let why): "the list cannot be read: \(why)"
-        case .cancelled: "the watch was ended"
+        case .future(let head):
+            "this copy of the job list is only at revision \(head). Try again in a second"
+        case .unavailable(let why): "the job list cannot be read: \(why)"
+        case .cancelled: "the watch was cancelled"
         }
     }
 }

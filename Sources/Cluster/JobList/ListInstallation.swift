@@ -46,7 +46,9 @@ package struct InstallProgress: Equatable, Sendable {
     ) throws(ReplicaError) {
         let start = base ?? chunk.position
         guard chunk.position.revision >= start.revision else {
-            throw .refused("a chunk of \(chunk.position) does not go with one of \(start)")
+            throw .refused(
+                "a chunk at \(chunk.position) is older than the first chunk, at \(start)"
+            )
         }
         guard chunk.isLast || key != nil else { throw .refused("a chunk without rows") }
         base = start
@@ -143,7 +145,7 @@ extension SnapshotChunk {
         var last: RawRow?
         for _ in 0..<count {
             guard let row = RawRow(rows, at: &offset), let key = row.key(in: rows) else {
-                throw .refused("byte \(offset) of a chunk is no row")
+                throw .refused("a chunk has an invalid row at byte \(offset)")
             }
             if let last, !row.follows(last, in: rows) { throw .refused("\(key) is out of order") }
             guard !row.isDeleted || row.body.isEmpty else {
@@ -159,6 +161,6 @@ extension SnapshotChunk {
             try body(row, key)
             last = row
         }
-        guard offset == rows.count else { throw .refused("a chunk has bytes behind its rows") }
+        guard offset == rows.count else { throw .refused("a chunk has extra bytes after its rows") }
     }
 }

@@ -73,8 +73,9 @@ extension Replica {
             // SQLite would mistake the old file's WAL for the new file's.
             guard !FileStore.exists(settings.path + "-wal") else {
                 throw .unavailable(
-                    "another program has \(settings.path) open, so that a newer copy of the list "
-                        + "waits beside it. End that program: fuser \(settings.path)"
+                    "another program has \(settings.path) open, so it cannot be replaced by a "
+                        + "newer copy of the job list. Find and stop that program: fuser "
+                        + "\(settings.path)"
                 )
             }
             do throws(SystemError) {

@@ -62,9 +62,9 @@ actor ReplicaBuilder: ListInstallation {
 
     func add(_ checked: CheckedChunk) throws(ReplicaError) {
         if let failure { throw failure }
-        guard file == nil else { throw .refused("the list was complete already") }
+        guard file == nil else { throw .refused("the snapshot is already complete") }
         if let key = checked.firstKey, let before = installed.lastKey, key <= before {
-            throw .refused("\(key) comes twice in a list")
+            throw .refused("\(key) appears twice in a snapshot")
         }
         var next = installed
         try next.recordChunk(checked.chunk, lastKey: checked.lastKey)
@@ -105,7 +105,7 @@ actor ReplicaBuilder: ListInstallation {
 
     func replay(_ batches: [ChangeBatch]) throws(ReplicaError) {
         guard let file, case .changes = installed.next else {
-            throw .refused("changes come after all rows")
+            throw .refused("changes can be applied only after all rows are loaded")
         }
         let result: ReplicaFile.ApplyResult
         do throws(SQLiteError) { result = try file.apply(batches).result } catch {
@@ -122,7 +122,7 @@ actor ReplicaBuilder: ListInstallation {
     /// Closes the file and waits until all of it is on the disk.
     func finalize() throws(ReplicaError) -> (path: String, position: Position) {
         guard let file, case .finished(let position) = installed.next else {
-            throw .refused("the list is not complete")
+            throw .refused("the snapshot is incomplete")
         }
         do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
         do throws(SystemError) { try FileStore.sync(path) } catch {

@@ -78,7 +78,7 @@ final class ReplicaFile {
     }
 
     private static func notAReplicaMessage(_ path: String) -> String {
-        "\(path) is a database, but not a replica of the list. Give the replica another path"
+        "\(path) is a database, but not a replica of the job list. Use another path for the replica"
     }
 
     /// Renames the file and its journals to `….damaged-<instant>`.

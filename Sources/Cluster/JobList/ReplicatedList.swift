@@ -143,11 +143,15 @@ extension ReplicaError: CustomStringConvertible {
         case .compacted(let horizon): "changes before \(horizon) are no longer kept; list again"
         case .full(let why): "the disk of the replica is full: \(why). Free space"
         case .corrupt(let why): "the replica is damaged and will be fetched again: \(why)"
-        case .unavailable(let why): "the replica does not answer: \(why)"
+        case .unavailable(let why): "the replica is unavailable: \(why)"
         case .installing: "a snapshot is being installed already"
         case .quarantined(let revision, let why, _):
-            "the changes of \(revision) were set aside, the store decides: \(why)"
-        case .refused(let why): "changes were refused, ask somebody else for them: \(why)"
+            """
+            the changes of revision \(revision) are quarantined until they are fetched from the \
+            store: \(why)
+            """
+        case .refused(let why):
+            "changes were rejected and must be fetched from another source: \(why)"
         }
     }
 }

@@ -173,7 +173,9 @@ package actor StoreTailer {
                     // The history was compacted during the read, so the pages read so far are
                     // useless.
                     guard let batches = try await changes(after: revision), !batches.isEmpty else {
-                        throw StoreError.unavailable("the list changed faster than it was read")
+                        throw StoreError.unavailable(
+                            "the job list changed faster than it could be read"
+                        )
                     }
                     try await installation.replay(batches)
                 }

@@ -54,7 +54,9 @@ package struct TailPlan: Equatable, Sendable {
     private mutating func requestSnapshot() {
         next =
             hasSnapshot
-            ? .done(.replicaFailed(.refused("the store's changes do not join its snapshot")))
+            ? .done(
+                .replicaFailed(.refused("the store's changes do not continue from its snapshot"))
+            )
             : .snapshot
     }
 }

@@ -11,7 +11,7 @@ package final class CallerProblems: Catalogue {
     package let membersOnly = ProblemType<String, String>(
         "members-only",
         .notAllowed,
-        "{caller} is {role}; this needs a member of the cluster."
+        "{caller} has the role {role}; only nodes and masters may make this request."
     )
     package let tokenMissing = PlainProblemType(
         "token-missing",
@@ -27,7 +27,7 @@ package final class CallerProblems: Catalogue {
     package let tokenMalformed = PlainProblemType(
         "token-malformed",
         .notSignedIn,
-        "That is no token: one begins with rota_ and ends in a checksum.",
+        "That is not a valid token: a token begins with rota_ and ends in a checksum.",
         hint: "rota context show"
     )
     package let tokensUnreadable = PlainProblemType(
@@ -44,35 +44,35 @@ package final class CallerProblems: Catalogue {
     package let tokenExpired = ProblemType<Instant>(
         "token-expired",
         .notSignedIn,
-        "The token ran out at {end}.",
+        "The token expired at {end}.",
         hint: "Ask an admin: rota token create"
     )
     package let rightsEnded = PlainProblemType(
         "rights-ended",
         .notSignedIn,
         """
-        The token, session or role of this request has ended while it waited. A change that it \
-        asked for may have been made.
+        The token, session or role expired or was revoked during this request. The requested \
+        change may have been applied.
         """
     )
     package let tokenForApp = ProblemType<String>(
         "token-for-app",
         .notAllowed,
-        "This token is for the app {app}: it reaches the jobs {app}/… and their runs.",
-        hint: "Name one of them; such a token cannot list, apply, or plan windows"
+        "This token is for the app {app}: it can access only the jobs {app}/… and their runs.",
+        hint: "Name one of those jobs; an app token cannot list, apply, or schedule windows"
     )
     package let quotaExceeded = ProblemType<Reason, Int, Reason>(
         "share-used-up",
         .rateLimited,
-        "{who} has {count} {use} at this member, which is its share.",
-        hint: "Close some, or ask another member"
+        "{who} has {count} {use} on this member, which is the limit.",
+        hint: "Close some, or use another member"
     )
     package let streamsOpen = PlainSentence("streams-open", "feeds, logs, polls or waits open")
-    package let requestsInProgress = PlainSentence("requests-under-way", "requests under way")
+    package let requestsInProgress = PlainSentence("requests-under-way", "requests in progress")
     package let followers = PlainSentence("followers", "followers")
     package let partyCaller = Sentence<String>("party-caller", "{caller}")
     package let partyTenant = Sentence<String>("party-tenant", "Tenant {tenant}")
-    package let partyPings = PlainSentence("party-pings", "The address of these pings")
+    package let partyPings = PlainSentence("party-pings", "This ping URL")
     package let partyAddress = Sentence<String>("party-address", "The address {address}")
     package let partyRun = Sentence<String>("party-run", "Run {id}")
     package let partyAnonymous = PlainSentence(

@@ -22,7 +22,7 @@ package struct MemberServer: Sendable {
                 "http.unencrypted",
                 [
                     "listen": settings.listen,
-                    "mend": "tokens and logs travel in the clear; see --tls-authority",
+                    "fix": "tokens and logs are sent unencrypted; see --tls-authority",
                 ]
             )
         } else if settings.tls?.authorityKeyFile != nil {

@@ -26,24 +26,24 @@ package final class RequestProblems: Catalogue {
     package let bodyNotOneMapping = PlainProblemType(
         "body-not-one-mapping",
         .badRequest,
-        "The body is not one mapping.",
-        hint: "POST /v1/apply takes several under items"
+        "The body must be a single mapping.",
+        hint: "To send several, use POST /v1/apply and list them under items"
     )
     package let mediaTypeWrong = ProblemType<String>(
         "media-type-wrong",
         .mediaType,
-        "The body is named as {type}, and this takes JSON.",
+        "The body's Content-Type is {type}, but this endpoint expects JSON.",
         hint: "Content-Type: application/json"
     )
     package let ifMatchInvalid = ProblemType<String>(
         "if-match-invalid",
         .badRequest,
-        #"If-Match is {value}; it takes a version, as in "3"."#
+        #"If-Match is {value}; it must be a version, such as "3"."#
     )
     package let ifMatchNotHere = ProblemType<String, String>(
         "if-match-not-here",
         .changed,
-        "{method} {route} is not about one object, so that If-Match cannot hold.",
+        "{method} {route} does not address a single object, so If-Match cannot be used.",
         hint: "POST /v1/apply takes a version in each manifest"
     )
     package let fieldNotHere = ProblemType<String, String>(
@@ -54,18 +54,18 @@ package final class RequestProblems: Catalogue {
     package let parameterHasNUL = ProblemType<String>(
         "parameter-has-nul",
         .badRequest,
-        "{parameter} has a NUL in it; remove it."
+        "{parameter} contains a NUL character; remove it."
     )
     package let parameterRepeated = ProblemType<String>(
         "parameter-repeated",
         .badRequest,
-        "{parameter} is said more than once; say it once."
+        "{parameter} is given more than once; give it only once."
     )
     package let noDryRun = ProblemType<String, String, String>(
         "no-dry-run",
         .badRequest,
-        "{method} {route} cannot be tried without doing it, so nothing was done.",
-        hint: "Leave {parameter} out to do it"
+        "{method} {route} does not support dry runs, so nothing was done.",
+        hint: "Omit {parameter} to make the change"
     )
     package let noSuchParameter = ProblemType<String, String?, String, String, [String]>(
         "no-such-parameter",
@@ -76,12 +76,12 @@ package final class RequestProblems: Catalogue {
     package let newTenantHeaderInvalid = ProblemType<String>(
         "new-tenant-header-invalid",
         .badRequest,
-        "{header} takes refuse; or leave it out."
+        "{header} must be set to refuse, or omitted."
     )
     package let workersAskNodes = PlainProblemType(
         "workers-ask-nodes",
         .notFound,
-        "Workers poll and report at nodes.",
+        "Workers must poll and report to a node, not a master.",
         hint: "Set ROTA_URL to a node: rota node list"
     )
     package let noSuchRoute = ProblemType<String>(
@@ -93,29 +93,29 @@ package final class RequestProblems: Catalogue {
     package let oneTenantOnly = PlainProblemType(
         "one-tenant-only",
         .badRequest,
-        "tenant=* stands for all tenants, and this is about one.",
-        hint: "Write its name, or leave tenant out"
+        "tenant=* means all tenants, but this endpoint requires a single tenant.",
+        hint: "Give the tenant's name, or omit tenant"
     )
     package let tenantNameInvalid = ProblemType<String>(
         "tenant-name-invalid",
         .badRequest,
-        #""{tenant}" cannot be a tenant."#,
+        #""{tenant}" is not a valid tenant name."#,
         hint: "Write a-z, 0-9, and . _ / - after the first letter"
     )
     package let methodNotHere = ProblemType<String, String, [String]>(
         "method-not-here",
         .method,
-        "{method} is not for {path}; it takes {methods}."
+        "{method} is not allowed for {path}; use {methods}."
     )
     package let starting = PlainProblemType("starting", .unavailable, "Starting.")
     package let masterClockOff = ProblemType<Int, Bool>(
         "master-clock-off",
         .unavailable,
         """
-        This master's clock is {offset_ms} ms [[{is_behind}behind||ahead of]] the others', and a \
-        new job begins by it: its first start would be wrong.
+        This master's clock is {offset_ms} ms [[{is_behind}behind||ahead of]] the other members' \
+        clocks, so a new job's first run would be scheduled wrongly.
         """,
-        hint: "Ask another master, or set the clock: timedatectl, chronyc tracking"
+        hint: "Use another master, or set the clock: timedatectl, chronyc tracking"
     )
     package let certificateRequestInvalid = ProblemType<Int>(
         "certificate-request-invalid",

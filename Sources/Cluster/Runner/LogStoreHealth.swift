@@ -46,7 +46,7 @@ struct LogStoreHealth {
         let failure: String? =
             switch calls.failures(at: now).min(by: { $0.key < $1.key })?.value {
             case .failing(let error)?: error
-            case .hanging?: "it does not answer"
+            case .hanging?: "it does not respond"
             case nil: nil
             }
         guard failure != reported else { return }

@@ -66,7 +66,8 @@ struct OutputBacklog: Sendable {
         var batch = head
         batch.reserve(size)
         if missing > 0 {
-            let text = "\(missing) bytes are missing here: the log store did not take them in time"
+            let text =
+                "\(missing) bytes are missing here: the log store did not accept them in time"
             batch.append(LogLine(stream: .note, at: missingAt, text: Array(text.utf8)))
         }
         for piece in tail { batch.append(piece) }

@@ -329,7 +329,7 @@ extension RunLog {
         rest.end = nil
         if lostBytes > 0 {
             rest.addNote(
-                "\(lostBytes) bytes are missing here: the log store did not take them in time",
+                "\(lostBytes) bytes are missing here: the log store did not accept them in time",
                 at: wall
             )
         }

@@ -10,7 +10,7 @@ extension RunMachine.Rules {
         // The codes that a shell returns for a command it ran; see sh(1), "Exit status".
         let meaning: String? =
             switch code {
-            case 126 where !isContainer: "the shell may not execute the command"
+            case 126 where !isContainer: "the shell could not execute the command"
             case 127 where !isContainer: "the shell found no such command"
             case 129...192: limitDescription(forSignal: code - 128)
             default: nil
@@ -18,7 +18,7 @@ extension RunMachine.Rules {
         if let meaning { return (.failed, .relaying("\(exit): \(meaning)")) }
         guard !successCodes.isEmpty else { return (.failed, exit) }
         let wanted = successCodes.map { "\($0)" }.joined(separator: ", ")
-        return (.failed, exit.adding(note: .relaying("what counts as success is \(wanted)")))
+        return (.failed, exit.adding(note: .relaying("expected \(wanted)")))
     }
 
     func description(forSignal number: Int32) -> String {
@@ -37,7 +37,7 @@ extension RunMachine.Rules {
         case 24:
             limits.cpuTime.map { "it used up its limit of \(DurationText.format($0)) of CPU time" }
         case 25:
-            limits.fileSize.map { "a file of it grew to its limit of \(SizeText.format($0))" }
+            limits.fileSize.map { "it reached its file size limit of \(SizeText.format($0))" }
         default: nil
         }
     }

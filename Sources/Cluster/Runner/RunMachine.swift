@@ -131,7 +131,8 @@ package struct RunMachine: Equatable, Sendable {
         switch event {
         case .sessionLost: cause = reason(for: .sessionLost)
         case .shutdown: cause = reason(for: .shutdown)
-        case .handOver: cause = .relaying("its node is drained, or may watch it no longer")
+        case .handOver:
+            cause = .relaying("its node is drained, or is no longer allowed to watch it")
         case .declined(let why): cause = why
         case .ended(.unreachable(let why)): cause = .relaying(why)
         case .startFailed(let why) where rules.isAdopted: cause = .relaying(why)
@@ -276,12 +277,17 @@ package struct RunMachine: Equatable, Sendable {
         case .lingering where !isTreeGone:
             return [.nameLeftovers] + terminate(grace: rules.leftoverGrace, at: now)
         case .lingering, .flushing:
-            let note = "the output is still held open by a process outside the run; not read on"
+            let note = """
+                a process outside the run still holds the output open; further output is not logged
+                """
             return [.closeOutput, .note(note)] + finish()
         case .terminating where rules.outlivesNode:
             return [
                 .note(
-                    "the kill is not proven yet; the run stays open until Kubernetes tells its end"
+                    """
+                    the kill is not confirmed yet; the run stays open until Kubernetes reports \
+                    that it ended
+                    """
                 )
             ]
                 + kill(at: now)
@@ -292,7 +298,7 @@ package struct RunMachine: Equatable, Sendable {
             return kill(at: now)
         case .terminating:
             ignoredTerm = ending == nil
-            let note = "still there after its grace; sending KILL"
+            let note = "still running after the grace period; sending KILL"
             return [.note(note)] + kill(at: now)
         case .killing:
             survivedKill = true
@@ -453,6 +459,6 @@ extension RunMachine {
         let wanted = ranges.map {
             $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
         }.joined(separator: ", ")
-        return (.failed, .relaying("HTTP \(number); what counts as success is \(wanted)"))
+        return (.failed, .relaying("HTTP \(number); expected \(wanted)"))
     }
 }

@@ -9,12 +9,13 @@ extension RunManager {
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanKillTimeout = Duration.seconds(10)
 
-    static let survivorNote = "the runner was started again meanwhile; some output may be missing"
+    static let survivorNote = "the runner restarted during this run; some output may be missing"
 
     /// The last log line of a run that a previous runner process started.
     static func orphanNote(for ending: RunEnding) -> String {
-        "the runner was started again; "
-            + (ending.unconfirmedEnd?.note?.text ?? "what was left of this run has been ended")
+        "the runner restarted; "
+            + (ending.unconfirmedEnd?.note?.text
+                ?? "any remaining processes of this run were stopped")
     }
 
     /// Recovers the runs of a previous runner process.
@@ -42,7 +43,7 @@ extension RunManager {
             let unconfirmedEnd = report.ending.unconfirmedEnd?.note.map { "; \($0)" } ?? ""
             endLog(
                 leftOpenBy: order,
-                closingWith: "the runner was ended before it had written all of this log"
+                closingWith: "the runner stopped before it had written all of this log"
                     + unconfirmedEnd
             )
         }

@@ -59,7 +59,7 @@ extension RunManager {
             return ExecutorRun(call, on: loop, receive: receive)
         case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
         case .approval:
-            addNote("waits for a person: rota run approve \(run), or refuse", in: run)
+            addNote("waiting for approval: rota run approve \(run), or refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)

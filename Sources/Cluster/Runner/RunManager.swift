@@ -339,7 +339,7 @@ package actor RunManager {
     private func launch(_ run: RunID) {
         guard let order = runs[run]?.order else { return }
         guard isTrusted(order) else {
-            let why = Reasons.endings.notStarted("its node has not reached the store in time")
+            let why = Reasons.endings.notStarted("its node could not reach the store in time")
             return handle(.declined(why), for: run)
         }
         do throws(SystemError) {

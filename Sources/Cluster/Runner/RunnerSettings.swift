@@ -133,7 +133,7 @@ package struct RunnerHost: Equatable, Sendable {
             throw HostRuleError(
                 path: rulePath,
                 line: nil,
-                problem: "there is no such file. Write one, or leave --host-rule out"
+                problem: "there is no such file. Create it, or omit --host-rule"
             )
         }
         return rule

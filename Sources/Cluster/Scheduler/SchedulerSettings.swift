@@ -69,7 +69,7 @@ package struct SchedulerSettings: Equatable, Sendable {
         )
         check(
             catchUpTimeout >= staggerLimit,
-            "catchUpPatience \(catchUpTimeout) is less than staggerLimit \(staggerLimit)"
+            "catchUpTimeout \(catchUpTimeout) is less than staggerLimit \(staggerLimit)"
         )
         check(
             (1...100_000).contains(catchUpRate),
@@ -97,10 +97,10 @@ package struct SchedulerSettings: Equatable, Sendable {
             readLimit >= readBatch,
             "readLimit \(readLimit) is less than readBatch \(readBatch)"
         )
-        check(timesPerItem >= 1, "instantsPerItem \(timesPerItem) is under 1")
+        check(timesPerItem >= 1, "timesPerItem \(timesPerItem) is under 1")
         check(
             timesPerCall >= timesPerItem,
-            "instantsPerCall \(timesPerCall) is less than instantsPerItem \(timesPerItem)"
+            "timesPerCall \(timesPerCall) is less than timesPerItem \(timesPerItem)"
         )
         check(jobsPerCall >= 1, "jobsPerCall \(jobsPerCall) is under 1")
         check(

@@ -36,7 +36,7 @@ package actor LastRuns {
     ) async throws(StoreError) -> [UID: Run?] {
         while isReading {
             do { try await Task.sleep(for: .milliseconds(2)) } catch {
-                throw .unavailable("nobody waits any more")
+                throw .unavailable("the request was cancelled")
             }
         }
         isReading = true

@@ -11,32 +11,32 @@ package final class SearchProblems: Catalogue {
     package let searchTooLong = ProblemType<Int, Int>(
         "search-too-long",
         .badRequest,
-        "q has {bytes} bytes; at most {limit} are looked for."
+        "q is {bytes} bytes long; the limit is {limit}."
     )
     package let filterTooLong = ProblemType<Int>(
         "filter-too-long",
         .badRequest,
-        "filter has {bytes} bytes; write 500 at most."
+        "filter is {bytes} bytes long; the limit is 500."
     )
     package let filterInvalid = ProblemType<String, [String], String>(
         "filter-invalid",
         .badRequest,
-        #"The filter has "{term}"; write {forms} or {last}."#
+        #""{term}" is not a valid filter term; use {forms} or {last}."#
     )
     package let sortInvalid = ProblemType<String>(
         "sort-invalid",
         .badRequest,
-        #"sort is "{sort}"; write name, next, last or updated, or as in -next."#
+        #"Cannot sort by "{sort}"; use name, next, last or updated, with - to reverse, as in -next."#
     )
     package let cursorOfOtherOrder = PlainProblemType(
         "cursor-of-other-order",
         .badRequest,
-        "That is no cursor of this order; take next of the last page."
+        "The cursor does not match this sort order; use the next field of the previous page."
     )
     package let stillReadingList = PlainProblemType(
         "still-reading-list",
         .unavailable,
-        "This master is still reading the list.",
-        hint: "the same again"
+        "This master is still loading the job list.",
+        hint: "the same request again in a moment"
     )
 }

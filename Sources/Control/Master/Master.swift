@@ -165,7 +165,7 @@ package struct Master: Sendable {
             }
             group.addTask {
                 await ServiceManager.report {
-                    "serves at \(server.address), \(await context.gossip.statusLine)"
+                    "serving at \(server.address), \(await context.gossip.statusLine)"
                 }
             }
             for await position in positions { context.gossip.listMoved(to: position) }

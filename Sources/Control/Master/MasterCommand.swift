@@ -15,19 +15,19 @@ package enum MasterCommand {
     package static let table = CommandTable(
         program: "rota-master",
         version: rotaVersion,
-        summary: "A master of a Rota cluster: edits the list, issues kills, serves the API",
+        summary: "A master of a Rota cluster: edits jobs, kills runs and serves the API",
         groups: [
             CommandGroup("key", "The key that all members share"),
-            CommandGroup("authority", "What members and clients trust certificates by"),
+            CommandGroup("authority", "The certificate authority that members and clients trust"),
             CommandGroup("token", "Tokens for people and programs"),
             CommandGroup("user", "People who sign in"),
-            CommandGroup("store", "The store itself, whether or not members run"),
+            CommandGroup("store", "Direct access to the store, even while the cluster is stopped"),
         ],
         commands: [
             InitCommand.command, JoinCommand.command(of: .master), LocalDoctor.command,
             Command(
                 "serve",
-                "Runs a master until it is told to stop",
+                "Runs a master until it is stopped",
                 options: MemberProgram.master.options,
                 examples: [
                     Example(
@@ -35,7 +35,7 @@ package enum MasterCommand {
                         rota-master serve --name m1 --data /var/lib/rota-master --store \
                         sqlite:///var/lib/rota/store.db --cluster-key-file /etc/rota/cluster.key
                         """,
-                        "A master beside the nodes of one host"
+                        "Run a master on the same host as its nodes"
                     )
                 ]
             ),

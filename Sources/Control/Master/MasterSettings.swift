@@ -35,7 +35,7 @@ package struct APISettings: Sendable {
         if let url = invocation.text("public-url") {
             guard let match = url.wholeMatch(of: /(https?:\/\/[^\s?#]*[^\s?#\/])\/*/) else {
                 throw MemberError(
-                    "--public-url is \(url.quoted). Write as in https://example.org/rota"
+                    "--public-url is \(url.quoted). Expected a URL such as https://example.org/rota"
                 )
             }
             publicURL = String(match.1)
@@ -43,7 +43,7 @@ package struct APISettings: Sendable {
         for text in invocation.texts("trusted-proxy") {
             guard let address = SocketAddress(SocketAddress.join(text, 0)) else {
                 throw MemberError(
-                    "--trusted-proxy is \(text.quoted). Write one address, in numbers"
+                    "--trusted-proxy is \(text.quoted). Expected a single IP address"
                 )
             }
             trustedProxies.insert(address.host)
@@ -51,7 +51,10 @@ package struct APISettings: Sendable {
         clusterName = invocation.text("cluster-name")
         if let clusterName, !(1...Self.nameBytes).contains(clusterName.utf8.count) {
             throw MemberError(
-                "--cluster-name is \(clusterName.quoted). Write 1 to \(Self.nameBytes) bytes"
+                """
+                --cluster-name is \(clusterName.quoted). It must be 1 to \(Self.nameBytes) bytes \
+                long
+                """
             )
         }
         addresses = invocation.text("alert-addresses")
@@ -60,7 +63,7 @@ package struct APISettings: Sendable {
         tenantRate = invocation.number("tenant-rate") ?? tenantRate
         auditAge = invocation.duration("audit-age") ?? auditAge
         guard auditAge >= .seconds(86_400) else {
-            throw MemberError("--audit-age is too short. Write 1d or more")
+            throw MemberError("--audit-age is too short. It must be at least 1d")
         }
         provider = try OpenIDProvider(invocation)
     }

@@ -21,7 +21,12 @@ enum MoveCommand {
             """,
         options: MemberOptions.storeOptions + [
             .text("to", "URL", "The new store, which must be empty"),
-            .text("to-file", "FILE", "A file with that URL, for one with a password", from: .files),
+            .text(
+                "to-file",
+                "FILE",
+                "A file that contains the new store's URL; use it if the URL has a password",
+                from: .files
+            ),
             .flag("start-over", "Copy a retired store again, if its first copy is lost"),
             .text(
                 "output",
@@ -67,7 +72,9 @@ enum MoveCommand {
             _ = try await openStore(new).identify()
         } else {
             throw MemberError(
-                "only a SQLite store can be moved. For another, see: rota cluster backup --help"
+                """
+                only a SQLite store can be moved. For other stores, see: rota cluster backup --help
+                """
             )
         }
         if invocation.text("output") == "json" {
@@ -76,10 +83,12 @@ enum MoveCommand {
             ])
             print(String(decoding: JSON.bytes(result), as: UTF8.self))
         } else if let file {
-            print("The cluster is in the new store, and \(file) names it.")
+            print("Moved the cluster to the new store and updated \(file).")
             print("Start the members: systemctl start rota-master rota-node")
         } else {
-            print("The cluster is in the new store. Start each member with its URL as --store")
+            print(
+                "Moved the cluster to the new store. Start each member with the new URL as --store"
+            )
         }
         return 0
     }

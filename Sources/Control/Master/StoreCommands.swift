@@ -12,26 +12,30 @@ enum StoreCommands {
     static let all: [Command] = [
         Command(
             "store show",
-            "Says who the store is, how far its history goes, and what its health asks for",
+            "Shows the store's id, latest revision, sessions and health warnings",
             options: MemberOptions.storeOptions,
             examples: [
                 Example(
                     "rota-master store show --store sqlite:///var/lib/rota/store.db",
-                    "Works while members run, and while none does"
+                    "Works whether or not the cluster is running"
                 )
             ]
         ),
         Command(
             "store accept",
-            "Accepts a store that was restored or lost its tail, so that runs start again",
+            "Accepts a store that was restored or lost recent writes, so that runs start again",
             details: """
-                Members refuse a store that knows less than they have seen of it. Accepting it
-                begins a new epoch. Nobody can tell what ran since the restored state, so nothing
-                of that time is run again: every session ends, open runs are lost, what waits is
-                forgotten, and each job's instants up to now are skipped with the reason "history".
+                Members refuse a store whose data is older than what they last saw. Accepting it
+                begins a new epoch. It is unknown what ran since the restored state, so nothing
+                from that period runs again: all sessions end, open runs become lost, waiting starts
+                are dropped, and scheduled times up to now are skipped with the reason "history".
                 """,
             options: MemberOptions.storeOptions + [
-                .flag("yes", short: "y", "Do it; without this it only says what would be done")
+                .flag(
+                    "yes",
+                    short: "y",
+                    "Accept the store; without this flag, only show what would happen"
+                )
             ],
             examples: [
                 Example(
@@ -42,9 +46,9 @@ enum StoreCommands {
         ),
         Command(
             "store backup",
-            "Copies a SQLite store to a new file while everything goes on",
+            "Copies a SQLite store to a new file while the cluster keeps running",
             options: MemberOptions.storeOptions + [
-                .text("to", "FILE", "The file to write; it must not be there yet", from: .files)
+                .text("to", "FILE", "The file to write, which must not exist yet", from: .files)
             ],
             examples: [
                 Example(
@@ -52,7 +56,7 @@ enum StoreCommands {
                     rota-master store backup --store sqlite:///var/lib/rota/store.db \
                     --to /backup/rota.db
                     """,
-                    "A whole and consistent copy"
+                    "Write a complete, consistent copy"
                 )
             ]
         ),
@@ -81,7 +85,7 @@ enum StoreCommands {
         print("head      \(identity.head.revision) after \(identity.writes) writes")
         if let clock = identity.clock { print("clock     \(clock)") }
         for session in sessions where session.isLive {
-            print("session   \(session.node.name), \(session.openRuns) runs under way")
+            print("session   \(session.node.name), \(session.openRuns) runs in progress")
         }
         for warning in try await store.examine() { print("warning   \(warning)") }
         return 0
@@ -95,20 +99,20 @@ enum StoreCommands {
             print(
                 """
                 The store \(identity.id) is at \(HistoryCheckpoint(identity).progress).
-                Accepting it ends every session and the \(open) runs under way, forgets what waits,
-                and skips what was due until now. Do it with --yes
+                Accepting it ends every session and \(open) runs in progress, drops waiting starts,
+                and skips all runs that were due until now. To confirm, add --yes
                 """
             )
             return 1
         }
         let accepted = try await store.acceptHistory()
-        print("Accepted at \(HistoryCheckpoint(accepted).progress). Members go on by themselves")
+        print("Accepted at \(HistoryCheckpoint(accepted).progress). Members resume automatically")
         return 0
     }
 
     private static func backUp(_ url: String, to target: String?) async throws -> Int32 {
         guard let target, !target.isEmpty else {
-            throw MemberError("--to is missing: name a file that is not there yet")
+            throw MemberError("--to is missing: name a file that does not exist yet")
         }
         try await backUpStore(url, to: target)
         print("Copied to \(target)")

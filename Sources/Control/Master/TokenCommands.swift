@@ -20,46 +20,54 @@ enum TokenCommands {
     static let all: [Command] = [
         Command(
             "token create",
-            "Makes a token and prints it; it is kept nowhere and shown only once",
+            "Creates a token and prints it once; it cannot be shown again",
             details: "Works on the store itself, so it needs no running master.",
             options: MemberOptions.storeOptions + [
-                .text("name", "NAME", "Whom or what it is for"),
-                .text("tenant", "TENANT", "What it may see (default); * for all tenants"),
+                .text("name", "NAME", "The person or program that the token is for"),
+                .text(
+                    "tenant",
+                    "TENANT",
+                    "The tenant that it may access (default), or * for all tenants"
+                ),
                 .text(
                     "role",
                     "ROLE",
                     "reader, operator, editor, admin or worker (reader)",
                     from: .choices(Role.tokenRoles.map(\.word))
                 ),
-                .text("app", "APP", "The one app that it is for; a worker needs this"),
+                .text(
+                    "app",
+                    "APP",
+                    "The app to restrict the token to; required for the worker role"
+                ),
             ],
             examples: [
                 Example(
                     "rota-master token create --store sqlite:///srv/rota/store.db --name li",
-                    "A token that may look at everything in tenant default"
+                    "Create a read-only token for the default tenant"
                 )
             ]
         ),
         Command(
             "token list",
-            "Lists the tokens: to whom each was given, and what it may do",
+            "Lists the tokens with their names, tenants and roles",
             options: MemberOptions.storeOptions,
             examples: [
                 Example(
                     "rota-master token list --store sqlite:///srv/rota/store.db",
-                    "The tokens themselves are kept nowhere"
+                    "List the tokens; their secret values are not stored"
                 )
             ]
         ),
         Command(
             "token rm",
-            "Takes a token back; members refuse it as soon as gossip has reached them",
-            arguments: [Argument("ID", "The token's id in token list, or its beginning")],
+            "Revokes a token; members reject it as soon as gossip reaches them",
+            arguments: [Argument("ID", "The token's id from token list, or a prefix of it")],
             options: MemberOptions.storeOptions,
             examples: [
                 Example(
                     "rota-master token rm 5f0c0f1e9a3b --store sqlite:///srv/rota/store.db",
-                    "Somebody has lost a notebook"
+                    "Revoke the token of a lost laptop"
                 )
             ]
         ),
@@ -81,18 +89,22 @@ enum TokenCommands {
     private static func create(_ invocation: Invocation, _ url: String) async throws -> Int32 {
         let app = invocation.text("app")
         if let app, !AppName.isValid(app) {
-            throw MemberError("--app is \(app.quoted). Write \(AppName.form)")
+            throw MemberError("--app is \(app.quoted). Expected \(AppName.form)")
         }
         guard let name = invocation.text("name") ?? app, !name.isEmpty else {
-            throw MemberError("--name is missing: say whom the token is for")
+            throw MemberError("--name is missing: name the person or program that the token is for")
         }
         let tenant = invocation.text("tenant") ?? "default"
         guard tenant == "*" || ObjectKey.isValid(name: tenant) else {
-            throw MemberError("--tenant is \"\(tenant)\". Write a-z, 0-9 and . _ / -, or *")
+            throw MemberError(
+                "--tenant is \"\(tenant)\". Use only a-z, 0-9 and . _ / -, or * for all tenants"
+            )
         }
         let role = invocation.text("role").flatMap(Role.init(tokenWord:)) ?? .reader
         guard role != .worker || app != nil && tenant != "*" else {
-            throw MemberError("A worker's token is for one app of one tenant. Write --app APP")
+            throw MemberError(
+                "A worker token must be limited to one app in one tenant. Add --app APP"
+            )
         }
         print(
             try await create(name: name, tenant: tenant, role: role, app: app) {
@@ -115,7 +127,7 @@ enum TokenCommands {
         scope.app = app
         let edit = scope.edit(for: token.digest)
         if let fieldError = StoredBodyCheck.errors(of: edit).first {
-            throw MemberError("--name cannot be that: \(fieldError.detail)")
+            throw MemberError("--name is invalid: \(fieldError.detail)")
         }
         try await commit(edit, to: try store(), by: "token create")
         return token
@@ -134,7 +146,7 @@ enum TokenCommands {
             let words = [scope?.name, scope?.tenant, scope?.role.word].map { $0 ?? "?" }
             return [id(of: record)] + words.map(\.sanitized) + [record.createdAt.description]
         }
-        let table = [["ID", "NAME", "TENANT", "ROLE", "MADE"]] + rows
+        let table = [["ID", "NAME", "TENANT", "ROLE", "CREATED"]] + rows
         let widths = (0..<5).map { column in table.map { $0[column].count }.max() ?? 0 }
         return table.map { row in
             let cells = zip(row, widths).map { cell, width in
@@ -154,7 +166,7 @@ enum TokenCommands {
         )
         try await commit(edit, to: store, by: "token rm")
         let name = TokenScope(token)?.name ?? "?"
-        print("Token \(Self.id(of: token)) of \(name.sanitized) is taken back.")
+        print("Revoked token \(Self.id(of: token)) of \(name.sanitized).")
         return 0
     }
 
@@ -165,7 +177,10 @@ enum TokenCommands {
     ) throws(MemberError) -> ObjectRecord {
         guard id.count >= minimumIDLength else {
             throw MemberError(
-                "\"\(id.sanitized)\" is too short for an id. Write \(minimumIDLength) digits of it"
+                """
+                \"\(id.sanitized)\" is too short for an id. Give at least \(minimumIDLength) \
+                characters
+                """
             )
         }
         let found = tokens.filter { $0.key.name.hasPrefix(id.lowercased()) }
@@ -173,7 +188,9 @@ enum TokenCommands {
             throw MemberError("There is no token \(id.sanitized). See rota-master token list")
         }
         guard found.count == 1 else {
-            throw MemberError("\(found.count) tokens begin with \(id.sanitized). Write more of it")
+            throw MemberError(
+                "\(found.count) tokens begin with \(id.sanitized). Give a longer prefix"
+            )
         }
         return token
     }

@@ -14,8 +14,9 @@ internal import Vocabulary
 enum UserCommand {
     static let link = Command(
         "user link",
-        "Prints a link by which a user signs in once, and chooses a password",
-        details: "It holds for three days, and needs no token. The first user is called admin.",
+        "Prints a one-time link with which a user signs in and chooses a password",
+        details:
+            "The link is valid for three days. No token is needed. The first user is called admin.",
         arguments: [Argument("NAME", "The user's name")],
         options: MemberOptions.storeOptions
             + MemberProgram.master.options.filter {

@@ -9,9 +9,24 @@ internal import Documents
 package struct NodeProfile: Document {
     package static let blank = Self()
     package static let table = FieldTable<Self>([
-        Field("tags", \.tags, .map(of: .anyText, count: .max), help: "As it gossips them."),
-        Field("draining", \.isDraining, .flag, help: "Whether it takes no new runs."),
-        Field("stuck", \.stuckPods, .map(of: .anyText, count: .max), help: "Machines by run."),
+        Field(
+            "tags",
+            \.tags,
+            .map(of: .anyText, count: .max),
+            help: "The node's tags, as sent in gossip."
+        ),
+        Field(
+            "draining",
+            \.isDraining,
+            .flag,
+            help: "Whether the node is draining and takes no new runs."
+        ),
+        Field(
+            "stuck",
+            \.stuckPods,
+            .map(of: .anyText, count: .max),
+            help: "The Kubernetes node of each stuck Pod, by run id."
+        ),
     ])
 
     package var tags: [String: String] = [:]

@@ -24,7 +24,8 @@ package enum TenantLimit: String, CaseIterable, Sendable {
         case .silences: "rota silence list"
         case .windows: "rota window list"
         case .drains, .executors: "rota worker list"
-        case .apps: "Declare under the name of one of them, or delete the jobs of one that is gone"
+        case .apps:
+            "Reuse an existing app's name, or delete the jobs of an app that is no longer used"
         }
     }
 

@@ -48,7 +48,7 @@ package struct OpenIDProvider: Sendable {
     package init?(_ invocation: Invocation) throws {
         guard let issuer = invocation.text("oidc-issuer") else { return nil }
         guard issuer.isSecureURL else {
-            throw MemberError("--oidc-issuer is \(issuer.quoted). Write an https:// URL")
+            throw MemberError("--oidc-issuer is \(issuer.quoted). Expected an https:// URL")
         }
         self.issuer = issuer
         clientID = invocation.text("oidc-client-id") ?? "rota"
@@ -65,14 +65,19 @@ package struct OpenIDProvider: Sendable {
                 tenant == "*" || ObjectKey.isValid(name: String(tenant))
             else {
                 throw MemberError(
-                    "--oidc-role is \(text.quoted). Write as in ops=operator@shop or it=admin@*"
+                    """
+                    --oidc-role is \(text.quoted). Expected GROUP=ROLE@TENANT, such as \
+                    ops=operator@shop or it=admin@*
+                    """
                 )
             }
             grants.append((String(group), role, String(tenant)))
         }
         guard !grants.isEmpty else {
             throw MemberError(
-                "--oidc-issuer lets nobody in by itself. Add --oidc-role GROUP=ROLE@TENANT"
+                """
+                --oidc-issuer requires at least one role mapping. Add --oidc-role GROUP=ROLE@TENANT
+                """
             )
         }
     }

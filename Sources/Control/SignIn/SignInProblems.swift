@@ -11,7 +11,7 @@ package final class SignInProblems: Catalogue {
     package let tooManyGroups = ProblemType<String>(
         "too-many-groups",
         .notAllowed,
-        "{user} is in too many groups: the provider has sent none of them.",
+        "{user} is in too many groups, so the provider did not send any of them.",
         hint: """
             Ask an admin to have it send only the groups that are assigned to the application, or \
             to use its app roles with oidc-groups-claim = roles
@@ -20,8 +20,8 @@ package final class SignInProblems: Catalogue {
     package let noGroupHasRole = ProblemType<String, Reason>(
         "no-group-has-role",
         .notAllowed,
-        "No group of {user} has a role here. The provider has sent {sent}.",
-        hint: "Ask an admin; the masters' settings are oidc-role and oidc-groups-claim"
+        "None of the groups of {user} has a role here. The provider sent {sent}.",
+        hint: "Ask an admin to check the masters' oidc-role and oidc-groups-claim settings"
     )
     package let sentNoAddress = PlainSentence("sent-no-address", "no verified address")
     package let sentGroups = Sentence<[String]>("sent-groups", "{groups}")
@@ -30,66 +30,66 @@ package final class SignInProblems: Catalogue {
         "foreign-origin",
         .notAllowed,
         "This request does not come from Rota's own pages.",
-        hint: "Programs send a token: Authorization: Bearer rota_…"
+        hint: "Programs must send a token: Authorization: Bearer rota_…"
     )
     package let idTokenWrong = ProblemType<String>(
         "id-token-wrong",
         .notAllowed,
-        "The provider's ID token has a wrong {claim}."
+        "The provider's ID token has an invalid {claim}."
     )
     package let issuerDiffers = ProblemType<String>(
         "issuer-differs",
         .unavailable,
-        #"The provider calls itself "{issuer}"."#,
-        hint: "Write exactly that as oidc-issuer"
+        #"The provider reports its issuer as "{issuer}"."#,
+        hint: "Set oidc-issuer to exactly that value"
     )
     package let providerNotHTTPS = ProblemType<String>(
         "provider-not-https",
         .unavailable,
-        #"The provider's "{url}" is not HTTPS."#
+        #"The provider's URL "{url}" does not use HTTPS."#
     )
     package let providerUnreachable = ProblemType<String>(
         "provider-silent",
         .unavailable,
-        "The provider does not answer: {why}"
+        "The provider is not responding: {why}"
     )
     package let providerFailed = ProblemType<String, Int, String>(
         "provider-failed",
         .notAllowed,
-        "{url} answers {status} {error}.",
-        hint: "Try again; if it stays, check the settings oidc-…"
+        "{url} returned {status} {error}.",
+        hint: "Try again; if it keeps failing, check the oidc-… settings"
     )
     package let providerRefused = ProblemType<String>(
         "provider-refused",
         .notAllowed,
-        "The provider has refused: {error}."
+        "The provider refused the sign-in: {error}."
     )
     package let signInNotBegun = PlainProblemType(
         "sign-in-not-begun",
         .notAllowed,
-        "This sign-in was not begun in this browser, or took too long."
+        "This sign-in was not started in this browser, or took too long."
     )
     package let noSingleSignOn = PlainProblemType(
         "no-single-sign-on",
         .notFound,
-        "This master has no single sign-on.",
-        hint: "Its setting is oidc-issuer"
+        "Single sign-on is not configured on this master.",
+        hint: "Set oidc-issuer to enable it"
     )
     package let signInTooLarge = ProblemType<Int>(
         "sign-in-too-large",
         .tooLarge,
-        "Send {limit} bytes at most."
+        "A sign-in request must not exceed {limit} bytes."
     )
     package let linkNeedsToken = PlainProblemType(
         "link-needs-token",
         .conflict,
-        "Only a token is made into a link.",
+        "Only a token can be exchanged for a sign-in link.",
         hint: "rota user link NAME"
     )
     package let tokenIsNotUser = ProblemType<String>(
         "token-is-no-user",
         .conflict,
-        "{caller} is a token, and no user.",
+        "{caller} is a token, not a user.",
         hint: "rota user set NAME"
     )
     package let sessionEnded = PlainProblemType(
@@ -107,11 +107,14 @@ package final class SignInProblems: Catalogue {
     package let credentialsMissing = PlainProblemType(
         "credentials-missing",
         .fieldInvalid,
-        "Send name and password, or a token, or the code of a link."
+        "Send a name and password, a token, or the code from a sign-in link."
     )
-    package let notYourPassword = PlainSentence("not-your-password", "this is not your password")
+    package let notYourPassword = PlainSentence(
+        "not-your-password",
+        "this is not your current password"
+    )
     package let tooManyWrongPasswords = PlainSentence(
         "too-many-wrong-passwords",
-        "There were too many wrong passwords."
+        "Too many failed password attempts."
     )
 }

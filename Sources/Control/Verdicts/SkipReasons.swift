@@ -8,10 +8,10 @@ extension Reasons {
 
 /// A sentence for each ``SkipReason``, and the fragments that they are built from.
 package final class SkipReasons: Catalogue {
-    package let skippedOne = Sentence<Reason, Instant>("skipped-one", "{why} (1 at {at})")
+    package let skippedOne = Sentence<Reason, Instant>("skipped-one", "{why} (1 run, due {at})")
     package let skippedMany = Sentence<Reason, Int?, Instant, Instant>(
         "skipped-many",
-        "{why} ([[{count}||all]] in {from} … {through})"
+        "{why} ([[{count}||all]] runs due from {from} to {through})"
     )
     package let skippedInPause = Sentence<Instant?, Instant?, String>(
         "skipped-in-pause",
@@ -22,76 +22,87 @@ package final class SkipReasons: Catalogue {
     )
     package let beyondWindow = Sentence<Duration>(
         "beyond-window",
-        "when a node got to it, it was older than catch_up_window ({window})"
+        "it was already older than catch_up_window ({window}) when a node got to it"
     )
     package let misfireLimit = Sentence<String>(
         "misfire-limit",
-        "misfire: {misfire} had made up for as many as it may"
+        "the catch-up limit of misfire={misfire} had been reached"
     )
     package let storeUnavailable = PlainSentence(
         "store-away",
-        "the store was away, and store_loss: skip runs nothing afterwards"
+        "the store was unavailable, and store_loss=skip does not catch up afterwards"
     )
     package let superseded = PlainSentence(
         "superseded",
-        "it waited for the run before it, and overlap: replace gave its place to a newer one"
+        """
+        it was waiting for the previous run when a newer one replaced it, because of overlap=replace
+        """
     )
     package let quotaWaitOver = Sentence<Duration>(
         "quota-wait-over",
-        "it waited for its tenant's quota until start_deadline ({deadline}) or its next instant"
+        """
+        its tenant's quota stayed full until start_deadline ({deadline}) passed or the job was due \
+        again
+        """
     )
     package let storeRestored = PlainSentence(
         "store-restored",
-        "the store was restored, so nobody knows whether it had run already"
+        "the store was restored, so it is unknown whether it had already run"
     )
     package let afterNotMet = PlainSentence(
         "after-not-met",
-        "the jobs before it did not end as after wants"
+        "its upstream jobs did not end as its after setting requires"
     )
     package let notStartedInTime = Sentence<Duration, Reason>(
         "not-started-in-time",
-        "nobody started it within start_deadline ({deadline}), and {rule}"
+        "no node started it within start_deadline ({deadline}), and {rule}"
     )
     package let notStartedBeforeNext = Sentence<Instant, Reason>(
         "not-started-before-next",
-        "nobody started it before the job was due again at {next}, and {rule}"
+        "no node started it before the job was due again at {next}, and {rule}"
     )
     package let misfireLatest = PlainSentence(
         "misfire-latest",
-        "misfire: latest makes up for the newest only"
+        "misfire=latest catches up only the latest missed run"
     )
-    package let misfireSkip = PlainSentence("misfire-skip", "misfire: skip makes up for none")
+    package let misfireSkip = PlainSentence(
+        "misfire-skip",
+        "misfire=skip does not catch up missed runs"
+    )
     package let misfireEdited = PlainSentence(
         "misfire-edited",
-        "misfire made up for the newest at most"
+        "the misfire policy at the time caught up at most the latest missed run"
     )
     package let overlapOne = Sentence<Reason, String>(
         "overlap-one",
-        "{rival}, and overlap: {overlap} allows one at a time"
+        "{rival}, and overlap={overlap} allows only one run at a time"
     )
     package let overlapQueueFull = Sentence<Reason>(
         "overlap-queue-full",
-        "{rival} and another waited: overlap: queue lets one wait"
+        "{rival} and one more was queued; overlap=queue queues only one run"
     )
     package let overlapLimit = Sentence<Int?, String>(
         "overlap-limit",
-        "[[{limit}||some]] were under way, as many as overlap: {overlap} allows"
+        "[[{limit}||other]] runs were in progress, the most that overlap={overlap} allows"
     )
     package let earlierRunActive = Sentence<RunID, Instant, NodeName>(
         "rival-under-way",
-        "run {run} (due {due}, on {node}) was under way"
+        "run {run} (due {due}, on {node}) was still running"
     )
     package let earlierRunAwaitedPool = Sentence<Instant, String>(
         "rival-awaited-pool",
-        "the start that was due {due} still waited for the pool {pool}"
+        "the run due at {due} was still waiting for the pool {pool}"
     )
     package let coolingDown = Sentence<Duration>(
         "cooling-down",
-        "an earlier start still waited; the job has a cooldown of {cooldown}"
+        "an earlier run was still waiting to start; the job has a cooldown of {cooldown}"
     )
     package let chainBusy = PlainSentence(
         "chain-under-way",
-        "its serial chain was busy with another instant"
+        "its serial chain was busy with another scheduled time"
     )
-    package let otherRunActive = PlainSentence("other-under-way", "another run was under way")
+    package let otherRunActive = PlainSentence(
+        "other-under-way",
+        "another run was still in progress"
+    )
 }

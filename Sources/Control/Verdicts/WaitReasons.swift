@@ -10,7 +10,7 @@ extension Reasons {
 package final class WaitReasons: Catalogue {
     package let awaitsRun = Sentence<String?>(
         "awaits-run",
-        "for the run under way to end[[ ({cause})]]"
+        "for the current run to end[[ ({cause})]]"
     )
     package let awaitsRetry = Sentence<Instant, Int>(
         "awaits-retry",
@@ -18,29 +18,29 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsRetryTurn = Sentence<Int>(
         "awaits-retry-turn",
-        "for its turn as attempt {attempt}"
+        "for its turn to start attempt {attempt}"
     )
     package let awaitsBackfillTurn = Sentence<String>(
         "awaits-backfill-turn",
-        "for its turn in the backfill of {author}"
+        "for its turn in the backfill requested by {author}"
     )
     package let awaitsPrecondition = Sentence<Instant>(
         "awaits-precondition",
-        "for the jobs before it, until {until}"
+        "for its upstream jobs, until {until}"
     )
     package let awaitsResume = PlainSentence("awaits-resume", "for its job's pause to end")
     package let awaitsShard = Sentence<NodeName?, String>(
         "awaits-part",
-        "for [[{node}||a node]] to take part {part}"
+        "for [[{node}||a node]] to claim shard {part}"
     )
-    package let awaitsNode = PlainSentence("awaits-node", "for a node to take it")
+    package let awaitsNode = PlainSentence("awaits-node", "for a node to claim it")
     package let awaitsEligibleNode = Sentence<Reason?>(
         "awaits-able-node",
-        "for a node that may run it[[: {nodes}]]"
+        "for an eligible node[[: {nodes}]]"
     )
     package let awaitsWorker = Sentence<String>(
         "awaits-worker",
-        "for a worker of {app}; none is there, or all are drained"
+        "for a worker of {app}; none is connected, or all are drained"
     )
     package let awaitsKubernetes = Sentence<String>("awaits-kubernetes", "for Kubernetes: {why}")
     package let awaitsCooldown = Sentence<Instant>(
@@ -49,7 +49,7 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsChain = Sentence<Instant>(
         "awaits-chain",
-        "for its chain to be done with {instant}"
+        "for its chain to finish the runs scheduled for {instant}"
     )
     package let ranBeforeRetry = Sentence<RunID>(
         "ran-before-retry",
@@ -57,15 +57,15 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsPool = Sentence<String, Int>(
         "awaits-pool",
-        "for a place in the pool {pool}, which has {limit}"
+        "for a free slot in the pool {pool} (limit {limit})"
     )
     package let awaitsRate = Sentence<String, String>(
         "awaits-rate",
-        "for its turn in the pool {pool}, which starts {rate}"
+        "for its turn in the pool {pool}, which is rate-limited to {rate}"
     )
     package let awaitsQuota = Sentence<String, Int>(
         "awaits-quota",
-        "for room in the tenant's quota {quota}={limit}"
+        "for capacity under the tenant's quota {quota}={limit}"
     )
     package let awaitsTimerShare = Sentence<Int, Int>(
         "awaits-timer-share",
@@ -73,24 +73,27 @@ package final class WaitReasons: Catalogue {
     )
     package let awaitsJobs = Sentence<[Reason], Instant?>(
         "awaits-jobs",
-        "for {after}[[ until {until}||, however long that takes]]"
+        "for {after}[[ until {until}||, with no deadline]]"
     )
     package let upstreamJob = Sentence<String, String?>("job-before", "{job}[[ ({condition})]]")
     package let awaitsApproval = Sentence<[String], Instant, RunID>(
         "awaits-approval",
-        "waits for [[{approvers/ or }||a person]] until {until}: rota run approve {run}"
+        "waiting for [[{approvers/ or }||someone]] to approve it by {until}: rota run approve {run}"
     )
     package let shardsEnded = Sentence<Int, Int, Int?>(
         "parts-ended",
-        "{ended} of {count} parts have ended[[, {failed} of them badly]]"
+        "{ended} of {count} shards have ended[[, {failed} of them unsuccessfully]]"
     )
-    package let awaitsJob = Sentence<String, Instant?>("awaits-job", "waits for {job}[[ of {at}]]")
+    package let awaitsJob = Sentence<String, Instant?>(
+        "awaits-job",
+        "waiting for {job}[[ (due {at})]]"
+    )
     package let upstreamLate = Sentence<String, Instant?>(
         "job-before-late",
-        "{job}[[ of {at}]] did not end in time"
+        "its upstream job {job}[[ (due {at})]] did not end in time"
     )
     package let upstreamOutcomeMismatch = Sentence<String, Instant?, String, String>(
         "job-before-ended-otherwise",
-        "{job}[[ of {at}]] ended as {state}, and this wants {wanted}"
+        "its upstream job {job}[[ (due {at})]] ended as {state}, but this job requires {wanted}"
     )
 }

@@ -10,32 +10,43 @@ extension Reasons {
 package final class WhyReasons: Catalogue {
     package let dueWithChain = Sentence<Instant, [Reason], String>(
         "due-with-chain",
-        "{at}  after {after}, with {first}"
+        "{at}  after {after}, in the chain started by {first}"
     )
     package let scheduleNotKept = PlainSentence(
         "schedule-not-kept",
-        "nobody can tell: a deleted job's schedule is not kept"
+        "unknown: a deleted job's schedule is not kept"
     )
     package let dueByTimers = Sentence<String>(
         "due-by-timers",
-        "by timers; ask about one: rota why {job} --timer KEY"
+        "when its timers fire; to check one: rota why {job} --timer KEY"
     )
     package let inOutageGrace = Sentence<Duration>(
         "in-outage-grace",
-        "its node is away; the run counts as under way until its outage_grace ({grace}) is over"
+        """
+        its node is unreachable; the run counts as running until its outage_grace ({grace}) expires
+        """
     )
-    package let dueOnlyManually = PlainSentence("due-only-by-hand", "only by hand or by triggers")
+    package let dueOnlyManually = PlainSentence(
+        "due-only-by-hand",
+        "only when started manually or by a trigger"
+    )
     package let dueBySchedule = Sentence<Instant, String, String, Duration?, String>(
         "due-by-schedule",
-        "{at}  by {schedule} ({zone}[[, jitter {jitter}]]): [[{words}||only by hand]]"
+        """
+        {at}  on the schedule {schedule} ({zone}[[, jitter {jitter}]]): [[{words}||manual runs \
+        only]]
+        """
     )
     package let notBySchedule = Sentence<Instant, String, String, Duration?, String>(
         "not-by-schedule",
-        "not at {at}, by {schedule} ({zone}[[, jitter {jitter}]]): [[{words}||only by hand]]"
+        """
+        not at {at}; the schedule is {schedule} ({zone}[[, jitter {jitter}]]): [[{words}||manual \
+        runs only]]
+        """
     )
     package let scheduleEnded = Sentence<Instant, Bool>(
         "schedule-ended",
-        "that was in force until {until}[[{is_guessed}; edits before that are not kept]]"
+        "that schedule applied until {until}[[{is_guessed}; earlier edits are not kept]]"
     )
     package let pausedSince = Sentence<Instant, Instant?, String>(
         "paused-since",
@@ -47,56 +58,59 @@ package final class WhyReasons: Catalogue {
     package let nextTimerDue = Sentence<Instant>("next-timer-due", "the next is due {due}")
     package let oldestTimerDue = Sentence<Instant, Reason?>(
         "oldest-timer-due",
-        "the oldest is due since {since}[[, and waits {wait}]]"
+        "the oldest has been due since {since}[[, and is waiting {wait}]]"
     )
     package let poolUse = Sentence<String, Int, Int>(
         "pool-use",
-        "{pool} has {running} of {limit} places taken"
+        "{pool} has {running} of {limit} slots in use"
     )
     package let quotaUse = Sentence<String, String, Int, Int, Bool>(
         "quota-use",
         "tenant {tenant} has {quota}={limit} and uses {used}[[{is_full}: further runs wait]]"
     )
-    package let moreStarts = Sentence<Int>("more-starts", "{count} more {count/start/starts} of it")
+    package let moreStarts = Sentence<Int>(
+        "more-starts",
+        "{count} more {count/run/runs} of this job"
+    )
     package let nextDue = Sentence<Instant>("next-due", "{at}")
     package let chainNotBegun = Sentence<String>(
         "chain-not-begun",
-        "no start of {first} is known for this instant"
+        "the chain's first job, {first}, has no recorded run for this scheduled time"
     )
     package let jobDeleted = Sentence<Instant, String>(
         "job-deleted",
-        "at {at} by {author}; of this instant no run and no skip is kept"
+        "at {at} by {author}; no run or skip is on record for this time"
     )
     package let nothingDue = Sentence<Instant?, Instant?>(
         "nothing-due",
         """
-        nothing was due then[[; the nearest: {before} before, {after} after||; the nearest: \
-        {before} before||; the nearest: {after} after]]
+        nothing was due then[[; the previous scheduled time is {before} and the next is {after}||; \
+        the previous scheduled time is {before}||; the next scheduled time is {after}]]
         """
     )
     package let withdrawnByEdit = Sentence<Instant>(
         "withdrawn-by-edit",
-        "an edit at {at} took it off the schedule while it was waiting out its jitter"
+        "an edit at {at} removed it from the schedule during its jitter delay"
     )
     package let jobCreatedLater = Sentence<Instant>(
         "job-made-later",
-        "the job was made at {made_at}, after that"
+        "the job was not created until {made_at}"
     )
     package let backfillPruned = PlainSentence(
         "backfill-forgotten",
-        "a backfill has asked for it, and no record is kept of whether it ran"
+        "a backfill included it, but there is no longer a record of whether it ran"
     )
     package let unlessResumed = PlainSentence(
         "unless-resumed",
-        "unless the job is resumed before it"
+        "unless the job is resumed before then"
     )
     package let caughtUpLater = Sentence<String>(
         "caught-up-later",
-        "for now: the window {window} catches it up after its end"
+        "for now: it will be caught up after the window {window} ends"
     )
     package let skippedOnResume = PlainSentence(
         "paused-for-good",
-        "the job was paused then; it is skipped for good on resume"
+        "the job was paused then; resuming it will not catch up this run"
     )
     package let unclaimedAtPause = PlainSentence(
         "unclaimed-at-pause",
@@ -104,7 +118,7 @@ package final class WhyReasons: Catalogue {
     )
     package let decidedOnResume = PlainSentence(
         "decided-on-resume",
-        "on resume it is run or missed, by start_deadline and misfire"
+        "when the job is resumed, start_deadline and misfire decide whether it still runs"
     )
     package let notClaimedYet = Sentence<Duration>(
         "not-claimed-yet",
@@ -112,43 +126,40 @@ package final class WhyReasons: Catalogue {
     )
     package let prunedByAge = Sentence<Instant, Duration>(
         "pruned-by-age",
-        """
-        it was decided, and its record is no longer kept: it went at about {at}, {age} after it \
-        (keep.age)
-        """
+        "it ran or was skipped, but its record expired at about {at}, after {age} (keep.age)"
     )
     package let prunedByCount = Sentence<Int>(
         "pruned-by-count",
         """
-        it was decided, and its record is no longer kept: {count} newer runs have ended since \
-        (keep.runs)
+        it ran or was skipped, but its record is no longer kept: {count} newer runs have ended \
+        since (keep.runs)
         """
     )
     package let passedByClock = PlainSentence(
         "passed-by-clock",
-        "all up to it was decided before an edit made it due: a clock was ahead"
+        "a clock was ahead, so the scheduler had already passed this time when an edit made it due"
     )
     package let jobEditedSince = Sentence<Instant>(
         "job-edited-since",
-        "the job was edited since, at {at}"
+        "the job has since been edited, at {at}"
     )
     package let attempt = Sentence<
         Int, RunID, NodeName, Duration, String, String?, String?, String?, String?, Reason?
     >(
         "attempt",
         """
-        {attempt} {run} on {node}, {delay} after it was due ({cause}[[ {part}|| of {origin}]]): \
-        [[{state}||under way]][[, {exit}]][[: {why}]]
+        {attempt} {run} on {node}, {delay} after it was due ({cause}[[ {part}|| from {origin}]]): \
+        [[{state}||running]][[, {exit}]][[: {why}]]
         """
     )
     package let otherGoesFirst = Sentence<NodeName, Reason?>(
         "other-goes-first",
-        "{node} goes first for this job[[, and now it {obstacle}]]"
+        "{node} is the preferred node for this job[[, but right now it {obstacle}]]"
     )
-    package let noNodeKnown = PlainSentence("no-node-known", "no node is known")
-    package let noNodeMayRun = PlainSentence("no-node-may-run", "no node may run it")
+    package let noNodeKnown = PlainSentence("no-node-known", "no nodes are known")
+    package let noNodeMayRun = PlainSentence("no-node-may-run", "no node is eligible to run it")
     package let wouldRunOn = Sentence<Reason>("would-run-on", "would run on {nodes}")
-    package let wouldNotRunOn = Sentence<Reason>("would-not-run-on", "not: {nodes}")
+    package let wouldNotRunOn = Sentence<Reason>("would-not-run-on", "not eligible: {nodes}")
     package let eligibleNodes = Sentence<NodeName, Int?, [NodeName], Int?>(
         "able-nodes",
         "{node}[[ (first of {count})]][[, then {others}]][[ and {more} more]]"
@@ -164,17 +175,17 @@ package final class WhyReasons: Catalogue {
     )
     package let calendarsMissing = Sentence<[String]>(
         "calendars-missing",
-        "there is no calendar {calendars/ or }: nothing is due until there is"
+        "there is no calendar {calendars/ or }: nothing is due until it is created"
     )
     package let calendarDay = Sentence<String, String, CivilDate, Bool, Reason>(
         "calendar-day",
-        "{calendar}: {weekday} {day} is [[{is_in}one||none]] of its days: {fate}"
+        "{calendar}: {weekday} {day} is [[{is_in}in||not in]] this calendar, so the run is {fate}"
     )
     package let calendarPeriod = Sentence<String, String>(
         "calendar-period",
-        "{calendar}: it lies in {period}: left out"
+        "{calendar}: this time falls within {period}, so the run is excluded"
     )
     package let dayAllowed = PlainSentence("day-allowed", "allowed")
-    package let dayExcluded = PlainSentence("day-left-out", "left out")
+    package let dayExcluded = PlainSentence("day-left-out", "excluded")
     package let dayMoved = Sentence<String, CivilDate>("day-moved", "moved to {weekday} {day}")
 }

@@ -57,9 +57,9 @@ package struct WhyReport: Equatable, Sendable {
     /// The report as text, with the remedies before the next scheduled time.
     package var lines: [String] {
         let found = entries.filter { $0.topic != .next }.map {
-            $0.text + ($0.topic == .paused && !isUndeclared ? "    mend: rota job resume" : "")
+            $0.text + ($0.topic == .paused && !isUndeclared ? "    fix: rota job resume" : "")
         }
-        return found + remedies.map { "mend      \($0.text)" }
+        return found + remedies.map { "fix       \($0.text)" }
             + entries.filter { $0.topic == .next }.map(\.text)
     }
 

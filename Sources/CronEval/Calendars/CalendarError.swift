@@ -12,8 +12,8 @@ package struct CalendarError: Error, Hashable, Sendable {
     static func invalidDays(_ text: String) -> Self {
         Self(
             """
-            "\(text.quotable)" names no days from 1970 to 2199. Write 2026-02-17, \
-            2026-02-15..2026-02-23, or for every year 12-25 or 12-24..01-02
+            "\(text.quotable)" is not a date or date range between 1970 and 2199. Write \
+            2026-02-17, 2026-02-15..2026-02-23, or for every year 12-25 or 12-24..01-02
             """
         )
     }
@@ -25,8 +25,8 @@ package struct CalendarError: Error, Hashable, Sendable {
     static func invalidPeriod(_ text: String) -> Self {
         Self(
             """
-            "\(text.quotable)" is no period. Write 2026-12-20T18:00..2027-01-03T06:00, on the wall \
-            of each job, or both times with Z or an offset such as +08:00
+            "\(text.quotable)" is not a period. Write 2026-12-20T18:00..2027-01-03T06:00 for each \
+            job's local time, or end both times with Z or an offset such as +08:00
             """
         )
     }

@@ -51,7 +51,7 @@ extension ICalendarError {
             .tooLarge,
             line: 1,
             """
-            the file has \(count) bytes and may have \(ICalendar.Limits.bytes). Leave out \
+            the file is \(count) bytes, over the limit of \(ICalendar.Limits.bytes). Remove \
             attachments and past years, or split it
             """
         )
@@ -62,8 +62,8 @@ extension ICalendarError {
             .lineTooLong,
             line: line,
             """
-            the line has more than \(ICalendar.Limits.lineBytes) bytes, its continuations \
-            included. Leave out the attachment or text that it holds
+            the line exceeds \(ICalendar.Limits.lineBytes) bytes, including continuation lines. \
+            Remove the attachment or long text from it
             """
         )
     }
@@ -81,8 +81,8 @@ extension ICalendarError {
             .tooManyDays,
             line: line,
             """
-            up to this event the file names more than \(ICalendar.Limits.days) days. Give its \
-            rules an UNTIL or a COUNT; without one they go on to the end of 2199
+            with this event, the file exceeds \(ICalendar.Limits.days) days. Give its rules an \
+            UNTIL or a COUNT; without one they repeat until the end of 2199
             """
         )
     }
@@ -92,8 +92,8 @@ extension ICalendarError {
             .tooManyMonths,
             line: line,
             """
-            up to this event the rules look at more than \(ICalendar.Limits.months) months. Give \
-            them an UNTIL, and remove those that match next to nothing
+            with this event, the recurrence rules span more than \(ICalendar.Limits.months) \
+            months. Give them an UNTIL, and remove rules that rarely match
             """
         )
     }
@@ -103,7 +103,7 @@ extension ICalendarError {
             .tooDeep,
             line: line,
             """
-            more than \(ICalendar.Limits.depth) components are open here. Write an END for each \
+            components are nested more than \(ICalendar.Limits.depth) deep. Write an END for each \
             BEGIN
             """
         )
@@ -116,8 +116,8 @@ extension ICalendarError {
     static func notICalendar(_ found: [UInt8], line: Int) -> Self {
         let problem =
             found.isEmpty
-            ? "the file has nothing in it"
-            : "found \(found.quoted) where BEGIN:VCALENDAR must be"
+            ? "the file is empty"
+            : "expected BEGIN:VCALENDAR, but found \(found.quoted)"
         return Self(
             .notICalendar,
             line: line,
@@ -134,7 +134,8 @@ extension ICalendarError {
             .unsupportedVersion,
             line: line,
             """
-            version \(value.quoted) is not iCalendar's 2.0. Export the calendar as iCalendar (.ics)
+            version \(value.quoted) is not supported; expected 2.0. Export the calendar as \
+            iCalendar (.ics)
             """
         )
     }
@@ -144,13 +145,16 @@ extension ICalendarError {
             return Self(
                 .mismatchedEnd,
                 line: line,
-                "END of \(name.quoted) where nothing is open. Remove it"
+                "END of \(name.quoted) has no matching BEGIN. Remove it"
             )
         }
         return Self(
             .mismatchedEnd,
             line: line,
-            "END of \(name.quoted) where \(open.utf8.quoted) is open. Write that one's END first"
+            """
+            found END of \(name.quoted) while \(open.utf8.quoted) is still open. Add the missing \
+            END first
+            """
         )
     }
 
@@ -170,8 +174,8 @@ extension ICalendarError {
             .malformedProperty,
             line: line,
             """
-            \(name) has no colon with a value behind it, or a quote that does not end. Write it as \
-            in DTSTART;VALUE=DATE:20260217
+            \(name) lacks a colon and value, or has an unclosed quote. Write it as in \
+            DTSTART;VALUE=DATE:20260217
             """
         )
     }
@@ -192,7 +196,7 @@ extension ICalendarError {
         Self(
             .contradiction,
             line: line,
-            "the event has a DURATION beside its DTEND. Keep one of them"
+            "the event has both DURATION and DTEND. Keep one of them"
         )
     }
 
@@ -200,7 +204,7 @@ extension ICalendarError {
         Self(
             .invalidDate,
             line: line,
-            "\(name)'s \(value.quoted) is no date. Write year, month and day, as in 20260217"
+            "\(name) value \(value.quoted) is not a date. Write year, month and day, as in 20260217"
         )
     }
 
@@ -208,7 +212,7 @@ extension ICalendarError {
         Self(
             .invalidDuration,
             line: line,
-            "\(value.quoted) is no duration in whole days. Write days or weeks, as in P2D or P1W"
+            "\(value.quoted) is not a duration in whole days. Write days or weeks, as in P2D or P1W"
         )
     }
 
@@ -216,7 +220,9 @@ extension ICalendarError {
         Self(
             .endBeforeStart,
             line: line,
-            "DTEND's \(value.quoted) is before DTSTART. Write the day after the last day"
+            """
+            DTEND value \(value.quoted) is before DTSTART. Write the day after the event's last day
+            """
         )
     }
 

@@ -121,7 +121,11 @@ struct ICalendarExpansion {
         }
         let days = Self.joined(starts, length: length)
         guard !days.isEmpty else {
-            skip(.eventWithoutDays, entry, "has no day from 1970 to 2199 that is not taken away")
+            skip(
+                .eventWithoutDays,
+                entry,
+                "has no days left between 1970 and 2199 after exclusions"
+            )
             return nil
         }
         return AllDayEvent(
@@ -170,11 +174,13 @@ struct ICalendarExpansion {
                 return max(day - start, 1)
             }
             // The end day is exclusive only at midnight, as it is for a plain date.
-            let text = "DTEND's \(value.quoted) has a time although DTSTART has none"
+            let text = "DTEND value \(value.quoted) has a time, but DTSTART does not"
             notes.add(
                 .ignoredTime,
                 line: end.line,
-                "\(text): " + (date.isMidnight ? "its date counts" : "its date is the last day")
+                "\(text): "
+                    + (date.isMidnight
+                        ? "only its date is used" : "its date is used as the last day")
             )
             return max(day - start, 1) + (date.isMidnight || day == start ? 0 : 1)
         }
@@ -194,7 +200,7 @@ struct ICalendarExpansion {
         length: Int64
     ) throws(ICalendarError) -> Set<Int64>? {
         if let property = entry.exceptRule {
-            let text = "has an EXRULE (line \(property.line)), which iCalendar has dropped"
+            let text = "has an EXRULE (line \(property.line)), which is no longer part of iCalendar"
             skip(.unsupportedRecurrence, entry, text)
             return nil
         }
@@ -278,8 +284,8 @@ extension ICalendarExpansion {
     }
 
     private mutating func recordIgnoredTime(of property: ICalendarProperty, _ value: [UInt8]) {
-        let text = "\(property.name)'s \(value.quoted) has a time where a date is meant"
-        notes.add(.ignoredTime, line: property.line, "\(text): its date counts")
+        let text = "\(property.name) value \(value.quoted) has a time, but a date is expected"
+        notes.add(.ignoredTime, line: property.line, "\(text): only its date is used")
     }
 
     private mutating func skip(
@@ -287,6 +293,6 @@ extension ICalendarExpansion {
         _ entry: ICalendarEntry,
         _ text: String
     ) {
-        notes.add(kind, line: entry.line, "\(entry.summary.utf8.quoted) \(text): passed over")
+        notes.add(kind, line: entry.line, "\(entry.summary.utf8.quoted) \(text): ignored")
     }
 }

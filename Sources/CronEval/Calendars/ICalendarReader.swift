@@ -86,7 +86,7 @@ struct ICalendarReader {
     }
 
     private mutating func ignore(_ line: ICalendarLines.Line) {
-        let reason = open.isEmpty ? "is outside of any calendar" : "has no name and value"
+        let reason = open.isEmpty ? "is outside of any calendar" : "is not a NAME:VALUE line"
         notes.add(.ignoredLine, line: line.number, "\(line.bytes.quoted) \(reason): ignored")
     }
 
@@ -111,7 +111,7 @@ struct ICalendarReader {
             notes.add(
                 .ignoredComponent,
                 line: line.number,
-                "\(name.utf8.quoted) is no event of a calendar: ignored"
+                "\(name.utf8.quoted) is not a calendar event: ignored"
             )
         }
         guard open.count < ICalendar.Limits.depth else { throw .tooDeep(line: line.number) }
@@ -208,7 +208,7 @@ struct ICalendarReader {
         notes.add(
             .damagedText,
             line: property.line,
-            "\(property.name)'s \(bytes.quoted) is not UTF-8: some characters are lost"
+            "\(property.name) value \(bytes.quoted) is not UTF-8: some characters are lost"
         )
         return String(decoding: bytes, as: UTF8.self)
     }

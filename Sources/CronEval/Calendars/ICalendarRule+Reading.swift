@@ -70,7 +70,9 @@ private struct ICalendarRuleReader {
             let words = bytes.split(separator: UInt8(ascii: "="), maxSplits: 1)
                 .map { String(decoding: $0.trimmed, as: UTF8.self).uppercased() }
             guard words.count == 2 else {
-                throw invalid("\(bytes.quoted) is no part of a rule. Write it as in INTERVAL=2")
+                throw invalid(
+                    "\(bytes.quoted) is not a valid rule part. Write NAME=VALUE, as in INTERVAL=2"
+                )
             }
             guard value(words[0]) == nil else {
                 throw invalid("the rule has \(words[0].utf8.quoted) twice. Keep one")
@@ -116,7 +118,7 @@ private struct ICalendarRuleReader {
         case "BYHOUR", "BYMINUTE", "BYSECOND":
             // RFC 5545, section 3.3.10, requires ignoring these for dates.
             let part = "\(name)=\(value)".utf8.quoted
-            remarks.append((.ignoredPart, "\(part) means nothing for whole days: ignored"))
+            remarks.append((.ignoredPart, "\(part) does not apply to all-day events: ignored"))
         default: break
         }
     }
@@ -163,7 +165,11 @@ private struct ICalendarRuleReader {
         let text = String(decoding: bytes, as: UTF8.self)
         let name = String(decoding: bytes.suffix(2), as: UTF8.self)
         guard let day = Self.weekdays.firstIndex(of: name) else {
-            throw invalid("BYDAY", text, "Write MO, or 2MO and -1MO to count")
+            throw invalid(
+                "BYDAY",
+                text,
+                "Write MO for every Monday, 2MO for the second or -1MO for the last"
+            )
         }
         if bytes.count == 2 {
             rule.weekdays |= 1 << UInt8(day)
@@ -171,7 +177,11 @@ private struct ICalendarRuleReader {
         }
         let number = Int(String(decoding: bytes.dropLast(2), as: UTF8.self))
         guard let number, (-53...53).contains(number), number != 0 else {
-            throw invalid("BYDAY", text, "Write 1\(name) to 53\(name), or below 0 from the end")
+            throw invalid(
+                "BYDAY",
+                text,
+                "Write 1\(name) to 53\(name), or a negative number to count from the end"
+            )
         }
         if rule.numberedWeekdays.isEmpty {
             rule.numberedWeekdays = Array(repeating: ICalendarPositions(), count: 7)
@@ -185,8 +195,8 @@ private struct ICalendarRuleReader {
             throw invalid("UNTIL", value, "Write the last day, as in 20261231")
         }
         if date.hasTime, !date.isLocalMidnight {
-            let words = "UNTIL's \(value.utf8.quoted) has a time where a date is meant"
-            remarks.append((.ignoredTime, "\(words): its date counts"))
+            let words = "UNTIL value \(value.utf8.quoted) has a time, but a date is expected"
+            remarks.append((.ignoredTime, "\(words): only its date is used"))
         }
         return day
     }
@@ -216,17 +226,17 @@ private struct ICalendarRuleReader {
         }
         if !rule.positions.isEmpty, !parts.contains(where: { Self.dayParts.contains($0.name) }) {
             throw invalid(
-                "BYSETPOS has nothing to choose from. Write BYDAY or another BY beside it"
+                "BYSETPOS has nothing to choose from. Add BYDAY or another BY… part"
             )
         }
     }
 
     private func misplaced(_ name: String, _ frequency: String) -> ICalendarError {
-        invalid("\(name) does not go with the rule's FREQ. Write it with FREQ=\(frequency)")
+        invalid("\(name) is not allowed with the rule's FREQ. Use it with FREQ=\(frequency)")
     }
 
     private func invalid(_ name: String, _ value: String, _ remedy: String) -> ICalendarError {
-        invalid("\(name)'s \(value.utf8.quoted) cannot be read. \(remedy)")
+        invalid("\(name) value \(value.utf8.quoted) is invalid. \(remedy)")
     }
 
     private func invalid(_ problem: String) -> ICalendarError {

@@ -15,40 +15,43 @@ package final class ScheduleErrorReasons: Catalogue {
     package let scheduleTooLong = Sentence<Int, Int>(
         "schedule-too-long",
         """
-        the schedule has {bytes} bytes and may have {limit}. Use ranges and steps, or split it \
-        over several jobs
+        the schedule is {bytes} bytes, over the limit of {limit}. Use ranges and steps, or split \
+        it over several jobs
         """
     )
     package let scheduleEmpty = PlainSentence(
         "schedule-empty",
         """
-        there is no schedule. Write five fields, as in "0 3 * * *" for 03:00 every day, or a \
+        the schedule is empty. Write five fields, as in "0 3 * * *" for 03:00 every day, or a \
         macro such as @daily
         """
     )
     package let scheduleNotAscii = Sentence<String>(
         "schedule-not-ascii",
-        "{character} does not belong in a schedule. Write ASCII, separated by spaces or tabs"
+        """
+        {character} is not allowed in a schedule. Use ASCII only, and separate fields with spaces \
+        or tabs
+        """
     )
     package let cronFieldCount = Sentence<Int>(
         "cron-field-count",
         """
-        found {count} {count/field/fields} and need 5, 6 or 7. Write minute, hour, day of month, \
-        month and day of week, as in "0 3 * * *"; seconds may go before them, and then a year \
-        behind them
+        found {count} {count/field/fields}, but expected 5, 6 or 7. Write minute, hour, day of \
+        month, month and day of week, as in "0 3 * * *"; six fields start with seconds, and seven \
+        also end with a year
         """
     )
     package let noSuchZone = Sentence<String>(
         "no-such-zone",
         """
-        [[no time zone is called "{zone}"||no time zone is named]]. Write its name in the tz \
-        database, such as Europe/Berlin or UTC
+        [[unknown time zone "{zone}"||the time zone is missing]]. Use a name from the tz database, \
+        such as Europe/Berlin or UTC
         """
     )
     package let noSuchMacro = Sentence<String, String?>(
         "no-such-macro",
         """
-        "{macro}" is no macro. [[Macros are lower case: write {near}||Write @hourly, @daily, \
+        "{macro}" is not a macro. [[Macros are lower case: write {near}||Write @hourly, @daily, \
         @weekly, @monthly, @yearly, @every 5m or @at with a time]]
         """
     )
@@ -61,11 +64,11 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let macroNotAlone = Sentence<String>(
         "macro-not-alone",
-        "{macro} stands alone. Remove what follows it, or write five fields instead"
+        "{macro} takes no arguments. Remove what follows it, or write five fields instead"
     )
     package let cycleInvalid = PlainSentence(
         "cycle-invalid",
-        "after the fields, write every 2 to 366 days, weeks or months, as in every 2 weeks"
+        "the interval after the fields must be 2 to 366 days, weeks or months, as in every 2 weeks"
     )
     package let intervalMissing = PlainSentence(
         "interval-missing",
@@ -74,17 +77,17 @@ package final class ScheduleErrorReasons: Catalogue {
     package let intervalInvalid = Sentence<String>(
         "interval-invalid",
         """
-        "{text}" is no duration. Write whole numbers with d, h, m, s or ms, in this order, as in \
-        @every 1h30m
+        "{text}" is not a duration. Write whole numbers with d, h, m, s or ms, in this order, as \
+        in @every 1h30m
         """
     )
     package let intervalOutOfBounds = Sentence<String>(
         "interval-out-of-bounds",
-        #""{text}" is not from 100ms to 366d. Write a duration in between"#
+        #""{text}" is out of range. Write a duration from 100ms to 366d"#
     )
     package let intervalNotLast = PlainSentence(
         "interval-not-last",
-        "nothing may follow the duration. Write it without blanks, as in @every 1h30m"
+        "unexpected text after the duration. Write it without spaces, as in @every 1h30m"
     )
     package let momentForms = PlainSentence(
         "moment-forms",
@@ -98,7 +101,7 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let momentInvalid = Sentence<String, Reason>(
         "moment-invalid",
-        #""{text}" is no date and time. Write {forms}"#
+        #""{text}" is not a date and time. Write {forms}"#
     )
     package let momentOutOfBounds = Sentence<String>(
         "moment-out-of-bounds",
@@ -109,17 +112,20 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let momentNotLast = Sentence<Reason>(
         "moment-not-last",
-        "nothing may follow the time. Write {forms}"
+        "unexpected text after the time. Write {forms}"
     )
     package let jitterWithoutJob = PlainSentence(
         "jitter-without-job",
-        "jitter spreads by the job, and there is none. Give a seed, or leave the jitter out"
+        """
+        jitter is derived from the job, and this schedule has no job. Give a seed, or remove the \
+        jitter
+        """
     )
     package let intervalShifted = PlainSentence(
         "interval-shifted",
         """
-        @every has no day to shift from. Write the fields of a cron expression, or leave the \
-        days out instead of shifting
+        a calendar cannot shift an @every schedule to another day. Use a cron expression, or \
+        exclude the days instead of shifting
         """
     )
     package let cronValueMissing = Sentence<String>(
@@ -133,17 +139,17 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronQuestionMarkMisplaced = Sentence<String?>(
         "cron-mark-misplaced",
         """
-        "?" means nothing here. [[Write * for every {field}||It stands alone in a day field: \
-        write ? or *, without anything beside it]]
+        "?" is not allowed here. [[Write * for every {field}||It must be the whole day field: \
+        write only ? or *]]
         """
     )
     package let cronHashInYear = Sentence<String>(
         "cron-hash-in-year",
-        #""H" means nothing here. Write a year from {bounds}, or *"#
+        #""H" is not allowed here. Write a year from {bounds}, or *"#
     )
     package let cronUnexpectedCharacter = Sentence<String, String, Reason>(
         "cron-strange-sign",
-        #""{character}" has no meaning here in "{item}". {advice}"#
+        #"unexpected "{character}" in "{item}". {advice}"#
     )
     package let writeCapitalHash = PlainSentence(
         "write-capital-hash",
@@ -153,10 +159,10 @@ package final class ScheduleErrorReasons: Catalogue {
         "write-hash",
         "Write {hash} for a value that differs from job to job"
     )
-    package let writeNoQuotes = PlainSentence("write-no-quotes", "Take the quotes off")
+    package let writeNoQuotes = PlainSentence("write-no-quotes", "Remove the quotes")
     package let writeLastDay = PlainSentence(
         "write-last-day",
-        "Write L, L-3, LW, L-3W or 15W, each as an item of its own"
+        "Write L, L-3, LW, L-3W or 15W, each as a separate list item"
     )
     package let writeNoLastDay = Sentence<String>(
         "write-no-last-day",
@@ -174,13 +180,13 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let cronInvalidMonth = Sentence<String, String>(
         "cron-no-month",
-        #""{text}" is no month. Write three letters, JAN to DEC, or a number from {bounds}"#
+        #""{text}" is not a month. Write three letters, JAN to DEC, or a number from {bounds}"#
     )
     package let cronInvalidWeekday = Sentence<String, String?>(
         "cron-no-weekday",
         """
-        "{text}" is no day. [[Write three letters, SUN to SAT, or a number from {bounds}||Write \
-        5L or FRIL for the last Friday; L alone belongs in day of month]]
+        "{text}" is not a day of the week. [[Write three letters, SUN to SAT, or a number from \
+        {bounds}||Write 5L or FRIL for the last Friday; L alone belongs in day of month]]
         """
     )
     package let cronOutOfRange = Sentence<String, String, Bool>(
@@ -193,13 +199,13 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronTwoHyphens = PlainSentence(
         "cron-two-hyphens",
         """
-        a range has one hyphen. Write two values with a hyphen between them, and a comma before \
-        the next
+        a range can have only one hyphen. Write two values with a hyphen between them, and \
+        separate ranges with commas
         """
     )
     package let cronYearsBackward = Sentence<Int, Int>(
         "cron-years-backward",
-        "{first}-{last} runs backward, and years do not come round. Write {last}-{first}"
+        "{first}-{last} runs backward, and years do not wrap around. Write {last}-{first}"
     )
     package let cronHashBackward = Sentence<Int, Int>(
         "cron-hash-backward",
@@ -207,12 +213,12 @@ package final class ScheduleErrorReasons: Catalogue {
     )
     package let cronStepWrong = Sentence<Reason>(
         "cron-step-wrong",
-        "{fault}. Write a whole number from 1, as in */5"
+        "{fault}. Write a whole number of at least 1, as in */5"
     )
     package let cronStepMissing = PlainSentence("cron-step-missing", "the step is missing")
-    package let cronTwoSteps = PlainSentence("cron-two-steps", "an item has one step")
+    package let cronTwoSteps = PlainSentence("cron-two-steps", "an item can have only one step")
     package let cronStepZero = PlainSentence("cron-step-zero", "a step of 0 never advances")
-    package let cronInvalidStep = Sentence<String>("cron-no-step", #""{text}" is no step"#)
+    package let cronInvalidStep = Sentence<String>("cron-no-step", #""{text}" is not a valid step"#)
     package let cronHashStepWide = Sentence<Int>(
         "cron-hash-step-wide",
         """
@@ -223,15 +229,15 @@ package final class ScheduleErrorReasons: Catalogue {
     package let cronSpecialNotAlone = Sentence<String, Bool, String>(
         "cron-special-not-alone",
         """
-        "{text}": L, W, # and H do not stand [[{has_step}with a step||in a range]]. Write a list \
+        "{text}": L, W, # and H cannot be used [[{has_step}with a step||in a range]]. Write a list \
         instead, as in {example}
         """
     )
     package let cronHashWithoutJob = PlainSentence(
         "cron-hash-without-job",
         """
-        "H" takes its value from a job, and there is none here. Write a number, or give the \
-        schedule to a job
+        "H" is derived from the job, and this schedule has no job. Write a number, or use the \
+        schedule in a job
         """
     )
 }

@@ -19,7 +19,7 @@ package final class ScheduleReasons: Catalogue {
         "star-step-day",
         """
         both day fields are set and one begins with "*", so a day must satisfy both. Write 1-31/2 \
-        instead of */2 if either should do
+        instead of */2 to match either field
         """
     )
     package let neverFires = PlainSentence(
@@ -29,21 +29,21 @@ package final class ScheduleReasons: Catalogue {
     package let skipsMonths = PlainSentence(
         "skips-months",
         """
-        some months do not have the days it names and are skipped. Write L in the day of month \
-        field for the last day of every month
+        months that do not have the selected days are skipped. Write L in the day of month field \
+        for the last day of every month
         """
     )
     package let everyMinute = Sentence<Int>(
         "every-minute",
         """
-        the minute field is "*", so it runs every minute: {count} times on each of its days. \
+        the minute field is "*", so it runs every minute: {count} times on each matching day. \
         Write 0 there to run only on the hour
         """
     )
     package let everySecond = PlainSentence(
         "every-second",
         """
-        the first field is the second here, so it runs 60 times in each of its minutes. Write 0 \
+        the first field is seconds here, so it runs 60 times in each matching minute. Write 0 \
         there to run once
         """
     )
@@ -57,9 +57,9 @@ package final class ScheduleReasons: Catalogue {
     package let unevenStep = Sentence<Int, String>(
         "uneven-step",
         """
-        the step of {step} starts again at the beginning of the {field} field, so the runs are \
-        not evenly spaced. For that, write a sentence such as "every 45 minutes" or "every 3 days \
-        at 9"
+        the step of {step} restarts at the beginning of the {field} field, so the runs are not \
+        evenly spaced. For even spacing, write a sentence such as "every 45 minutes" or "every 3 \
+        days at 9"
         """
     )
     package let ignoresWallClock = PlainSentence(

@@ -67,16 +67,16 @@ struct Phrases: Sendable {
     var inZone = "{0}, {1}"
     var allowedDays = "{0}, on days that its calendar allows"
     var movedToNext = "{0}, moved to the next day that its calendar allows"
-    var movedToPrevious = "{0}, moved to the last day before that its calendar allows"
+    var movedToPrevious = "{0}, moved to the previous day that its calendar allows"
     var fromDay = "{0}, from {1}"
     var throughDay = "{0}, through {1}"
     var cooledDown = "{0}, at least {1} after its last end"
-    var delayed = "{0}, and {1} later, since its jitter says so"
+    var delayed = "{0}, delayed by {1} of jitter"
 
     // MARK: Clock changes
 
-    var forward = "On {0}, clocks of {1} go forward from {2} to {3}"
-    var back = "On {0}, clocks of {1} go back from {2} to {3}"
+    var forward = "On {0}, clocks in {1} go forward from {2} to {3}"
+    var back = "On {0}, clocks in {1} go back from {2} to {3}"
     var skippedAndCaughtUp = "{0}: {1} is skipped, so it runs at {2}"
     var skipped = "{0}: {1} is skipped, and so is its run"
     var repeatedFirst = "{0}: {1} comes twice, and it runs the first time"

@@ -17,7 +17,7 @@ package final class CompatProblems: Catalogue {
     package let endpointOff = ProblemType<NodeName, String>(
         "endpoint-off",
         .notFound,
-        "This endpoint is off.",
+        "This endpoint is disabled.",
         hint: "Start {member} with --compat {endpoint}"
     )
     package let noSuchCall = ProblemType<String, String>(
@@ -28,19 +28,19 @@ package final class CompatProblems: Catalogue {
     package let addressWithoutKey = PlainProblemType(
         "address-without-key",
         .notSignedIn,
-        "The address has no key.",
+        "The URL has no key.",
         hint: "Write /compat/NAME/KEY/…, with the key from: rota token create"
     )
     package let callBeyondApp = PlainProblemType(
         "call-beyond-app",
         .notAllowed,
-        "This token is for one app, and the call is about the whole tenant.",
+        "This token is limited to one app, but the call needs access to the whole tenant.",
         hint: "rota token create NAME --role editor"
     )
     package let notShellOrHTTP = ProblemType<String>(
         "not-shell-or-http",
         .notFound,
-        "{job} is no shell or HTTP job."
+        "{job} is not a shell or HTTP job."
     )
     package let noSuchExecution = PlainProblemType(
         "no-such-execution",
@@ -50,18 +50,18 @@ package final class CompatProblems: Catalogue {
     package let dkronNameInvalid = ProblemType<String>(
         "dkron-name-invalid",
         .badRequest,
-        #"name is "{name}"; write a-z, 0-9, _ and -."#
+        #"The name "{name}" is invalid; use only a-z, 0-9, _ and -."#
     )
     package let dkronBackupMalformed = PlainProblemType(
         "dkron-backup-malformed",
         .badRequest,
-        "The field file has no JSON list of at most 1000 jobs.",
+        "The form field file must hold a JSON list of at most 1000 jobs.",
         hint: "curl --form file=@backup.json …/v1/restore"
     )
     package let dkronPauseUnsupported = PlainProblemType(
         "dkron-pause-unsupported",
         .badRequest,
-        "Rota cannot refuse new jobs for a while. Give the client a token of the role operator."
+        "Rota cannot pause job submissions. Give the client a token with the operator role instead."
     )
     package let groupHasJobs = ProblemType<String>(
         "group-has-jobs",
@@ -92,12 +92,12 @@ package final class CompatProblems: Catalogue {
     package let callbacksMalformed = PlainProblemType(
         "callbacks-malformed",
         .badRequest,
-        "The body is no list of callbacks."
+        "The body is not a list of callbacks."
     )
     package let callbackNodeUnreachable = ProblemType<String>(
         "callback-node-silent",
         .nodeDown,
-        "{node} does not answer; call again."
+        "{node} is not responding; try again."
     )
     package let pausedByOthers = ProblemType<String, String>(
         "paused-by-others",
@@ -108,7 +108,7 @@ package final class CompatProblems: Catalogue {
     package let executorFieldsTooLarge = PlainProblemType(
         "executor-fields-too-large",
         .tooLarge,
-        "executorParam and addressList have at most 64 KiB."
+        "executorParam and addressList must not exceed 64 KiB each."
     )
     package let noJobWithID = ProblemType<String>(
         "no-job-with-id",
@@ -116,18 +116,18 @@ package final class CompatProblems: Catalogue {
         #"There is no job with the id "{id}"."#
     )
     package let appNameInvalid = Sentence<String>("app-name-invalid", "write {form}")
-    package let appNameNeeded = Sentence<String>("app-name-needed", "an editor writes {form}")
+    package let appNameNeeded = Sentence<String>("app-name-needed", "write {form}")
     package let executorAddressInvalid = PlainSentence(
         "executor-address-invalid",
         "write an address such as http://10.0.0.5:9999/"
     )
     package let accessTokenTooLong = PlainSentence(
         "access-token-too-long",
-        "write at most 255 bytes"
+        "must not exceed 255 bytes"
     )
     package let groupRenamed = PlainSentence(
         "group-renamed",
-        "a group keeps its name; save a new one"
+        "a group cannot be renamed; create a new one"
     )
     package let filterTimeInvalid = PlainSentence(
         "filter-time-invalid",
@@ -135,29 +135,29 @@ package final class CompatProblems: Catalogue {
     )
     package let noSuchGroup = PlainSentence(
         "no-such-group",
-        "there is no such group; /jobgroup/pageList has them"
+        "there is no such group; list them with /jobgroup/pageList"
     )
     package let childJobsUnsupported = PlainSentence(
         "child-jobs-unsupported",
-        "write rota job set CHILD after=PARENT"
+        "not supported; use rota job set CHILD after=PARENT"
     )
     package let xcronBodyMalformed = PlainSentence(
         "xcron-body-malformed",
-        "The body is no JSON mapping."
+        "The body is not a JSON object."
     )
     package let xcronTypeInvalid = PlainSentence("xcron-type-invalid", "type is not 1 or 2.")
     package let xcronTimePast = Sentence<String>(
         "xcron-time-past",
-        "format is {format}, which is past."
+        "format is {format}, which is in the past."
     )
     package let xcronFormatInvalid = PlainSentence(
         "xcron-format-invalid",
-        "format is neither ten digits of Unix time nor five fields of a crontab."
+        "format must be a ten-digit Unix time or a five-field cron expression."
     )
     package let xcronURLMissing = PlainSentence("xcron-url-missing", "callback.url is missing.")
     package let noSuchTaskID = PlainProblemType(
         "no-such-task-id",
         .notFound,
-        "task_id is no id of a task."
+        "No task has this task_id."
     )
 }

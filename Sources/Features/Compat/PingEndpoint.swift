@@ -90,7 +90,7 @@ struct PingEndpoint: Endpoint {
         case nil: return .success
         case "start": return .start
         case "log": return .log
-        case "fail": return .failure("it has told of a failure")
+        case "fail": return .failure("it reported a failure")
         case let word?:
             guard let code = UInt8(word) else { throw malformed }
             return .exit(code)

@@ -84,7 +84,9 @@ package struct CrontabPlan: Sendable {
             case .refused(let reason): outcome = .refused(reason)
             case .entry(let entry):
                 if let unknown, entry.settings.zone == unknown.zone {
-                    outcome = .refused("its time zone, of line \(unknown.number), does not exist")
+                    outcome = .refused(
+                        "its time zone, set on line \(unknown.number), does not exist"
+                    )
                 } else {
                     outcome = plan(entry, &writer, zones)
                 }
@@ -129,7 +131,7 @@ package struct CrontabPlan: Sendable {
         let names = ["minute", "hour", "day of the month", "month", "day of the week"]
         let own = zip(names, text.split(separator: " ")).filter { $0.1.contains("H") }.map(\.0)
         guard !text.hasPrefix("@"), !own.isEmpty else { return nil }
-        return "at a \(own.joined(separator: " and ")) of its own (\(text))"
+        return "at a job-specific \(own.joined(separator: " and ")) (\(text))"
     }
 
     /// Gives each job its name, in the order of ``jobs``.
@@ -208,7 +210,7 @@ private struct CrontabSpecWriter {
         let (count, most) = (settings.variableCount, CrontabSettings.maxVariables)
         guard count <= most else {
             throw CrontabError(
-                "there are \(count) variables above it, and a job has at most \(most)"
+                "there are \(count) variables above it, but a job can have at most \(most)"
             )
         }
         let variables = settings.environment

@@ -18,7 +18,7 @@ package final class CrontabProblems: Catalogue {
         "crontab-too-large",
         .tooLarge,
         """
-        By line {line} the jobs come to more than {size}: each has its own copy of the variables \
+        At line {line}, the jobs exceed {size} in total: each has its own copy of the variables \
         above it.
         """,
         hint: "Move long values into files, or import it in parts: rota job import crontab"

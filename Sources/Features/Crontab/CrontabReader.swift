@@ -58,7 +58,9 @@ struct CrontabReader {
         var own = settings
         for name in VariableUses(in: texts.joined(separator: "\n")).all {
             guard !refusedVariables.contains(name) else {
-                throw CrontabError("it names \(name), whose line above is refused; mend that one")
+                throw CrontabError(
+                    "it uses \(name), whose assignment above was refused; fix that line"
+                )
             }
             if let value = settingVariables[name],
                 own.variableCount <= CrontabSettings.maxVariables
@@ -81,7 +83,7 @@ struct CrontabReader {
         try takeFlags(&rest, &notes)
         try checkCommandStart(rest, schedule)
         if let (code, column) = CrontabTokens.lookalikeSpace(in: rest) {
-            notes.append("column \(column) has \(code), which is no blank to a shell")
+            notes.append("column \(column) has \(code), which a shell does not treat as a space")
         }
         let (command, input) = Self.resolvePercent(rest)
         guard !command.isEmpty else { throw CrontabError("there is no command") }
@@ -112,7 +114,9 @@ struct CrontabReader {
         try checkFields(word, schedule, rest)
         guard ShellTask.isUser(String(word)) else {
             throw CrontabError(
-                "\(word.quoted) is no user: leave --user-field out if the lines have none"
+                """
+                \(word.quoted) is not a user name: omit --user-field if the lines have no user field
+                """
             )
         }
         return String(word)
@@ -126,9 +130,11 @@ struct CrontabReader {
         while rest.first == "-" {
             let flags = rest.takeWord()
             guard flags.count > 1, flags.dropFirst().allSatisfy({ "nqs".contains($0) }) else {
-                throw CrontabError("\(flags.quoted) is no command: none begins with a dash")
+                throw CrontabError(
+                    "\(flags.quoted) is not a command: commands do not begin with a dash"
+                )
             }
-            notes.append("\(flags), a flag of OpenBSD's cron, is left out")
+            notes.append("\(flags), a flag of OpenBSD's cron, is ignored")
         }
     }
 
@@ -145,7 +151,7 @@ struct CrontabReader {
         let isProgram = Self.programFolders.contains { host.isFile("\($0)/\(word)") }
         guard !isProgram || remainder.first == "/" else { return }
         throw CrontabError(
-            "\(word.quoted) looks like a user: give --user-field for such a file"
+            "\(word.quoted) looks like a user: pass --user-field if the lines have a user field"
                 + (Self.systemUsers.contains(String(word)) ? "" : ", or write the program's path")
         )
     }
@@ -166,7 +172,7 @@ struct CrontabReader {
     ) throws(CrontabError) {
         guard CrontabTokens.isField(word) else { return }
         guard schedule.fields.count == 5 else {
-            throw CrontabError("\(word.quoted) stands where the command should begin")
+            throw CrontabError("expected a command, but found \(word.quoted)")
         }
         var (remainder, more) = (rest, [word])
         while CrontabTokens.isField(remainder.prefix { $0 != " " && $0 != "\t" }) {
@@ -176,7 +182,7 @@ struct CrontabReader {
         let count = fields.count == 6 ? "six" : fields.count == 7 ? "seven" : "\(fields.count)"
         let meant = fields.dropFirst().prefix(5).joined(separator: " ")
         throw CrontabError(
-            "these are \(count) fields, and a crontab has five. If seconds come first, write: "
+            "found \(count) schedule fields, but a crontab has five. If seconds come first, write: "
                 + "\(meant) \(remainder)"
         )
     }

@@ -18,20 +18,22 @@ struct CrontabSchedule {
     init(_ line: Substring) throws(CrontabError) {
         rest = line
         if let quote = line.first, quote == "\"" || quote == "'" {
-            throw CrontabError("the schedule is in quotes, which cron does not know: remove them")
+            throw CrontabError("the schedule is in quotes, which cron does not allow: remove them")
         }
         let next = line.dropFirst().first ?? " "
         if line.first == "-", next.isNumber || "*@".contains(next) {
             // In SUSE's cron and cronie, a leading minus keeps the line out of the log.
             rest = line.dropFirst()
-            notes.append("the minus before it, which silences cron's log, is left out")
+            notes.append("the leading minus, which silences cron's log, is ignored")
         }
         let isMacro = rest.first == "@"
         var remainder = rest
         let words = (0..<(isMacro ? 1 : 5)).map { _ in remainder.takeWord() }
         let head = rest[..<(words.last { !$0.isEmpty }?.endIndex ?? rest.endIndex)]
         if let (code, column) = CrontabTokens.lookalikeSpace(in: head) {
-            throw CrontabError("column \(column) has \(code), which is no blank: write a space")
+            throw CrontabError(
+                "column \(column) has \(code), which is not a separator: replace it with a space"
+            )
         }
         if isMacro {
             rest = remainder
@@ -39,7 +41,7 @@ struct CrontabSchedule {
         } else {
             try Self.refuseAnacron(period: words[0], rest)
             guard !words.contains("") else {
-                throw CrontabError("a line has five fields and a command; this has fewer")
+                throw CrontabError("the line is incomplete: expected five fields and a command")
             }
             rest = remainder
             fields = words
@@ -54,7 +56,7 @@ struct CrontabSchedule {
         switch macro {
         case "@reboot":
             throw CrontabError(
-                "@reboot has no equal: a cluster does not boot. Start it with systemd instead"
+                "@reboot has no equivalent: a cluster does not boot. Start it with systemd instead"
             )
         case _ where Self.macros.contains(macro):
             try Self.refuseAnacron(period: word, macro + " " + rest)
@@ -63,11 +65,11 @@ struct CrontabSchedule {
         case "@every_second": text = "@every 1s"
         case "@every":
             text = "@every \(rest.takeWord())"
-            notes.append("@every is not cron's own")
+            notes.append("@every is not standard cron syntax")
         default:
             guard let seconds = Int(macro.dropFirst()), (1...31_622_400).contains(seconds) else {
                 throw CrontabError(
-                    "there is no \(macro.escapingInvisibles); known are "
+                    "unknown macro \(macro.escapingInvisibles); use one of "
                         + Self.macros.joined(separator: " ")
                 )
             }
@@ -135,10 +137,10 @@ struct CrontabFields {
         }
         text = texts.joined(separator: " ")
         if isRandom {
-            notes.append("~ becomes H: a value of the job's own, and not another one each time")
+            notes.append("~ becomes H: a fixed value for each job, not a new random one each time")
         }
         if !nonstandard.isEmpty {
-            notes.append("\(nonstandard.joined(separator: ", ")) is not cron's own")
+            notes.append("\(nonstandard.joined(separator: ", ")) is not standard cron syntax")
         }
         warnOfBackwardRanges(words)
     }
@@ -191,9 +193,14 @@ struct CrontabFields {
             || !empty.isSuperset(of: [2, 4]) && words[2].first != "*" && words[4].first != "*"
         let list = backward.sorted { $0.key < $1.key }.flatMap(\.value).joined(separator: ", ")
         if !empty.isDisjoint(with: [0, 1, 3]) || !hasDays {
-            notes.append("cron never ran this: to it \(list) is nothing. Is it still wanted?")
+            notes.append(
+                """
+                cron never ran this line, because it treats a backward range (\(list)) as empty. \
+                Do you still want it?
+                """
+            )
         } else {
-            notes.append("cron never ran the part \(list), which is nothing to it")
+            notes.append("cron ignored \(list), because it treats a backward range as empty")
         }
     }
 }

@@ -73,13 +73,13 @@ package struct CrontabSettings: Equatable, Sendable {
             return "shell of the jobs below"
         case "MAILTO": return setOwner(value) + setMailboxes(value)
         case "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING":
-            return "only concerns mail, which is not sent"
+            return "ignored: it only affects cron's own mail"
         case "CRON_TZ":
             zone = value.isEmpty ? nil : value
             return "time zone of the schedules below"
-        case "LOGNAME": return "cron does not let it be set"
+        case "LOGNAME": return "ignored: cron does not allow setting it"
         case "RANDOM_DELAY": return try setJitter(value)
-        case "START_HOURS_RANGE": return "only concerns anacron"
+        case "START_HOURS_RANGE": return "ignored: it only affects anacron"
         default: return try setVariable(name, to: value)
         }
     }
@@ -108,21 +108,21 @@ package struct CrontabSettings: Equatable, Sendable {
             directory = value.hasPrefix("/") ? value : nil
             note = "working folder and environment of the jobs below"
         } else if name == "TZ" {
-            note += "; schedules stay as they are (--tz, CRON_TZ)"
+            note += "; it does not affect schedules (use --tz or CRON_TZ)"
         }
         guard let dollar = value.firstIndex(of: "$") else { return note }
         let variable = value[dollar...].prefix { !" :/;".contains($0) }
-        return "\(note); cron puts nothing in place of \(variable), and neither is it done here"
+        return "\(note); \(variable) is not expanded, by cron or by Rota"
     }
 
     private mutating func setJitter(_ value: String) throws(CrontabError) -> String {
         guard let minutes = Int(value), (0...1_440).contains(minutes) else {
-            throw CrontabError("\(value.quoted) is no number of minutes from 0 to 1440")
+            throw CrontabError("\(value.quoted) is not a number of minutes from 0 to 1440")
         }
         jitter = minutes == 0 ? nil : .seconds(60 * minutes)
         guard let jitter else { return "the jobs below start on time" }
-        return "the jobs below start up to \(DurationText.format(jitter)) later, each by its own "
-            + "part of it"
+        return "the jobs below start up to \(DurationText.format(jitter)) later, each with its own "
+            + "fixed delay"
     }
 
     private mutating func setMailboxes(_ value: String) -> String {
@@ -138,7 +138,7 @@ package struct CrontabSettings: Equatable, Sendable {
     private mutating func setOwner(_ value: String) -> String {
         guard !value.isEmpty else {
             mailTo = nil
-            return "no mail was sent, none will be"
+            return "the jobs below send no mail, as under cron"
         }
         guard value.utf8.count > JobSpec.Limits.ownerBytes else {
             mailTo = value
@@ -153,7 +153,7 @@ package struct CrontabSettings: Equatable, Sendable {
             (kept, count) = (longer, count + 1)
         }
         mailTo = kept.isEmpty ? nil : kept
-        return "owner of the jobs below: the first \(count) of \(addresses.count) addresses, as "
-            + "there is room for \(JobSpec.Limits.ownerBytes) bytes"
+        return "owner of the jobs below: the first \(count) of \(addresses.count) addresses, since "
+            + "owner is limited to \(JobSpec.Limits.ownerBytes) bytes"
     }
 }

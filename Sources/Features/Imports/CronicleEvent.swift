@@ -53,7 +53,10 @@ enum CronicleEvent {
                 else {
                     jobs[parent].fields[path] = .changed(
                         .chain,
-                        "that event is not started: it is missing, or started in other ways too"
+                        """
+                        the chained event will not be started: it is missing, or has another \
+                        trigger too
+                        """
                     )
                     continue
                 }
@@ -61,7 +64,7 @@ enum CronicleEvent {
                 let after = Value.object([jobs[parent].name: .string(isBoth ? "ended" : end)])
                 jobs[child].spec = jobs[child].spec.with(["after": after])
                 for path in isBoth ? ["chain", "chain_error"] : [path] {
-                    jobs[parent].fields[path] = .imported("after, of the next job")
+                    jobs[parent].fields[path] = .imported("after, in the downstream job")
                 }
                 if isBoth { break }
             }
@@ -94,7 +97,11 @@ enum CronicleEvent {
         it.map(seconds: "retry_delay", as: "retries.backoff")
         if let delay = it.job.spec["retries"]?["backoff"], it.job.spec["retries"]?["limit"] != nil {
             it.set(SpecPath.backoffLimit, delay)
-            it.markChanged("retry_delay", .timing, "each wait is a random part of this")
+            it.markChanged(
+                "retry_delay",
+                .timing,
+                "each retry waits a random time up to this delay"
+            )
         }
         it.map(catchUp: "catch_up", as: "all(10000)")
         it.map("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
@@ -111,7 +118,7 @@ enum CronicleEvent {
         } else {
             it.refuse(
                 "plugin",
-                "this is \(source.text("plugin").quoted); write shellplug or urlplug"
+                "\(source.text("plugin").quoted) is not supported; use shellplug or urlplug"
             )
         }
         return it.finished()
@@ -130,37 +137,44 @@ enum CronicleEvent {
         for path in ["queue", "queue_max"] { it.markMapped(path, to: "overlap") }
         let overlap = it.job.spec["overlap"]
         if isQueued, overlap != "allow", overlap != "queue" || it["queue_max"] != 1 {
-            it.markChanged("queue", .timing, "at most one start waits; further ones are skipped")
+            it.markChanged("queue", .timing, "at most one run is queued; further ones are skipped")
         }
     }
 
     private static func readUnsupported(_ it: inout Translation) {
         func inherited(_ keys: String...) -> [String] { keys + keys.map { "\(category).\($0)" } }
-        it.markLost(["target"], .nodes, "any node runs it; --on-node and --on-tag say otherwise")
-        if it["target"] == "allgrp" { it.ignore(["target"], "any node runs it, as before") }
+        it.markLost(
+            ["target"],
+            .nodes,
+            "it can run on any node; restrict that with --on-node or --on-tag"
+        )
+        if it["target"] == "allgrp" { it.ignore(["target"], "it can run on any node, as before") }
         it.markLost(
             ifOn: inherited("cpu_limit", "memory_limit"),
             .limits,
-            "it has none; write shell.limits"
+            "the limit is not imported; set shell.limits"
         )
         it.markLost(
             ifOn: inherited("log_max_size"),
             .limits,
-            "a long log is cut, and the run goes on"
+            "a long log is truncated, and the run continues"
         )
         it.markLost(
             ifOn: [category + ".max_children"],
             .limits,
-            "its jobs share no limit; use a pool"
+            "the category's jobs no longer share a limit; use a pool"
         )
         it.markLost(ifOn: ["stagger"], .timing, "all nodes start at once")
-        it.ignore(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
+        it.ignore(
+            inherited("cpu_sustain", "memory_sustain"),
+            "it belongs to a limit that is not imported"
+        )
         it.markLost(
             inherited("notify_success", "notify_fail", "web_hook"),
             .alerts,
             Translation.alerts
         )
-        it.ignore(["algo"], "route says which node goes first")
+        it.ignore(["algo"], "the job's route decides which node is preferred")
         it.ignore(["detached"], "every task outlives a restart of its node")
         it.ignore([plugin + ".command"], "Rota runs the task itself")
         it.ignore(
@@ -176,13 +190,13 @@ enum CronicleEvent {
             it.map(prefix + "cwd", as: "shell.directory")
             let known = it.job.spec["shell"]?["environment"] ?? [:]
             it.map(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
-            it.markLost([prefix + "gid"], .user, "it has the groups of its user instead")
+            it.markLost([prefix + "gid"], .user, "it runs with its user's groups instead")
         }
         guard it.job.spec["shell"]?["user"] == nil else { return }
         it.markChanged(
             plugin + ".uid",
             .user,
-            "without it, Cronicle runs it as root, and Rota as the task user"
+            "with no user set, Cronicle runs it as root, but Rota runs it as the task user"
         )
     }
 
@@ -217,11 +231,11 @@ enum CronicleEvent {
         } else {
             it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
         }
-        it.ignore(["params.annotate"], "every line of a log has its time")
+        it.ignore(["params.annotate"], "Rota timestamps every log line")
         it.markLost(
             ifOn: ["params.json"],
             .outcome,
-            "only its exit code counts; JSON is mere output"
+            "only the exit code decides the result; JSON is treated as plain output"
         )
     }
 
@@ -279,7 +293,11 @@ enum CronicleEvent {
         }
         it.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
         it.map("params.success_match", as: SpecPath.expectedBody)
-        it.markLost(["params.error_match"], .outcome, "an answer that has this text is no failure")
+        it.markLost(
+            ["params.error_match"],
+            .outcome,
+            "a response containing this text no longer fails the run"
+        )
         it.markLost(ifOn: ["params.ssl_cert_bypass"], .request, "certificates are always checked")
     }
 }

@@ -53,9 +53,9 @@ package enum DkronJob {
         switch source.text("executor") {
         case "shell": readShell(&it)
         case "http": readHTTP(&it)
-        case let other: it.refuse("executor", "this is \(other.quoted); write shell or http")
+        case let other: it.refuse("executor", "\(other.quoted) is not supported; use shell or http")
         }
-        return it.finished(other: .ignored("Dkron 4.0 passes over it too"))
+        return it.finished(other: .ignored("Dkron 4.0 ignores it too"))
     }
 
     /// Translates a Dkron job with Dkron's defaults; the API has always applied Rota's instead.
@@ -65,7 +65,7 @@ package enum DkronJob {
         guard let task = job.spec["shell"] else { return job }
         job.spec = job.spec.setting(["shell", "directory"], to: task["directory"] ?? "/")
         if task["user"] == nil {
-            let how = "without it, it ran as Dkron's own user, and now runs as the task user"
+            let how = "with no user set, it ran as Dkron's own user, and now runs as the task user"
             job.fields[config + "su"] = .changed(.user, how)
         }
         return job
@@ -89,20 +89,24 @@ package enum DkronJob {
             if it[path]?.string?.hasPrefix("0001-") == true {
                 it.markMapped(path, to: target)
             } else if schedule == nil {
-                it.markLost([path], .timing, "only a schedule has a first and a last day")
+                it.markLost(
+                    [path],
+                    .timing,
+                    "start and end dates apply only to a job with a schedule"
+                )
             } else {
                 it.map(path, as: target)
             }
         }
         if it["ephemeral"]?.isOn != true {
-            it.markMapped("ephemeral", to: "a job that stays")
+            it.markMapped("ephemeral", to: "a permanent job")
         } else if it["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
             it.ignore(["ephemeral"], "the job is not due again, and stays until it is deleted")
         } else {
             it.markChanged(
                 "ephemeral",
                 .timing,
-                "the job stays after a success, and runs again; use @at"
+                "the job is not deleted after a success, and runs again; use @at"
             )
         }
     }
@@ -128,7 +132,7 @@ package enum DkronJob {
             it.markChanged(
                 "tags",
                 .nodes,
-                "it runs as \(count) parts, of which one node may get several"
+                "it runs as \(count) shards, and one node may get several of them"
             )
         }
     }
@@ -159,7 +163,7 @@ package enum DkronJob {
         it.map(config + "payload", as: "shell.input") { payload throws(Untranslatable) in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
-                throw Untranslatable("write a text in Base64")
+                throw Untranslatable("write Base64-encoded UTF-8 text")
             }
             return .string(text)
         }
@@ -169,7 +173,7 @@ package enum DkronJob {
         )
         it.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
         if Set(names).count > 1 {
-            it.markChanged(config + "su", .user, "it has the groups of its user, and no other")
+            it.markChanged(config + "su", .user, "it runs with its user's groups only")
         }
     }
 
@@ -196,8 +200,8 @@ package enum DkronJob {
         it.markLost(
             ifOn: [config + "tlsNoVerifyPeer"],
             .request,
-            "certificates are always checked; name their authority in tlsRootCAsFile"
+            "certificates are always checked; give their certificate authority in tlsRootCAsFile"
         )
-        it.ignore([config + "debug"], "the run's log has the answer")
+        it.ignore([config + "debug"], "the response is in the run's log")
     }
 }

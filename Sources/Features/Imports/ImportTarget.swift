@@ -27,7 +27,9 @@ package struct ImportTarget {
         let isOwn = present?.spec.texts("labels").contains(kind.label) == true
         if isOwn || present?.pause != nil { job.isExistingPaused = present?.pause != nil }
         if present != nil, !isOwn, !overwrites {
-            job.fields["name"] = .refused("another job has it; add --prefix, or --yes to overwrite")
+            job.fields["name"] = .refused(
+                "another job has this name; add --prefix, or --yes to overwrite"
+            )
         }
         if let id = job.spec["executor"]?.count("id"), let other = namesByExecutorID[id],
             other != job.name
@@ -36,7 +38,10 @@ package struct ImportTarget {
         }
         for name in Set(defaults.keys).subtracting(job.dropped)
         where job.spec[name] == nil && (present == nil || present?.spec[name] != nil) {
-            job.fields["tenant." + name] = .changed(.defaults, "it gets its tenant's \(name)")
+            job.fields["tenant." + name] = .changed(
+                .defaults,
+                "it inherits the tenant's default \(name)"
+            )
         }
     }
 
@@ -46,6 +51,11 @@ package struct ImportTarget {
         else {
             return
         }
-        job.fields["pause"] = .refused("its pause ends by itself; pause it for good, or --accept")
+        job.fields["pause"] = .refused(
+            """
+            it must stay paused for review, but its pause expires; pause it indefinitely, or pass \
+            --accept
+            """
+        )
     }
 }

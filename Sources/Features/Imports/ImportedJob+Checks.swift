@@ -11,7 +11,9 @@ extension ImportedJob {
     /// It also removes fields that would only produce a warning.
     package mutating func check(_ zones: ZoneCatalog) {
         guard refusal == nil else { return }
-        if !ObjectKey.isValid(name: name) { fields["name"] = .refused("\(name.quoted) is no name") }
+        if !ObjectKey.isValid(name: name) {
+            fields["name"] = .refused("\(name.quoted) is not a valid job name")
+        }
         do throws(FieldErrors) {
             let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
             drop(unused, because: "it does not apply to this task, or to the way the job starts")
@@ -26,7 +28,10 @@ extension ImportedJob {
         for header in CredentialHeader.plaintextHeaders(in: spec) {
             refuse(
                 sourceOf: "http.headers",
-                "every reader would see \(header.name); remove it, and add credentials later"
+                """
+                anyone who can read the job would see \(header.name); remove it, and add \
+                credentials later
+                """
             )
         }
     }
@@ -83,7 +88,7 @@ extension [ImportedJob] {
             guard self[index].refusal == nil, !names.insert(self[index].name).inserted else {
                 continue
             }
-            self[index].fields["name"] = .refused("\(self[index].name.quoted) is there twice")
+            self[index].fields["name"] = .refused("\(self[index].name.quoted) appears twice")
         }
         refuseOrphans()
     }
@@ -94,13 +99,13 @@ extension [ImportedJob] {
         let order = parentsFirst
         for index in Set(indices).subtracting(order) {
             self[index].fields["after"] = .refused(
-                "the jobs before it start each other in a circle"
+                "its upstream jobs form a cycle"
             )
         }
         var refused = Set(map(\.name)).subtracting(names)
         for index in order
         where self[index].refusal == nil && self[index].parent.map(refused.contains) == true {
-            self[index].fields["after"] = .refused("the job before it is refused")
+            self[index].fields["after"] = .refused("its upstream job was refused")
             refused.insert(self[index].name)
         }
     }

@@ -10,7 +10,7 @@ extension KubernetesCronJob {
     static func readTemplate(_ it: inout Translation, for cluster: String) {
         it.set("pod.cluster", .string(cluster))
         it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.defaultName))
-        it.infer("pod.namespace: default, since it names none", fromMissing: "metadata.namespace")
+        it.infer("pod.namespace: default, since none is set", fromMissing: "metadata.namespace")
         it.markMapped("metadata.namespace", to: "pod.namespace")
         it.set(SpecPath.killGrace, standardGrace)
         it.map(job + "template.spec", as: "pod.spec") { spec in
@@ -56,19 +56,30 @@ extension KubernetesCronJob {
         if it[pod + "terminationGracePeriodSeconds"] == nil {
             it.set(SpecPath.killGrace, standardGrace)
         }
-        it.markLost([container + "workingDir"], .image, "nobody makes it if the image lacks it")
+        it.markLost(
+            [container + "workingDir"],
+            .image,
+            "the directory is not created if the image lacks it"
+        )
         it.markLost([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
         it.markLost(
             [pod + "volumes", container + "volumeMounts"],
             .image,
-            "write container.mounts"
+            "volumes are not imported; set container.mounts"
         )
         // This overrides the difference recorded for a job that loses its image.
         it.markMapped(container + "resources", to: "container")
-        it.markLost([container + "resources"], .limits, "it has none; write container.limits")
+        it.markLost(
+            [container + "resources"],
+            .limits,
+            "limits are not imported; set container.limits"
+        )
         it.markLost(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
         if it[job + "completionMode"] == "Indexed" {
-            it.refuse(job + "completionMode", "only a Pod gets its index; add --cluster NAME")
+            it.refuse(
+                job + "completionMode",
+                "only a Pod gets a completion index; add --cluster NAME"
+            )
         }
     }
 }

@@ -41,11 +41,14 @@ enum KubernetesCronJob {
             + (source.text(at: "metadata.name") ?? "")
         var it = Translation(source, title: title, name: ForeignName.slug(title))
         guard source["kind"] ?? "CronJob" == "CronJob" else {
-            it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
+            it.refuse(
+                "kind",
+                "\(source.text("kind").quoted) is not a CronJob; extract the CronJob from it"
+            )
             return it.job
         }
         guard source.allStrings.reduce(0, { $0 + $1.utf8.count }) <= byteLimit else {
-            it.refuse("spec", "its texts come to more than \(SizeText.format(byteLimit))")
+            it.refuse("spec", "its strings exceed \(SizeText.format(byteLimit)) in total")
             return it.job
         }
         it.ignore(["apiVersion", "kind"], "it only says that this is a CronJob")
@@ -59,7 +62,7 @@ enum KubernetesCronJob {
         it.ignore(records.map { "metadata." + $0 } + ["status"], Translation.state)
         it.ignore(
             ["metadata.annotations", "spec.jobTemplate.metadata", job + "template.metadata"],
-            "it is for the tools of Kubernetes"
+            "only Kubernetes tools use it"
         )
         it.map("spec.schedule", as: "schedule") { text throws(Untranslatable) in
             .string(try GoSchedule.text(text.scalar ?? ""))
@@ -79,7 +82,7 @@ enum KubernetesCronJob {
                 "spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit",
                 job + "ttlSecondsAfterFinished",
             ],
-            "Rota keeps more runs; keep.runs says how many"
+            "Rota keeps more runs; keep.runs sets how many"
         )
         readJob(&it)
         readTask(&it, as: form)
@@ -94,10 +97,10 @@ enum KubernetesCronJob {
             it.markLost(
                 [job + "activeDeadlineSeconds"],
                 .timing,
-                "it limits each attempt, not all together"
+                "it now limits each attempt, not all attempts together"
             )
         }
-        it.markLost([job + "podFailurePolicy"], .outcome, "every failure is tried again")
+        it.markLost([job + "podFailurePolicy"], .outcome, "every failure is retried")
         it.markMapped(job + "completionMode", to: "shards")
         it.map(job + "completions", as: "shards") { value throws(Untranslatable) in
             try value.wholeNumber(in: 1...Sharding.limit) == 1 ? .null : value
@@ -108,7 +111,7 @@ enum KubernetesCronJob {
             it.markChanged(
                 job + "parallelism",
                 .limits,
-                "one part for each completion starts at once"
+                "all shards start at once, one for each completion"
             )
         }
         it.markMapped(pod + "restartPolicy", to: "retries.limit")
@@ -127,22 +130,22 @@ enum KubernetesCronJob {
 
     private static func readPod(_ it: inout Translation) {
         func paths(_ keys: String...) -> [String] { keys.flatMap { [pod + $0, container + $0] } }
-        it.markLost(paths("volumes", "volumeMounts"), .image, "the node needs these files itself")
+        it.markLost(paths("volumes", "volumeMounts"), .image, "these files must exist on the node")
         it.markLost(
             paths("serviceAccount", "serviceAccountName", "securityContext"),
             .image,
-            "it has the rights of the node's task user instead"
+            "it runs with the permissions of the node's task user instead"
         )
-        it.markLost(paths("resources"), .image, "it has no limits; write shell.limits")
+        it.markLost(paths("resources"), .image, "limits are not imported; set shell.limits")
         it.markLost(
             paths("hostAliases", "dnsConfig", "hostname"),
             .image,
-            "it has the node's network"
+            "it uses the node's network settings"
         )
         it.markLost(
             paths("affinity", "nodeName"),
             .nodes,
-            "any node runs it; see --on-node and --on-tag"
+            "it can run on any node; see --on-node and --on-tag"
         )
         it.ignore(
             paths(
@@ -180,7 +183,7 @@ enum KubernetesCronJob {
             guard let words = it[path], words.array?.count != it.texts(at: path).count else {
                 continue
             }
-            it.refuse(path, "write a list of texts, with numbers in quotes")
+            it.refuse(path, "write a list of strings, with numbers in quotes")
         }
         it.refuse(command + [container + "workingDir"], naming: missing)
         guard !keepingImage else { return }
@@ -189,7 +192,7 @@ enum KubernetesCronJob {
         it.markChanged(
             container + "image",
             .image,
-            "the command runs on the node itself, which needs its programs"
+            "the command runs directly on the node, which must have its programs installed"
                 + (unset.isEmpty ? "" : ", and does not set \(MissingVariables.list(unset))")
         )
     }
@@ -247,7 +250,10 @@ enum KubernetesCronJob {
         _ expansion: inout KubernetesExpansion
     ) {
         guard it[container + "command"] != nil else {
-            return it.refuse(container + "command", "only the image knows what runs; write it here")
+            return it.refuse(
+                container + "command",
+                "the command is defined only in the image; write it here"
+            )
         }
         let arguments = it[container + "args"]?.array ?? []
         // An indexed Job numbers its Pods from 0, but Rota numbers shards from 1.

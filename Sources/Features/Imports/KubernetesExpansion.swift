@@ -18,7 +18,7 @@ struct KubernetesExpansion {
     /// The error if expansion exceeded the limit and its results must not be used, or else `nil`.
     var refusal: String? {
         guard filledBytes > Self.byteLimit else { return nil }
-        return "its variables come to more than \(Self.byteLimit) bytes; put them into a file"
+        return "its expanded variables exceed \(Self.byteLimit) bytes; put them into a file"
     }
 
     mutating func text(of value: Value?, by environment: [String: String]) -> String {

@@ -37,8 +37,8 @@ struct MissingVariables {
     }
 
     private static func sentence(_ names: Set<String>, _ clause: String) -> String {
-        "it names \(list(names)), \(clause); write the value into this file, or write the job "
-            + "yourself with secrets"
+        "it uses \(list(names)), \(clause); write the value into this file, or create the job "
+            + "manually with secrets"
     }
 }
 

@@ -5,9 +5,9 @@ package import Vocabulary
 
 /// Builds an ``ImportedJob``, and reports at the end any field that no rule handled.
 struct Translation {
-    static let unknown = "Rota does not know what it does, and leaves it out"
+    static let unknown = "Rota does not recognize this field, and ignores it"
     static let state = "it is state or history, not a setting"
-    static let alerts = "nobody is told unless an alert policy says so; write one for rota apply"
+    static let alerts = "nobody is notified without an alert policy; create one with rota apply"
 
     private let source: Value
     private(set) var job: ImportedJob
@@ -73,7 +73,7 @@ struct Translation {
             count = try value.wholeNumber(in: 0...Int(Int32.max))
             return count == 0 ? .null : .of(min(most, count))
         }
-        if count > most { markChanged(path, .limits, "it is tried again \(most) times at most") }
+        if count > most { markChanged(path, .limits, "it is retried at most \(most) times") }
     }
 
     /// Imports a mapping as `KEY=VALUE` labels, up to the limits on labels.
@@ -84,7 +84,9 @@ struct Translation {
             .prefix(Limits.labels - 1)
         map(path, as: "labels") { _ in .of(Array(kept)) }
         for label in all where !kept.contains(label.text) {
-            job.fields["\(path).\(label.key)"] = .ignored("a job's labels have no room for it")
+            job.fields["\(path).\(label.key)"] = .ignored(
+                "it exceeds the limit on the size or number of labels"
+            )
         }
     }
 
@@ -175,7 +177,7 @@ struct Untranslatable: Error {
         let shown =
             value.scalar.map { String($0.unicodeScalars.prefix(60)).quoted }
             ?? value.kindDescription
-        reason = "this is \(shown); write \(form)"
+        reason = "found \(shown); expected \(form)"
     }
 }
 

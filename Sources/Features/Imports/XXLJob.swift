@@ -44,7 +44,7 @@ package enum XXLJob {
             if groups[group]?["addressType"]?.isOn == true {
                 job.fields["jobGroup"] = .changed(
                     .executors,
-                    "its executors were entered by hand; send them to /jobgroup/save"
+                    "its executors were entered manually; register them with /jobgroup/save"
                 )
             }
             return job
@@ -63,11 +63,11 @@ package enum XXLJob {
             guard !ids.isEmpty else { continue }
             jobs[parent].fields["childJobId"] =
                 left.isEmpty
-                ? .imported("after, of the child")
+                ? .imported("after, in the child job")
                 : .changed(
                     .chain,
-                    "it does not start \(left.joined(separator: ", ")): "
-                        + "missing, or started in other ways too"
+                    "it will not start these child jobs, which are missing or have another trigger "
+                        + "too: \(left.joined(separator: ", "))"
                 )
         }
         return jobs
@@ -89,7 +89,7 @@ package enum XXLJob {
             it.markChanged(
                 "jobGroup",
                 .executors,
-                "its app is unknown; write --app \(group)=APPNAME"
+                "its app is unknown; pass --app \(group)=APPNAME"
             )
         }
         it.map("jobDesc", as: "description")
@@ -108,7 +108,7 @@ package enum XXLJob {
         if it.job.spec["overlap"] == "queue" {
             it.markMapped(
                 "executorBlockStrategy",
-                to: "overlap, under which one scheduled start waits"
+                to: "overlap, which queues at most one scheduled run"
             )
         }
         readSchedule(&it)
@@ -154,7 +154,7 @@ package enum XXLJob {
         case let other:
             it.refuse(
                 "scheduleType",
-                "this is \(other.quoted); write NONE, CRON, FIX_RATE or FIX_DELAY"
+                "\(other.quoted) is not supported; use NONE, CRON, FIX_RATE or FIX_DELAY"
             )
         }
     }
@@ -240,7 +240,7 @@ package enum XXLJob {
 extension ImportedJob {
     /// Makes `parent` the job's only trigger, and clears a pause, which only disabled its schedule.
     mutating func follow(_ parent: Value) {
-        dropSchedule(because: "it was off; another job starts this one")
+        dropSchedule(because: "the schedule was disabled; another job starts this one")
         spec = spec.with(["after": parent])
         isPaused = false
     }

@@ -14,30 +14,33 @@ package final class MessageReasons: Catalogue {
     )
     package let channelSecretExposed = Sentence<String, String>(
         "channel-secret-exposed",
-        "everybody would see {name}; write {mark} in it"
+        "the {name} header would be visible to everyone; use {mark} for its credential"
     )
     package let addressInvalid = Sentence<String>(
         "address-invalid",
-        "this is no address; write one such as {scheme}HOST:PORT"
+        "this is not a valid URL; write one such as {scheme}HOST:PORT"
     )
     package let secretReferenceInvalid = PlainSentence(
         "secret-place-invalid",
         """
-        this is no place for a secret; write one such as secret:chat, in small letters, or \
+        this is not a valid secret reference; write one such as secret:chat, in lower case, or \
         file:/etc/rota/secrets/chat
         """
     )
     package let replicaWithSecret = PlainSentence(
         "replica-with-secret",
-        "everybody would see this address; write it without @ and ?, and use user and secret"
+        """
+        this URL would be visible to everyone; write it without @ and ?, and use the user and \
+        secret fields
+        """
     )
     package let quotesNeeded = PlainSentence("quotes-needed", "write this in quotes")
     package let secretInMessage = Sentence<String>(
         "secret-in-message",
-        "{{secret.{secret}}} would be seen here; remove it"
+        "{{secret.{secret}}} would be exposed here; remove it"
     )
     package let resultInTemplate = Sentence<String>(
         "result-in-template",
-        "for {{{result}}}, write the template in its job"
+        "to use {{{result}}}, write the template inline in its job"
     )
 }

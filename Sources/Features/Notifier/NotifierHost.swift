@@ -44,7 +44,10 @@ extension SendingHost {
         guard let channel = rules.decrypted(key, by: vault) else {
             return Attempt(
                 .later,
-                "its secrets are sealed by another cluster's key; apply the channel with them again"
+                """
+                its secrets are encrypted with another cluster's key; apply the channel again with \
+                its secrets
+                """
             )
         }
         // Use the stored spec: a decrypted value is a literal, even if it looks like a reference.

@@ -152,10 +152,13 @@ struct Outbox {
     private func rejection(to message: Message) -> String? {
         let waiting = queues[message.channelKey]?.messages.count ?? 0
         if !message.isOfIncident, waiting >= ChannelQueue.limit {
-            return "\(ChannelQueue.limit) others wait for this channel"
+            return "the channel's queue is full (\(ChannelQueue.limit) messages)"
         }
         guard !backlog.hasCapacity(for: message) else { return nil }
-        return "\(SizeText.format(Backlog.tenantBytes)) of this tenant's wait to be sent"
+        return """
+            the tenant already has \(SizeText.format(Backlog.tenantBytes)) of messages waiting to \
+            be sent
+            """
     }
 
     /// Queues writes for the current state of `messages`, and for any attempt that just ended.

@@ -81,7 +81,7 @@ package struct WorkReport: Sendable {
                 )
             }
             guard let fence = try fields.number("fence") else {
-                throw fields.invalid("fence", "the fence of the offer")
+                throw fields.invalid("fence", "the fencing token of the offer")
             }
             (run, self.fence, self.state) = (
                 RunID(try fields.name("run")), FencingToken(Int64(fence)), state
@@ -189,7 +189,7 @@ private struct Fields {
 
     func text(_ name: String) throws(Problem) -> String {
         guard let found = value[name], found != .null else { return "" }
-        guard let text = found.string else { throw invalid(name, "a text") }
+        guard let text = found.string else { throw invalid(name, "a string") }
         return text
     }
 
@@ -204,7 +204,7 @@ private struct Fields {
     func number(_ name: String, from minimum: Int64 = 0) throws(Problem) -> Int? {
         guard let found = value[name], found != .null else { return nil }
         guard let number = found.integer, (minimum...1 << 53).contains(number) else {
-            throw invalid(name, "a whole number from \(minimum) on")
+            throw invalid(name, "an integer of at least \(minimum)")
         }
         return Int(number)
     }

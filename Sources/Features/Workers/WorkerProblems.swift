@@ -11,13 +11,15 @@ package final class WorkerProblems: Catalogue {
     package let nodeTakesNoRuns = ProblemType<NodeName>(
         "node-takes-no-runs",
         .unavailable,
-        "Node {node} takes no runs now: it is drained, or has lost its store or its runner.",
-        hint: "Name several nodes in ROTA_URL"
+        """
+        Node {node} is not accepting runs: it is drained, or cannot reach its store or its runner.
+        """,
+        hint: "List several nodes in ROTA_URL"
     )
     package let tenantNotServed = ProblemType<NodeName, String>(
         "tenant-not-served",
         .unavailable,
-        "Node {node} does not serve tenant {tenant}: its host rule names others.",
+        "Node {node} does not serve tenant {tenant}: its host rule allows only other tenants.",
         hint: "Set ROTA_URL to a node that serves {tenant}"
     )
     package let workerFieldInvalid = ProblemType<String, String?, String>(
@@ -30,7 +32,8 @@ package final class WorkerProblems: Catalogue {
         "worker-places-full",
         .rateLimited,
         """
-        [[The app {app}||Tenant {tenant}]] has all of its {limit} places for workers at this node.
+        [[The app {app}||Tenant {tenant}]] has reached its limit of {limit} worker entries on this \
+        node.
         """,
         hint: "See rota worker list, or add a node to ROTA_URL"
     )

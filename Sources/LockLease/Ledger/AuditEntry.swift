@@ -108,7 +108,7 @@ extension LeaseStore {
         return try await ledger(in: range, limit: limit).map { row throws(StoreError) in
             guard let rest = Int64(row.key.dropFirst(AuditEntry.prefix.count)), rest >= 0,
                 let entry = ifValid({ try AuditEntry(row.value) })
-            else { throw .corrupt("\(row.key) makes no sense") }
+            else { throw .corrupt("\(row.key) cannot be decoded") }
             return (.max - rest, entry)
         }
     }

@@ -79,7 +79,7 @@ package protocol MoveTarget: LeaseStore {
 
 extension StoreError {
     package static let overtakenMove = Self.incompatible(
-        "another move has begun to write to the new store. Run only one at a time"
+        "another move has started writing to the new store. Run only one move at a time"
     )
 
     static let unfinishedMove = Self.incompatible(

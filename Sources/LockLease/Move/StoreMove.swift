@@ -62,7 +62,7 @@ package struct StoreMove {
         guard let ticket = try source.retirement(), id == ticket.text || id == ticket.storeID else {
             throw .incompatible(
                 """
-                this cluster has moved to another store already. Name that one with --to. If it \
+                this cluster has already moved to another store. Pass that store with --to. If it \
                 was deleted before any member used it, add --start-over
                 """
             )
@@ -107,8 +107,8 @@ package struct StoreMove {
         else {
             throw .incompatible(
                 """
-                the new store holds a cluster already (\(found.id)); nothing was changed. \
-                Name an empty schema or prefix with --to
+                the new store already holds a cluster (\(found.id)); nothing was changed. Pass an \
+                empty schema or prefix with --to
                 """
             )
         }

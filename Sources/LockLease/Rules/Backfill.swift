@@ -39,7 +39,10 @@ package struct BackfillOrder: Equatable, Sendable {
         precondition(
             scheduledTimes.count <= Self.limit
                 && zip(scheduledTimes, scheduledTimes.dropFirst()).allSatisfy(<),
-            "a backfill of \(job) with \(scheduledTimes.count) instants, or out of order"
+            """
+            a backfill of \(job) has too many scheduled times (\(scheduledTimes.count)), or they \
+            are out of order
+            """
         )
     }
 }

@@ -134,7 +134,7 @@ package actor InMemoryLeaseStore: LeaseStore {
         let outcomes = try model.claim(session, id: id, items: items, at: clock())
         guard !losesClaimResponse else {
             losesClaimResponse = false
-            throw .unknown("the answer was lost on purpose")
+            throw .unknown("the response was dropped on purpose")
         }
         return outcomes
     }

@@ -53,7 +53,7 @@ final class PostgresLogClient {
             try connect(until: deadline)
         }
         guard let entry else {
-            throw .refused(.unavailable("\(url.address): no connection became free in time"))
+            throw .refused(.unavailable("\(url.address): timed out waiting for a free connection"))
         }
         defer { pool.giveBack(entry) }
         let connection = entry.connection
@@ -121,19 +121,19 @@ extension LogError {
         case .invalidPassword, .invalidAuthorization:
             self = .misconfigured(
                 """
-                log: \(detail): it does not let \(user) in. \
-                Correct the password in the URL or in PGPASSFILE, or pg_hba.conf on the server
+                log: \(detail): the server rejected \(user). Correct the password in the URL or in \
+                PGPASSFILE, or pg_hba.conf on the server
                 """
             )
         case .invalidDatabase:
             self = .misconfigured(
-                "log: \(detail). Make it with CREATE DATABASE, or name another in the URL"
+                "log: \(detail). Create it with CREATE DATABASE, or use another database in the URL"
             )
         case .insufficientPrivilege:
             self = .misconfigured(
                 """
-                log: \(detail). \(user) must own the schema \(url.schema), or be allowed to make \
-                it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO it
+                log: \(detail); \(user) must own the schema \(url.schema), or be allowed to create \
+                it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO <user>
                 """
             )
         case PostgresLogSchema.foreignSchema: self = .misconfigured("log: \(detail)")

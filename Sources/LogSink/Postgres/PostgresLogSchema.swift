@@ -47,8 +47,8 @@ struct PostgresLogSchema {
         case let found:
             throw refusal(
                 """
-                the schema \(schema) has log tables of number \(found), and this release \
-                knows \(Self.version). Run the newer release
+                the schema \(schema) has log tables of version \(found), but this release supports \
+                only up to \(Self.version). Run the newer release
                 """
             )
         }
@@ -74,8 +74,8 @@ struct PostgresLogSchema {
         if let names {
             throw refusal(
                 """
-                the schema \(schema) holds tables that are no logs of Rota's (\(names)). \
-                Name another with ?schema= in the URL
+                the schema \(schema) contains tables that are not Rota's log tables (\(names)). \
+                Choose another with ?schema= in the URL
                 """
             )
         }

@@ -92,7 +92,8 @@ enum SQLiteLogSchema {
     private static func newerSchemaError(_ found: Int64) -> SQLiteError {
         SQLiteError(
             code: SQLiteError.cannotOpen,
-            message: "its tables have the number \(found), and this release knows \(version)",
+            message:
+                "its schema version is \(found), but this release supports only up to \(version)",
             sql: ""
         )
     }

@@ -266,7 +266,7 @@ package actor SQLiteLogSink: LogSink {
         // The bytes are written twice: to the write-ahead log, then to the database.
         let owed = DiskSpace.pendingBytes(by: path) + 2 * Int64(bytes)
         guard !DiskSpace.isLow(at: path, pending: owed) else {
-            throw .full("what is left of it is kept for the list")
+            throw .full("the remaining space is reserved for the job list")
         }
     }
 

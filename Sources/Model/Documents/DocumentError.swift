@@ -44,9 +44,9 @@ package struct DocumentError: Error, Equatable, Sendable {
     /// The error and its suggested fix, without the position.
     package var message: String {
         switch kind {
-        case .empty: "there is nothing here; write a value"
+        case .empty: "the document is empty; write a value"
         case .tooLarge(let bytes, let limit):
-            "the document has \(bytes) bytes; at most \(limit) are read. Split it"
+            "the document has \(bytes) bytes, but the limit is \(limit); split it"
         case .tooDeep(let limit): "this is nested more than \(limit) deep; flatten it"
         case .tooManyValues(let limit):
             "the document has more than \(limit) values; split it"
@@ -68,8 +68,8 @@ package struct DocumentError: Error, Equatable, Sendable {
         case .unexpected(let found, let expected): "expected \(expected), found \(found)"
         case .unexpectedEnd(let expected): "the document ends here; expected \(expected)"
         case .unknownLiteral(let word):
-            "\(quoted(word)) is no JSON value; write true, false, null, a number, or text in"
-                + " double quotes"
+            "\(quoted(word)) is not a JSON value; write true, false, null, a number, or a string "
+                + "in double quotes"
         case .trailingComma: "nothing follows this comma; remove it"
         case .leadingZero(let number):
             "\(quoted(number)) starts with a zero; remove it, or put the number in quotes to"
@@ -77,19 +77,22 @@ package struct DocumentError: Error, Equatable, Sendable {
         case .numberOutOfRange(let number):
             "\(quoted(number)) does not fit in 64 bits; put it in quotes to keep it as text"
         case .invalidEscape(let escape):
-            "\(quoted(escape)) is no escape; to write a backslash, write two"
+            "\(quoted(escape)) is not a valid escape; to write a backslash, write two"
         case .alias(let name):
-            "anchors and aliases are not read, and this is \(quoted(name)); write the value out,"
-                + " or put a text that starts with & or * in quotes"
+            "anchors and aliases such as \(quoted(name)) are not supported; write the value out, "
+                + "or quote a string that starts with & or *"
         case .tag(let tag):
-            "tags are not read, and this is \(quoted(tag)); put the value in quotes to make it text"
-        case .tab: "a tab stands where YAML wants spaces; indent with spaces only"
+            """
+            tags such as \(quoted(tag)) are not supported; put the value in quotes to make it a \
+            string
+            """
+        case .tab: "YAML does not allow a tab here; indent with spaces only"
         case .reservedStart(let value):
             "a value cannot start with \(Self.start(of: value, scalars: 1)) unless it is in quotes;"
                 + " write \"\(Self.start(of: value, scalars: 40))\""
         case .notFinite(let number):
-            "\(quoted(number)) is no number that can be stored; write a finite one, or put it in"
-                + " quotes"
+            "\(quoted(number)) cannot be stored as a number; write a finite one, or put it in "
+                + "quotes"
         case .syntax(let detail, let advice): advice.isEmpty ? detail : "\(detail); \(advice)"
         default: ""
         }

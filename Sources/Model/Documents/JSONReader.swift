@@ -200,7 +200,7 @@ struct JSONReader {
                 position += 1
             }
         }
-        throw makeError(.unexpectedEnd(expected: "the closing quote of this text"), at: open)
+        throw makeError(.unexpectedEnd(expected: "the closing quote of this string"), at: open)
     }
 
     private func string(_ slice: ArraySlice<UInt8>, at open: Int) throws(DocumentError) -> String {

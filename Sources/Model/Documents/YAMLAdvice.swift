@@ -24,7 +24,7 @@ struct YAMLAdvice {
         }
         if let (code, line) = invisibleCharacter(nearLine: failure.line) {
             return .syntax(
-                "line \(line) has \(code), which looks like a blank and is none",
+                "line \(line) has \(code), which only looks like a space",
                 advice: "write a space instead"
             )
         }
@@ -44,23 +44,23 @@ struct YAMLAdvice {
     private func sentence(for failure: YAMLParseFailure) -> String {
         switch failure.message {
         case "mapping values are not allowed in this context":
-            "a second `: ` stands where a value was expected"
+            "expected a value, found a second `: `"
         case "could not find expected ':'": "a key without `:` ends here"
-        case "did not find expected key": "this line fits no mapping above it"
-        case "did not find expected '-' indicator": "this line fits no list above it"
+        case "did not find expected key": "this line does not belong to any mapping above it"
+        case "did not find expected '-' indicator": "this line does not belong to any list above it"
         case "found unexpected end of stream": "the quote that opens here is never closed"
         case "did not find expected ',' or ']'": "a list that opens with `[` is not continued here"
         case "did not find expected ',' or '}'":
             "a mapping that opens with `{` is not continued here"
-        case "found unknown escape character": "this is no escape"
+        case "found unknown escape character": "this is not a valid escape"
         case "did not find expected <document start>": "a second value starts here"
-        case "found unexpected document indicator": "a document starts within a quoted text"
+        case "found unexpected document indicator": "a document starts inside a quoted string"
         case "block sequence entries are not allowed in this context":
             "a list cannot start on the line of its key"
-        case "found incompatible YAML document": "this asks for another version of YAML"
-        case "did not find expected node content": "a value should stand here"
+        case "found incompatible YAML document": "this YAML version is not supported"
+        case "did not find expected node content": "expected a value here"
         case "did not find expected comment or line break":
-            "text stands on the line of its `|` or `>`"
+            "text cannot follow `|` or `>` on the same line"
         case let message: message
         }
     }
@@ -70,10 +70,11 @@ struct YAMLAdvice {
         case "mapping values are not allowed in this context":
             "put the value in quotes, or align this line with the keys above"
         case "could not find expected ':'":
-            "write `key: value`, or indent a text that goes on below its key"
+            "write `key: value`, or indent the line if it continues a string"
         case "did not find expected key":
-            "indent it exactly as the keys it belongs to; what follows a closing quote must go"
-        case "did not find expected '-' indicator": "start it with `- ` in the column of the others"
+            "align it with the other keys, and remove anything after a closing quote"
+        case "did not find expected '-' indicator":
+            "start it with `- `, aligned with the other items"
         case "found unexpected end of stream": "write the closing quote"
         case "did not find expected ',' or ']'": "write `,` or `]`"
         case "did not find expected ',' or '}'": "write `,` or `}`"

@@ -73,7 +73,7 @@ struct YAMLEvents: ~Copyable {
         let state = unsafe parser.pointee
         let isReader = unsafe state.error == YAML_READER_ERROR
         let context = unsafe Self.text(state.context) ?? ""
-        let message = unsafe Self.text(state.problem) ?? "libyaml cannot go on"
+        let message = unsafe Self.text(state.problem) ?? "libyaml cannot continue"
         let mark =
             unsafe Self.blamesContext(message, context) ? state.context_mark : state.problem_mark
         return unsafe YAMLParseFailure(

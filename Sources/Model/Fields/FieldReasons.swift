@@ -13,7 +13,7 @@ package final class FieldReasons: Catalogue {
         "the {noun} has {other} as well; write one of the two"
     )
     package let entryEmpty = PlainSentence("entry-empty", "this is empty; remove it")
-    package let entryRepeated = PlainSentence("entry-repeated", "this stands twice")
+    package let entryRepeated = PlainSentence("entry-repeated", "this is a duplicate")
     package let tooManyEntries = Sentence<Int, Int>(
         "too-many-entries",
         "this has {count} entries; at most {limit} are allowed"
@@ -26,6 +26,9 @@ package final class FieldReasons: Catalogue {
         "text-has-nul",
         "this contains a NUL character; remove it"
     )
-    package let textNeeded = PlainSentence("text-needed", "this is no text; write it in quotes")
+    package let textNeeded = PlainSentence(
+        "text-needed",
+        "this is not a string; write it in quotes"
+    )
     package let textBlank = Sentence<String>("text-blank", "this is empty; write {advice}")
 }

@@ -96,7 +96,7 @@ package struct FieldTable<Owner: Document>: Sendable {
 
     func name(of path: PartialKeyPath<Owner>) -> String {
         let name = index.name(of: path)
-        assert(name != nil, "\(path) is no field")
+        assert(name != nil, "\(path) is not a field")
         return name ?? ""
     }
 

@@ -29,7 +29,7 @@ extension Format {
     ) -> Self where Content == [String: Entry] {
         Self(.map(of: entry.shape, count: count)) { value, location in
             guard let members = value.object else {
-                location.reportInvalid(value, write: "a mapping of names to texts")
+                location.reportInvalid(value, write: "a mapping of names to strings")
                 return nil
             }
             guard location.requireCount(members.count, atMost: count) else { return nil }

@@ -7,7 +7,7 @@ extension Format<String> {
     package static func text(bytes limit: Int) -> Self {
         Self(.text(bytes: limit)) { value, location in
             guard let text = value.string else {
-                location.reportInvalid(value, write: "text, in quotes if need be")
+                location.reportInvalid(value, write: "a string, quoted if necessary")
                 return nil
             }
             let bytes = text.utf8.count

@@ -65,7 +65,7 @@ extension JSONSchema {
             }
             guard !conflicting.isEmpty else { return nil }
             // Validators print the `not` schema that a value matched, so the advice goes there.
-            let advice = Value.string("there is \(field.name) as well; write one of the two")
+            let advice = Value.string("\(field.name) is also set; write one of the two")
             let rejection: Value = [
                 "if": ["type": "null"], "else": ["not": ["description": advice]],
             ]

@@ -32,8 +32,8 @@ package enum CalendarCheck {
             add(
                 "/only",
                 """
-                \(only) has periods, and only takes whole days; name it in except, or move its \
-                periods to a calendar of their own
+                \(only) has periods, but calendar.only requires whole days; list it in except, or \
+                move its periods to a separate calendar
                 """
             )
         }
@@ -68,8 +68,8 @@ package enum CalendarCheck {
             return "there is no calendar \(quoted): did you mean \(near)?"
         }
         return """
-            there is no calendar \(quoted); make it first: \
-            rota calendar import FILE.ics --name \(ObjectKey.isValid(name: name) ? name : "NAME")
+            there is no calendar \(quoted); create it first: rota calendar import FILE.ics --name \
+            \(ObjectKey.isValid(name: name) ? name : "NAME")
             """
     }
 }

@@ -29,21 +29,22 @@ extension DayCalendar: Document {
             "weekdays",
             \.weekdays,
             .weekdays,
-            help: "The days of every week that are in. Without it, only those of `include` are.",
+            help:
+                "The weekdays to include. If omitted, the calendar has only the days in `include`.",
             example: ["mon", "tue", "wed", "thu", "fri"]
         ),
         entries(
             "include",
             \.included,
             CalendarDays.init(parsing:),
-            help: "Days, or ranges of days, that are in, whatever the other fields say.",
+            help: "Days or ranges of days to include, overriding the other fields.",
             example: ["2026-02-14"]
         ),
         entries(
             "exclude",
             \.excluded,
             CalendarDays.init(parsing:),
-            help: "Days that are out. `12-25` is that day of every year, and `..` makes a range.",
+            help: "Days to exclude. `12-25` is that day of every year, and `..` makes a range.",
             example: ["2026-02-15..2026-02-23"]
         ),
         entries(
@@ -51,7 +52,10 @@ extension DayCalendar: Document {
             \.periods,
             CalendarPeriod.init(parsing:),
             help:
-                "Blackouts for the jobs that name it in `except`. A calendar for `only` has none.",
+                """
+                Blackout periods for jobs that list the calendar in `except`. Not allowed with \
+                `only`.
+                """,
             example: ["2026-12-20T18:00..2027-01-03T06:00"]
         ),
     ])
@@ -75,8 +79,8 @@ extension CalendarBody: Document {
     package static let blank = Self(spec: CalendarSpec())
 
     package static let table = FieldTable<Self>([
-        Field("spec", \.spec, .document, help: "What people wrote.").required(),
-        Field("eras", \.eras, .eras(count: eraLimit), help: "What it said before, oldest first."),
+        Field("spec", \.spec, .document, help: "The user-defined spec.").required(),
+        Field("eras", \.eras, .eras(count: eraLimit), help: "Earlier definitions, oldest first."),
         .applySet(\.applySet),
     ])
 }
@@ -86,7 +90,14 @@ extension DatedCalendar.Era: Document {
 
     package static let table = FieldTable<Self>(
         DayCalendar.table.fields.map { $0.within(\.calendar) },
-        [Field("until", \.until, .instant, help: "The era's last instant.").required()]
+        [
+            Field(
+                "until",
+                \.until,
+                .instant,
+                help: "The last time at which this definition applied."
+            ).required()
+        ]
     )
 }
 

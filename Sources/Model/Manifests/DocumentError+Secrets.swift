@@ -34,7 +34,7 @@ extension DocumentError {
         }
         guard isSecret else { return self }
         let problem = Kind.syntax(
-            "this cannot be read, and may be a secret",
+            "this value cannot be parsed (not shown, as it may be a secret)",
             advice: "put it in quotes"
         )
         return Self(problem, line: line, column: column)

@@ -92,7 +92,7 @@ extension Manifest.Subject {
     var fields: [FieldDescription] {
         Manifest.Key.allCases.compactMap(field)
             + ObjectDocument.readOnlyFields.map {
-                FieldDescription($0, .data, help: "The cluster writes this; it is passed over.")
+                FieldDescription($0, .data, help: "Set by the cluster; ignored on input.")
             }
     }
 
@@ -106,7 +106,7 @@ extension Manifest.Subject {
             return field(
                 .word([kindName]),
                 required: self != .standard,
-                "What it is: `job` if not given."
+                "The kind of object; `job` by default."
             )
         case (.name, .tenant):
             return field(name, "The only tenant that it may be applied to; any if it is empty.")
@@ -114,27 +114,30 @@ extension Manifest.Subject {
             return field(
                 name,
                 required: true,
-                "Its name: `a-z`, `0-9`, and `._/-` behind the first."
+                "The name: `a-z`, `0-9`, and `._/-` after the first character."
             )
         case (.spec, .tenant):
             return field(TenantSpec.format.shape, required: true, "The tenant's settings.")
         case (.spec, .object(let kind)):
-            return field(kind.shape, required: true, "What the \(kindName) is to be.")
+            return field(kind.shape, required: true, "The definition of the \(kindName).")
         case (.tenant, _):
             return field(name, "The only tenant that it may be applied to.")
         case (.version, .object):
             return field(
                 .integer(0...Int.max),
-                "It is changed only if it still has this version; 0: only if it is new."
+                "Apply only if the object still has this version; 0 means only if it is new."
             )
         case (.set, .object):
-            return field(name, "The set that it is in, as with `rota apply --set`.")
+            return field(name, "The set that the object belongs to, as with `rota apply --set`.")
         case (.pause, .object(.job)):
             return field(Pause.manifestFormat.shape, "Pauses the job, unless it is paused already.")
         case (.tenantDefaults, .object(.job)):
             return field(.flag, "With `false`, the tenant's defaults add nothing to `spec`.")
         case (.renamedFrom, .object(.job)):
-            return field(name, "Its former name. That job is renamed, unless this one exists.")
+            return field(
+                name,
+                "The job's former name. That job is renamed, unless the new name already exists."
+            )
         case (.version, .tenant), (.set, .tenant), (.pause, _), (.tenantDefaults, _),
             (.renamedFrom, _):
             return nil

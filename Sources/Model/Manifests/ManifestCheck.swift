@@ -55,8 +55,8 @@ package struct ManifestCheck {
         self.assignment = assignment
         if items.count > Limits.manifestEntries {
             let detail =
-                "these are \(items.count) manifests; at most \(Limits.manifestEntries) "
-                + "are applied at once"
+                "found \(items.count) manifests; at most \(Limits.manifestEntries) can be applied "
+                + "at once"
             errors.append(Fault(index: nil, pointer: "#", detail: detail))
         }
         let subjects = Set(items.compactMap(Manifest.Subject.init(of:)))
@@ -156,8 +156,8 @@ package struct ManifestCheck {
                 continue
             }
             let detail =
-                "this names \(reference.title), which has no manifest and would be pruned; "
-                + "add its manifest, or prune no \(reference.kind.plural)"
+                "this refers to \(reference.title), which has no manifest and would be pruned; add "
+                + "its manifest, or do not prune \(reference.kind.plural)"
             errors.append(Fault(index: indices[manifest.title], pointer: "#/spec", detail: detail))
         }
     }

@@ -11,25 +11,25 @@ package final class ManifestProblems: Catalogue {
     package let manifestMalformed = PlainProblemType(
         "manifest-malformed",
         .fieldInvalid,
-        "A manifest takes kind, a name and a spec."
+        "A manifest needs a kind, a name and a spec."
     )
     package let noSuchManifestKind = Sentence<String, [String], String>(
         "no-such-manifest-kind",
-        "there are no manifests of kind {kind}; write {kinds} or {last}"
+        "unknown manifest kind {kind}; write {kinds} or {last}"
     )
     package let forOtherTenant = Sentence<String?, String>(
         "for-other-tenant",
-        "it is for [[{theirs}||no text]], the request for {tenant}"
+        "it is for [[{theirs}||an invalid tenant]], but the request is for {tenant}"
     )
     package let manifestOfOtherTenant = ProblemType<Reason>(
         "manifest-of-other-tenant",
         .fieldInvalid,
-        "A manifest is of another tenant: {fault}."
+        "A manifest belongs to another tenant: {fault}."
     )
     package let pauseOnlyForJobs = PlainProblemType(
         "pause-is-of-jobs",
         .fieldInvalid,
-        "pause is of jobs."
+        "pause applies only to jobs."
     )
     package let calendarNotPausable = PlainSentence(
         "calendar-not-pausable",
@@ -37,37 +37,37 @@ package final class ManifestProblems: Catalogue {
     )
     package let versionNotANumber = PlainSentence(
         "version-no-number",
-        "version is the number that GET answers, or left out"
+        "version must be the number that GET returns, or be omitted"
     )
-    package let namedTwice = Sentence<[String]>("named-twice", "{names} named twice")
+    package let namedTwice = Sentence<[String]>("named-twice", "duplicate manifest for {names}")
     package let nameInvalid = ProblemType<String>(
         "name-invalid",
         .fieldInvalid,
-        #""{name}" cannot be a name."#,
+        #""{name}" is not a valid name."#,
         hint: """
-            Write a-z, 0-9, and . _ / - after the first letter; at most 127 characters; between \
-            slashes something else than one or two dots
+            Write a-z, 0-9, and . _ / - after the first letter; at most 127 characters; a segment \
+            between slashes cannot be empty, "." or ".."
             """
     )
     package let nameMalformed = PlainSentence(
         "name-malformed",
-        "not of the form [a-z0-9][a-z0-9._/-]*, or with .."
+        "must match [a-z0-9][a-z0-9._/-]*, without . or .. segments"
     )
     package let wouldPruneAll = ProblemType<String, String>(
         "would-prune-all",
         .fieldInvalid,
-        "No manifest names a {kind}, so that every {kind} would be deleted.",
-        hint: "Name the {kinds} that stay; to delete all the same: rota {kind} rm"
+        "No manifest defines a {kind}, so every {kind} would be deleted.",
+        hint: "Add manifests for the {kinds} to keep; to delete them anyway: rota {kind} rm"
     )
     package let noManifestOfKind = Sentence<String>(
         "no-manifest-of-kind",
-        "no manifest of a {kind}"
+        "no {kind} manifest was given"
     )
     package let noSuchFields = ProblemType<[String], [String]>(
         "no-such-fields",
         .fieldInvalid,
         "There is no field {fields} here.",
-        hint: "[[It takes {known}||Leave the body out]]"
+        hint: "[[Valid fields: {known}||Leave the body out]]"
     )
     package let noSuchField = Sentence<String?>(
         "no-such-field",
@@ -75,45 +75,47 @@ package final class ManifestProblems: Catalogue {
     )
     package let jobWithoutTask = Sentence<[String]>(
         "job-without-task",
-        "the job does nothing; write shell with a command, or one of {tasks}"
+        "the job has no task; write shell with a command, or one of {tasks}"
     )
     package let chainCycle = ProblemType<[String]>(
         "chain-circle",
         .fieldInvalid,
-        "These jobs form a circle: {jobs/ after }",
-        hint: "Take one of them out of after"
+        "These jobs form a cycle: {jobs/ after }",
+        hint: "Remove one of these dependencies from the after field"
     )
     package let chainBroken = ProblemType<String, String>(
         "chain-broken",
         .fieldInvalid,
-        "{job} comes after {before}, and there would be no such job",
-        hint: "Add or keep {before}, or take it out of the after of {job}"
+        "{job} runs after {before}, which would not exist",
+        hint: "Add or keep {before}, or remove it from the after field of {job}"
     )
     package let chainForked = ProblemType<String, [String], [String]>(
         "chain-forked",
         .fieldInvalid,
-        "{job} does not go back to one first job: {way/ after }, but {other_way/ after }",
-        hint: "Give {job} a schedule: then it waits for the newest instant of each"
+        "{job} depends on chains with different first jobs: {way/ after }, but {other_way/ after }",
+        hint: "Give {job} a schedule; it then waits for the latest scheduled run of each"
     )
     package let chainTooLong = ProblemType<String, Int>(
         "chain-too-long",
         .fieldInvalid,
         "The chain of {job} would have more than {limit} jobs",
-        hint: "For many of a kind, write shards"
+        hint: "To run many copies of one task, use shards"
     )
     package let wouldEmptySet = ProblemType<String>(
         "would-empty-set",
         .fieldInvalid,
-        "No manifest names an object, so that all of the set {set} would be deleted.",
-        hint: "To delete all the same, use rm on each of: rota export --set {set} -o name"
+        "No manifest defines an object, so everything in the set {set} would be deleted.",
+        hint: """
+            To delete them anyway, use rm on each object listed by: rota export --set {set} -o name
+            """
     )
     package let noManifest = PlainSentence(
         "no-manifest",
-        "no manifest of an object"
+        "no manifest defines an object"
     )
     package let otherSetNamed = Sentence<String, String>(
         "other-set-named",
-        "this is {named}, and the set {set} is applied; remove this"
+        "this is {named}, but the set {set} is being applied; remove this field"
     )
     package let inOtherSet = Sentence<String, String>(
         "in-other-set",

@@ -11,8 +11,8 @@ package final class ObjectProblems: Catalogue {
     package let concurrentChange = PlainProblemType(
         "overtaken",
         .conflict,
-        "Others are changing the same; nothing was changed.",
-        hint: "the same again"
+        "The request conflicted with a concurrent change; nothing was changed.",
+        hint: "the same request again"
     )
     package let storeUnavailable = ProblemType<String>(
         "store-unavailable",
@@ -30,7 +30,7 @@ package final class ObjectProblems: Catalogue {
     package let jobBusy = ProblemType<RunID>(
         "job-busy",
         .conflict,
-        "Run {run} is under way and the job forbids overlap.",
+        "Run {run} is still running and the job forbids overlap.",
         hint: "rota run kill {run}, or wait for it: rota run logs -f {run}"
     )
     package let objectExists = ProblemType<String, String, Bool>(

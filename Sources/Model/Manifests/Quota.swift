@@ -28,13 +28,13 @@ package enum Quota: String, CaseIterable, Sendable {
     /// The quota's description, for the manual and for editors.
     var help: String {
         switch self {
-        case .running: "How many runs may be under way at once."
+        case .running: "The maximum number of concurrent runs."
         case .starts: "How many runs may start in any hour."
-        case .logBytes: "The room for logs: `keep.log` times `keep.runs`, of all jobs together."
-        case .messages: "How many messages may be posted in any hour, alerts aside."
-        case .timers: "How many timers it may have, also those that are over and still kept."
+        case .logBytes: "The maximum log space: `keep.log` times `keep.runs`, summed over all jobs."
+        case .messages: "How many messages may be sent in any hour, excluding alerts."
+        case .timers: "The maximum number of timers, including finished ones that are still kept."
         case .jobs, .tokens, .calendars, .channels, .templates, .policies, .pools, .secrets, .users:
-            "How many \(rawValue) it may have."
+            "The maximum number of \(rawValue)."
         }
     }
 

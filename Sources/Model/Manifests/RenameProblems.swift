@@ -33,23 +33,23 @@ package final class RenameProblems: Catalogue {
         "rename-declared-by-code",
         .conflict,
         "{job} is declared by the code of {app}, which would bring the old name back.",
-        hint: "Take the job out of the code first"
+        hint: "Remove the job from the code first"
     )
     package let ofOtherScheduler = ProblemType<String>(
         "rename-of-other-scheduler",
         .conflict,
-        "{job} was made through another scheduler's API, whose clients rely on the old name."
+        "{job} was created through another scheduler's API, whose clients rely on the old name."
     )
     package let inWindow = ProblemType<String, String>(
         "rename-in-window",
         .conflict,
-        "{job} is in the maintenance window {id}, which finds it by name.",
+        "{job} is in the maintenance window {id}, which refers to it by name.",
         hint: "Rename it after the window, or remove that first: rota window rm {id}"
     )
     package let followerInvalid = ProblemType<String, Reason>(
         "rename-follower-invalid",
         .conflict,
-        "The follower {job} cannot be changed to use the new name: {reason}"
+        "The downstream job {job} cannot be changed to use the new name: {reason}"
     )
     package let duringBackup = ProblemType<String>(
         "rename-during-backup",
@@ -59,7 +59,7 @@ package final class RenameProblems: Catalogue {
     )
     package let inSet = Sentence<String, String>(
         "rename-in-set",
-        "change the name in its manifest too, or applying the set {set} makes {old} again"
+        "change the name in its manifest too, or applying the set {set} will recreate {old}"
     )
     package let followerInSet = Sentence<String, String>(
         "rename-follower-in-set",
@@ -79,11 +79,11 @@ package final class RenameProblems: Catalogue {
     )
     package let endsIncidents = Sentence<String>(
         "rename-ends-incidents",
-        "the open incidents of {old} end as if it were deleted; further trouble opens new ones"
+        "the open incidents of {old} are closed as if it were deleted; later failures open new ones"
     )
     package let leavesRecords = Sentence<String>(
         "rename-leaves-records",
-        "messages, refused requests and audit entries so far stay under {old}"
+        "existing messages, rejected requests and audit entries stay under {old}"
     )
     package let oldNameReused = Sentence<String>(
         "rename-old-name-reused",

@@ -24,7 +24,7 @@ extension SecretSpec: Document {
             "description",
             \.description,
             .shortText,
-            help: "What it opens, and who can make a new one.",
+            help: "What the secret is for, and who can issue a new one.",
             example: "The warehouse's database."
         ),
         Field(
@@ -34,7 +34,9 @@ extension SecretSpec: Document {
                 if value.isEmpty { location.report(Reasons.jobs.secretValueEmpty()) }
             },
             [.secret],
-            help: "It is sealed, and never shown. Without this, the secret keeps the value it has.",
+            help: """
+                The value, stored encrypted and never shown. If omitted, the current value is kept.
+                """,
             example: "correct horse"
         ),
     ])

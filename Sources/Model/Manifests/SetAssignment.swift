@@ -60,6 +60,11 @@ extension Format<String> {
 extension Field {
     /// The field of a stored body that names its set.
     static func applySet(_ path: Path<String?>) -> Self {
-        Self(Manifest.Key.set.rawValue, path, .applySet, help: "The set that it is in.")
+        Self(
+            Manifest.Key.set.rawValue,
+            path,
+            .applySet,
+            help: "The set that the object belongs to."
+        )
     }
 }

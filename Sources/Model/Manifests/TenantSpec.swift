@@ -77,16 +77,16 @@ extension TenantSpec: Document {
             "description",
             \.description,
             .shortText,
-            help: "Whose tenant it is.",
+            help: "A description of the tenant.",
             example: "The web shop."
         ),
         Field(
             "defaults",
             \.defaults,
             .jobDefaults,
-            help: "Fields of a job, which a new job gets where it leaves them out."
+            help: "Default values for the fields that a new job omits."
         ),
-        Field("quotas", \.writtenQuotas, .document, help: "How much it may have, and use."),
+        Field("quotas", \.writtenQuotas, .document, help: "The tenant's resource limits."),
     ]
 
     private var writtenQuotas: Quotas {

@@ -54,13 +54,28 @@ extension User: Document {
     /// The fields of a user's record in the ledger.
     package static let table = FieldTable<Self>(
         [
-            Field("name", \.name, .anyText, help: "By which the user signs in."),
-            Field("mail", \.mail, .anyText, help: "The user's address."),
-            Field("language", \.language, .anyText, help: "That of the console."),
-            Field("zone", \.zone, .anyText, help: "In which times are shown."),
-            Field("roles", \.roles, .map(of: roleFormat, count: .max), help: "By tenant."),
-            Field("cluster_role", \.clusterRole, roleFormat, help: "In every tenant."),
-            Field("subject", \.subject, .anyText, help: "At the provider of single sign-on."),
+            Field("name", \.name, .anyText, help: "The user's sign-in name."),
+            Field("mail", \.mail, .anyText, help: "The user's email address."),
+            Field("language", \.language, .anyText, help: "The console's language."),
+            Field("zone", \.zone, .anyText, help: "The time zone in which times are shown."),
+            Field(
+                "roles",
+                \.roles,
+                .map(of: roleFormat, count: .max),
+                help: "The user's role in each tenant."
+            ),
+            Field(
+                "cluster_role",
+                \.clusterRole,
+                roleFormat,
+                help: "The role that applies in every tenant."
+            ),
+            Field(
+                "subject",
+                \.subject,
+                .anyText,
+                help: "The user's id at the single sign-on provider."
+            ),
         ].map(\.alwaysEncoded)
     )
 

@@ -11,22 +11,22 @@ package final class WarningReasons: Catalogue {
     package let pingWithoutUUID = PlainSentence(
         "ping-without-uuid",
         """
-        ping: without a uuid, every reader can ping this job by its uid; write ping.uuid, as \
-        uuidgen prints it
+        ping: without a uuid, every reader can ping this job by its uid; set ping.uuid to the \
+        output of uuidgen
         """
     )
     package let pingUUIDIsUID = PlainSentence(
         "ping-uuid-is-uid",
         """
-        ping: its uuid is its uid, so every reader can ping this job; write ping.uuid, as uuidgen \
-        prints it
+        ping: its uuid is its uid, so every reader can ping this job; set ping.uuid to the output \
+        of uuidgen
         """
     )
     package let textInJSON = Sentence<String, String, String>(
         "text-in-json",
         """
-        {field}: {{{name}}} can be any text, and so add to the JSON around it; give the parameter \
-        a type, or write "{escaped}"
+        {field}: {{{name}}} can be any text, which allows JSON injection; give the parameter a \
+        type, or write "{escaped}"
         """
     )
     package let quoteInJSON = Sentence<String, String, String>(
@@ -36,17 +36,17 @@ package final class WarningReasons: Catalogue {
     package let valueInJSON = Sentence<String, String, String>(
         "value-in-json",
         """
-        {field}: {{{name}}} can be any text, and so add to the JSON around it; unless you trust \
-        its source, write "{escaped}"
+        {field}: {{{name}}} can be any text, which allows JSON injection; unless you trust its \
+        source, write "{escaped}"
         """
     )
     package let nameNotFilled = Sentence<String, String>(
         "name-not-filled",
-        "{field}: {{{name}}} stands for nothing here, and reaches the task as it is written"
+        "{field}: {{{name}}} is not expanded here, and is passed to the task unchanged"
     )
     package let nameInCommand = Sentence<String, String>(
         "name-in-command",
-        "{{{name}}} is not filled in a command; use the variable {variable}"
+        "{{{name}}} is not expanded in a command; use the variable {variable}"
     )
     package let hookBodyUnused = Sentence<String, String>(
         "hook-body-unused",
@@ -55,24 +55,24 @@ package final class WarningReasons: Catalogue {
     package let cannotDecrypt = Sentence<[String]>(
         "seal-unopened",
         """
-        its sealed {fields/ and } cannot be opened here, so it sends nothing; write {fields/ and \
-        } in its manifest, or file:PATH, and apply it again
+        its {fields/ and } cannot be decrypted here, so it sends nothing; write {fields/ and } in \
+        its manifest, or file:PATH, and apply it again
         """
     )
     package let clientFieldsLeftOut = Sentence<[String]>(
         "client-fields-left-out",
-        "its client has sent fields that Rota does not obey as written: {fields}"
+        "its client sent fields that Rota does not fully support: {fields}"
     )
     package let alertsByPolicy = Sentence<String>(
         "alerts-by-policy",
         """
-        there is no field "{field}": a policy says who is told of a job, as in rota policy add \
-        NAME channel=CHANNEL jobs=JOB when=failed,lost
+        there is no field "{field}"; policies control notifications, as in rota policy add NAME \
+        channel=CHANNEL jobs=JOB when=failed,lost
         """
     )
     package let tenantSettingsKept = PlainSentence(
         "tenant-settings-kept",
-        "its settings differ and stay as they are: only its admins change them"
+        "its settings differ but were not changed: only the tenant's admins may change them"
     )
     package let setMayUndo = Sentence<String>(
         "set-may-undo",
@@ -87,11 +87,11 @@ package final class WarningReasons: Catalogue {
     )
     package let statusIncomplete = Sentence<Reason>(
         "status-incomplete",
-        "the change is saved, but this answer may lack the job's runs and times: {why}"
+        "the change is saved, but this response may lack the job's runs and times: {why}"
     )
     package let timersAlsoDeleted = Sentence<Int>(
         "timers-go-too",
-        "its timers that wait, run or have failed are deleted with it, for good: {count}"
+        "its waiting, running and failed timers are permanently deleted with it: {count}"
     )
     package let lostRunMayBeAlive = Sentence<RunID, String, NodeName>(
         "lost-run-may-be-alive",
@@ -114,13 +114,13 @@ package final class WarningReasons: Catalogue {
     package let startsStillWait = Sentence<Int, String>(
         "starts-still-wait",
         """
-        nothing more is scheduled, but its waiting starts will still run: {count}; to withdraw \
-        them: rota job cancel {job}
+        nothing more is scheduled, but its waiting starts will still run: {count}; to cancel them: \
+        rota job cancel {job}
         """
     )
     package let secretWithoutValue = Sentence<String>(
         "secret-without-value",
-        "it has no value here, so what names it fails; rota secret set {secret}"
+        "it has no value here, so anything that uses it fails; rota secret set {secret}"
     )
     package let ignoredByTask = Sentence<String, String>(
         "ignored-by-task",
@@ -140,7 +140,7 @@ package final class WarningReasons: Catalogue {
     )
     package let startsManually = PlainSentence(
         "starts-by-hand",
-        "by hand"
+        "manually"
     )
     package let startsByTimers = PlainSentence(
         "starts-by-timers",
@@ -152,7 +152,7 @@ package final class WarningReasons: Catalogue {
     )
     package let limitTimersByPool = PlainSentence(
         "limit-timers-by-pool",
-        "they run side by side; to run one at a time, give the job a pool with limit: 1"
+        "they run concurrently; to run one at a time, give the job a pool with limit: 1"
     )
     package let holdTimersByWindow = PlainSentence(
         "hold-timers-by-window",
@@ -176,8 +176,8 @@ package final class WarningReasons: Catalogue {
     package let pipeHidesFailure = PlainSentence(
         "pipe-hides-failure",
         """
-        only the last command of a pipe decides whether it fails; to count all, use bash with set \
-        -o pipefail
+        only the last command of a pipe decides whether it fails; to catch every failure, use bash \
+        with set -o pipefail
         """
     )
     package let shebangIgnored = Sentence<String>(
@@ -196,7 +196,7 @@ package final class WarningReasons: Catalogue {
     )
     package let bracketsNeedBash = PlainSentence(
         "brackets-need-bash",
-        "/bin/sh may not know tests in double brackets; begin with the line #!/bin/bash"
+        "/bin/sh may not support tests in double brackets; begin with the line #!/bin/bash"
     )
     package let shebangOneArgument = Sentence<String>(
         "first-line-one-argument",
@@ -219,7 +219,7 @@ package final class WarningReasons: Catalogue {
     package let ignoredByChannel = Sentence<String, String>(
         "ignored-by-channel",
         """
-        {field} has no effect on a {type} channel, whose url decides who writes to whom; remove \
+        {field} has no effect on a {type} channel, whose url sets the sender and recipient; remove \
         it
         """
     )
@@ -232,14 +232,11 @@ package final class WarningReasons: Catalogue {
     )
     package let timersReserveNoSlot = PlainSentence(
         "timers-keep-no-place",
-        "they stop giving way to other jobs, but no place is kept free for them"
+        "they no longer yield to other jobs, but no pool slot is reserved for them"
     )
     package let nameNeedsFilling = Sentence<String, String>(
         "name-needs-filling",
-        """
-        {field}: {{{name}}} reaches the task as it is written; to have it filled, set fill_names \
-        to true
-        """
+        "{field}: {{{name}}} is passed to the task unchanged; to expand it, set fill_names to true"
     )
     package let shebangNeedsRelease = Sentence<[String]>(
         "first-line-needs-release",

@@ -32,7 +32,7 @@ struct BytePatternReader {
         }
         let tree = try alternatives(depth: 0)
         guard position == bytes.count else {
-            throw validationError("a ) too many; write \\) for the sign")
+            throw validationError("unmatched ); write \\) to match it literally")
         }
         var steps: [Step] = []
         try emit(tree, into: &steps)
@@ -79,12 +79,12 @@ struct BytePatternReader {
         case "(":
             if accept("?") {
                 guard accept(":") else {
-                    throw validationError("of (? only (?:…) and (?i) in front are known")
+                    throw validationError("unsupported (? syntax; use only (?:…) or a leading (?i)")
                 }
             }
             let inner = try alternatives(depth: depth + 1)
             guard accept(")") else {
-                throw validationError("a ( has no ) behind it; write \\( for the sign")
+                throw validationError("unmatched (; write \\( to match it literally")
             }
             return inner
         case "[": return .bytes(cased(try set()))
@@ -97,7 +97,9 @@ struct BytePatternReader {
             return .atBoundary
         case "*", "+", "?", "{":
             position -= 1
-            throw validationError("nothing to repeat here; write a \\ before the sign")
+            throw validationError(
+                "nothing to repeat here; write a \\ before the character to match it literally"
+            )
         default: return .bytes(cased(ByteSet([byte])))
         }
     }
@@ -147,7 +149,7 @@ struct BytePatternReader {
 
     private mutating func escaped() throws(ValidationError) -> ByteSet {
         guard let byte = next else {
-            throw validationError("a \\ at the end; write \\\\ for the sign")
+            throw validationError("trailing \\; write \\\\ to match a backslash")
         }
         position += 1
         switch Character(Unicode.Scalar(byte)) {
@@ -164,7 +166,7 @@ struct BytePatternReader {
             guard !ByteSet.wordBytes.contains(byte), byte < 0x80 else {
                 position -= 1
                 throw validationError(
-                    "there is no such escape; letters are d w s and D W S, n, r, t"
+                    "unknown escape; the supported letters are d, w, s, D, W, S, n, r and t"
                 )
             }
             return ByteSet([byte])
@@ -177,11 +179,11 @@ struct BytePatternReader {
         var set = ByteSet()
         var isFirst = true
         while true {
-            guard let byte = next else { throw validationError("a [ has no ] behind it") }
+            guard let byte = next else { throw validationError("unmatched [; close it with ]") }
             if byte == UInt8(ascii: "]"), !isFirst { break }
             isFirst = false
             guard byte < 0x80 else {
-                throw validationError("a set can hold ASCII only; write (ä|ö) instead")
+                throw validationError("a character class can hold only ASCII; write (ä|ö) instead")
             }
             position += 1
             if byte == UInt8(ascii: "\\") {
@@ -197,7 +199,7 @@ struct BytePatternReader {
             }
             let last = bytes[position + 1]
             guard byte <= last, last < 0x80, last != UInt8(ascii: "\\") else {
-                throw validationError("the range is backwards; write the lower sign first")
+                throw validationError("the range is backwards; write the lower character first")
             }
             position += 2
             set.formUnion(ByteSet(byte...last))
@@ -211,7 +213,10 @@ struct BytePatternReader {
     private func emit(_ tree: Tree, into steps: inout [Step]) throws(ValidationError) {
         guard steps.count < BytePattern.stepLimit else {
             throw ValidationError(
-                detail: "it takes more than \(BytePattern.stepLimit) steps; repeat less"
+                detail: """
+                    the pattern is too complex (more than \(BytePattern.stepLimit) steps); use \
+                    smaller repeat counts
+                    """
             )
         }
         switch tree {

@@ -36,9 +36,9 @@ package struct ConnectionString: Hashable, Sendable {
         try check()
         guard !pairs.contains(where: { Self.passwordKeys.contains($0.key) }) else {
             throw ValidationError(
-                detail: "everybody who sees the list would see the password, and what is in it "
-                    + "could be read as further keys; leave it out, and write "
-                    + "password: {{secret.NAME}}"
+                detail:
+                    "anyone who can read the job would see the password, and it could be parsed as "
+                    + "further keys; remove it, and write password: {{secret.NAME}}"
             )
         }
     }
@@ -63,8 +63,8 @@ package struct ConnectionString: Hashable, Sendable {
         for pair in pairs {
             if Self.fileKeys.contains(pair.key) || pair.key.hasPrefix("trace") {
                 throw ValidationError(
-                    detail: "\(pair.key) reaches files of the node; leave it out, or let the "
-                        + "host's owner write it into /etc/odbc.ini"
+                    detail: "\(pair.key) accesses files on the node; remove it, or ask the host's "
+                        + "owner to set it in /etc/odbc.ini"
                 )
             }
             guard pair.key == "driver" else { continue }
@@ -76,8 +76,8 @@ package struct ConnectionString: Hashable, Sendable {
                 && !pair.value.contains(ConnectionReader.placeholder)
             guard isName else {
                 throw ValidationError(
-                    detail: "driver is no name of a driver; write one of those in "
-                        + "/etc/odbcinst.ini, as in Driver=PostgreSQL Unicode"
+                    detail: "driver must be the name of a driver in /etc/odbcinst.ini, as in "
+                        + "Driver=PostgreSQL Unicode"
                 )
             }
         }
@@ -102,7 +102,9 @@ private struct ConnectionReader {
         if isTemplate, rest == "\(Self.placeholder)" { return [] }
         guard rest.contains("=") else {
             guard !rest.contains(where: { ";{}/".contains($0) }) else {
-                throw validationError("the name of a data source has no ; / and braces in it")
+                throw validationError(
+                    "the name of a data source cannot contain semicolons, slashes or braces"
+                )
             }
             return [ConnectionString.Pair(key: "dsn", value: String(rest))]
         }
@@ -122,11 +124,13 @@ private struct ConnectionReader {
         }
         guard !key.isEmpty, isPlain, written.endIndex < rest.endIndex, rest[written.endIndex] == "="
         else {
-            throw validationError("each part is KEY=VALUE, a key has letters, digits, _ and - only")
+            throw validationError(
+                "each part must be KEY=VALUE, with only letters, digits, _ and - in the key"
+            )
         }
         rest = rest[rest.index(after: written.endIndex)...]
         guard !pairs.contains(where: { $0.key == key }) else {
-            throw validationError("\(key) stands twice; which one counts differs between drivers")
+            throw validationError("\(key) appears twice, and drivers disagree on which one applies")
         }
         pairs.append(ConnectionString.Pair(key: key, value: try readValue(of: key)))
     }
@@ -140,7 +144,7 @@ private struct ConnectionReader {
             rest = rest[value.endIndex...]
             guard !value.contains(where: { "{}".contains($0) }) else {
                 throw validationError(
-                    "the value of \(key) has braces within; write { before and } behind it"
+                    "the value of \(key) contains braces; write { before and } after it"
                 )
             }
             return value.trimmed
@@ -156,18 +160,18 @@ private struct ConnectionReader {
             guard rest.first == "}" else {
                 rest = rest.drop { $0 == " " }
                 guard rest.isEmpty || rest.first == ";" else {
-                    throw validationError("something follows the } of \(key); write ; behind it")
+                    throw validationError("unexpected text after the } of \(key); write ; after it")
                 }
                 return value
             }
             rest = rest.dropFirst()
             value.append("}")
         }
-        throw validationError("the { of \(key) has no } behind it")
+        throw validationError("the { of \(key) has no closing }")
     }
 
     private func validationError(_ detail: String) -> ConnectionString.ValidationError {
-        ConnectionString.ValidationError(detail: "this is no connection string: \(detail)")
+        ConnectionString.ValidationError(detail: "invalid connection string: \(detail)")
     }
 
     private static func withPlaceholders(_ text: String) -> String {

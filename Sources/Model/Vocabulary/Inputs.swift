@@ -225,12 +225,12 @@ extension JobSpec {
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
             guard let value = inputs[InputName.parameter(name)] else {
                 guard fromTimer, parameter.defaultValue == nil else { continue }
-                return "the timer has no parameter \(name), and the job no default for it"
+                return "the timer does not set the parameter \(name), which has no default"
             }
             guard let advice = parameter.advice(on: value) else { continue }
-            return "the parameter \(name) is \(value.quoted), and this job takes \(advice)"
+            return "the parameter \(name) is \(value.quoted), but this job expects \(advice)"
         }
         return fromTimer && inputs[InputName.payload] != nil && !takesPayload
-            ? "the job's task does not take the timer's payload" : nil
+            ? "the job's task does not use the timer's payload" : nil
     }
 }

@@ -34,8 +34,9 @@ extension TaskTemplate.ValidationError {
     /// The error for templates that would exceed `limit` bytes when filled.
     package static func exceeding(_ limit: Int) -> Self {
         Self(
-            detail: "the filled templates would have more than \(SizeText.format(limit)); "
-                + "name long values less often, or shorten them"
+            detail:
+                "the expanded templates would exceed \(SizeText.format(limit)); use long values "
+                + "less often, or shorten them"
         )
     }
 }

@@ -18,11 +18,12 @@ extension ShellTask {
             let shown = String(name.unicodeScalars.prefix(40)).escapingInvisibles
             let dots = name.unicodeScalars.count > 40 ? "…" : ""
             return """
-                "\(shown)\(dots)" cannot name a variable; write letters, \
-                digits and _, a digit not first
+                "\(shown)\(dots)" is not a valid variable name; use letters, digits and _, and do \
+                not start with a digit
                 """
         }
-        return name.hasPrefix("ROTA_") ? "names with ROTA_ are set by Rota; choose another" : nil
+        return name.hasPrefix("ROTA_")
+            ? "names that start with ROTA_ are reserved; choose another" : nil
     }
 
     /// Whether `name` is a valid user name.

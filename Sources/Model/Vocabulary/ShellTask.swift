@@ -54,7 +54,7 @@ package struct ShellTask: Hashable, ProcessTask {
 
     /// - Parameter program: A path and its arguments; not empty.
     package init(program: [String]) {
-        precondition(!program.isEmpty, "a task that starts nothing")
+        precondition(!program.isEmpty, "a task's program must not be empty")
         form = .program(program)
     }
 

@@ -69,13 +69,14 @@ package struct TaskFile: Hashable, Sendable {
         }
         let segments = segments(of: name)
         guard !segments.contains(where: ["", ".", ".."].contains) else {
-            return "\(name.quoted) is no path within the run's folder; write one such as "
-                + "conf/app.ini, without ., .. and a / at either end"
+            return "\(name.quoted) is not a path within the run's folder; write one such as "
+                + "conf/app.ini, with no . or .. segments and no / at either end"
         }
         guard segments.count <= Limits.depth else {
-            return "this name has \(segments.count) steps; at most \(Limits.depth) are allowed"
+            return
+                "this name has \(segments.count) path segments; at most \(Limits.depth) are allowed"
         }
         return segments[0] == scriptName
-            ? "\(scriptName) is the script's name; choose another" : nil
+            ? "\(scriptName) is reserved for the script; choose another name" : nil
     }
 }

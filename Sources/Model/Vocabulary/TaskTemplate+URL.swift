@@ -27,8 +27,9 @@ extension TaskTemplate {
         for (segment, names) in zip(Self.pathSegments(of: url), namesBySegment) {
             if Self.hasDotSegment(segment), let name = names.first {
                 throw ValidationError(
-                    detail: "{{\(name)}} would put . or .. into the path of the URL, which leads "
-                        + "elsewhere; give another value"
+                    detail:
+                        "{{\(name)}} would put . or .. into the path of the URL, which changes its "
+                        + "target; give another value"
                 )
             }
             if segment.isEmpty, let name = names.first(where: { !mayBeEmpty($0) }) {

@@ -39,7 +39,7 @@ package struct TaskTemplate: Hashable, Sendable {
         }
         guard rest.firstRange(of: "{{") == nil else {
             throw ValidationError(
-                detail: "{{ has no }} behind it; write {{open}} where two braces are meant"
+                detail: "{{ has no closing }}; write {{open}} for two literal braces"
             )
         }
         append(text: rest)
@@ -111,7 +111,7 @@ package struct TaskTemplate: Hashable, Sendable {
             .joined(separator: ", ")
             let shown = String(name.unicodeScalars.prefix(40))
             throw ValidationError(
-                detail: "{{\(shown)}} stands for nothing; write one of \(known), "
+                detail: "{{\(shown)}} is not a known placeholder; write one of \(known), "
                     + "{{secret.NAME}}, or {{open}} for two braces"
             )
         }
@@ -169,7 +169,8 @@ package struct TaskTemplate: Hashable, Sendable {
             guard let value = Self.value(of: name, in: values) else {
                 let why =
                     Self.bare(name).hasPrefix(InputName.resultPrefix)
-                    ? "for this instant: that job has to print it with ::set" : "on this node"
+                    ? "for this scheduled time: the upstream job must print it with ::set"
+                    : "on this node"
                 throw ValidationError(detail: "{{\(name)}} has no value \(why)")
             }
             text += escape(value)

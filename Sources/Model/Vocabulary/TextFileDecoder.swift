@@ -153,11 +153,12 @@ extension TextFileError: CustomStringConvertible {
             "line \(line) is not UTF-8. Save the file as UTF-8, "
                 + "or convert it: iconv -f latin1 -t utf-8 FILE"
         case .hasNUL(let line):
-            "line \(line) has a NUL in it, so this is no text, or UTF-16 without its mark. "
-                + "Save the file as UTF-8"
-        case .invalidUTF16: "this begins as UTF-16 and does not go on so. Save the file as UTF-8"
+            "line \(line) contains a NUL, so the file is binary, or UTF-16 without a byte order "
+                + "mark. Save the file as UTF-8"
+        case .invalidUTF16:
+            "the file has a UTF-16 byte order mark but is not valid UTF-16. Save the file as UTF-8"
         case .extraLine(let line):
-            "line \(line) says a second thing. Write one line; comments begin with #"
+            "line \(line) has a second value. Write one line; comments begin with #"
         }
     }
 }

@@ -49,7 +49,7 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         case .handlerSilent: "The application has not confirmed that the run's handler has ended."
         case .serverSilent:
             "The run's server or database has not confirmed that the work has ended."
-        case .survivedKill: "Processes of the run were still there on \(node) after KILL."
+        case .survivedKill: "The run's processes were still running on \(node) after KILL."
         }
     }
 
@@ -57,10 +57,11 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     package func hint(on node: String) -> String {
         switch self {
         case .nodeSilent:
-            "start rota-node on \(node), which ends them, and ask again; or end them there yourself"
-        case .handlerSilent: "end or restart the application's process; rota worker list names it"
-        case .serverSilent: "look on that server whether the work goes on, and end it there"
-        case .survivedKill: "look on \(node) for what they wait for: ps -eo pid,stat,wchan,cmd"
+            "start rota-node on \(node), which kills them, and retry; or kill them there yourself"
+        case .handlerSilent: "stop or restart the application's process; rota worker list shows it"
+        case .serverSilent:
+            "check on that server whether the work is still running, and stop it there"
+        case .survivedKill: "check on \(node) what they are blocked on: ps -eo pid,stat,wchan,cmd"
         }
     }
 }

@@ -2,7 +2,7 @@
 
 /// An application of one tenant.
 package struct AppName: Hashable, Sendable {
-    package static let form = "letters, digits and . _ / -, at most 127"
+    package static let form = "up to 127 letters, digits and . _ / -"
 
     package let tenant: String
     package let name: String

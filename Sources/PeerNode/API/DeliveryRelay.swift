@@ -81,7 +81,7 @@ struct DeliveryRelay: Sendable {
         let value = delivery.value(leavingAt: SystemClock.monotonic)
         // The delivery holds the channel's secrets, and members may use plain HTTP.
         let encrypted = node.vault.seal(JSON.bytes(value), for: Self.path)
-        let context = "\(relayNode.name) serves this tenant and was to send it"
+        let context = "\(relayNode.name) serves this tenant and was chosen to send the message"
         do throws(HTTPClientError) {
             let response = try await node.client.send(
                 "POST",
@@ -92,14 +92,15 @@ struct DeliveryRelay: Sendable {
             )
             return switch response.status {
             case 200: .tried(Attempt(JSON.parseIfValid(response.body) ?? .null))
-            case 413: .tried(Attempt(.refused, "\(context), but it is too large to be passed on"))
+            case 413: .tried(Attempt(.refused, "\(context), but it is too large to forward"))
             case 404: .tooOld
-            case let status: .declined(Attempt(.later, "\(context), but answers HTTP \(status)"))
+            case let status:
+                .declined(Attempt(.later, "\(context), but responded with HTTP \(status)"))
             }
         } catch {
             return error.kind.isBeforeSending
                 ? .declined(Attempt(.later, "\(context), but cannot be reached"))
-                : .tried(Attempt(.unknown, "\(context), and has not answered"))
+                : .tried(Attempt(.unknown, "\(context), but did not respond"))
         }
     }
 

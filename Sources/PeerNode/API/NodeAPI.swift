@@ -42,7 +42,7 @@ struct NodeAPI: Sendable {
     private var ownRoutes: [Route] {
         [
             .metrics { _ in await NodeMetrics.text(of: node) },
-            .openAPI("What a node serves.") { routes },
+            .openAPI("The HTTP API of a node.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
             Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
                 .other(

@@ -11,61 +11,61 @@ package final class NodeProblems: Catalogue {
     package let deliveryInvalid = PlainProblemType(
         "delivery-invalid",
         .badRequest,
-        "That is no delivery, or sealed by another key."
+        "The delivery is invalid, or encrypted with another key."
     )
     package let notReady = ProblemType<[String]>("not-ready", .unavailable, "Not ready: {checks}.")
     package let callbackMalformed = ProblemType<Reason>(
         "callback-malformed",
         .badRequest,
-        "The body does not say how it ended: {fault}"
+        "The body is not a valid run result: {fault}"
     )
     package let noSuchCallback = PlainProblemType(
         "no-such-callback",
         .notFound,
-        "No run waits for this callback."
+        "No run is waiting for this callback."
     )
     package let callbackRunnerSilent = PlainProblemType(
         "callback-runner-silent",
         .unavailable,
-        "What runs tasks here does not answer; call again."
+        "This node's runner is not responding; retry the request."
     )
     package let runnerSilent = PlainProblemType(
         "runner-silent",
         .unavailable,
-        "The runner does not answer."
+        "The runner is not responding."
     )
     package let noCopiesHere = PlainProblemType(
         "no-copies-here",
         .notFound,
-        "No copies are kept here."
+        "This node does not keep log copies."
     )
     package let logPageMalformed = PlainProblemType(
         "log-page-malformed",
         .badRequest,
-        "That is no page of a log, or it has no job=."
+        "The body is not a valid log page, or job= is missing."
     )
     package let logPageImpossible = PlainProblemType(
         "log-page-impossible",
         .badRequest,
-        "No log has such a page."
+        "The log page is inconsistent."
     )
     package let noSuchLog = ProblemType<String>("no-such-log", .notFound, "{why}")
     package let logsUnavailable = ProblemType<String>("logs-unavailable", .unavailable, "{why}")
     package let restoredLogsMalformed = PlainProblemType(
         "restored-logs-malformed",
         .badRequest,
-        "These are no logs of a backup."
+        "The body does not contain valid logs from a backup."
     )
     package let reportTooLarge = ProblemType<Int>(
         "report-too-large",
         .tooLarge,
-        "The report has {bytes} bytes; at most 1 MiB is taken.",
+        "The report has {bytes} bytes; the limit is 1 MiB.",
         hint: "Send less text at a time"
     )
     package let declaredJobsOnly = PlainProblemType(
         "node-takes-only-code",
         .badRequest,
-        "A node takes only the jobs of an app's code: write ?from=APP.",
-        hint: "rota apply asks a master"
+        "A node accepts only jobs declared by an app's code: write ?from=APP.",
+        hint: "rota apply, which sends manifests to a master"
     )
 }

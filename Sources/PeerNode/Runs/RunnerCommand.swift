@@ -22,15 +22,18 @@ enum RunnerCommand {
         name,
         "Runs the tasks of a node; the node or systemd starts it",
         details: """
-            It outlives its node, so that a node that is killed or updated takes no task \
-            with it. TERM ends its runs.
+            The runner outlives its node, so tasks keep running when the node is killed or \
+            upgraded. TERM ends its runs.
             """,
         options: MemberProgram.node.options.filter { settings.contains($0.name) },
         examples: [
-            Example("rota-node runner --name n1 --data /var/lib/rota", "As a node does it"),
+            Example(
+                "rota-node runner --name n1 --data /var/lib/rota",
+                "Start it the way a node does"
+            ),
             Example(
                 "rota-node runner --config /etc/rota/node.conf --runner service",
-                "As its unit does it"
+                "Start it the way its systemd unit does"
             ),
         ]
     )
@@ -45,7 +48,7 @@ enum RunnerCommand {
 
     static func run(_ invocation: Invocation) async throws -> Int32 {
         guard let folder = invocation.text("data") else {
-            throw MemberError("--data is missing. A node starts its runner by itself")
+            throw MemberError("--data is missing. A node normally starts its runner automatically")
         }
         let level = invocation.text("log-level").flatMap(DaemonLog.Level.init(word:))
         var settings = RunnerSettings(

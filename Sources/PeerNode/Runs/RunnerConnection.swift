@@ -130,7 +130,7 @@ package actor RunnerConnection {
             || version < 3 && order.spec.needsVersion3
             || version < 4 && order.spec.hasNewerNames
         guard isTooNew else { return queue.add(order) }
-        let why = "the runner of \(order.node) is of an older release; restart it"
+        let why = "the runner of \(order.node) is from an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))
     }
 
@@ -213,7 +213,8 @@ package actor RunnerConnection {
         let now = SystemClock.monotonic
         if let lapse = delivery.expiredAttempt(at: now) { return lapse }
         guard isReady, supportsFlows, !refusesRuns, version >= 3 || !delivery.needsVersion3 else {
-            return .hostFailure(.later, "the node's runner is away, or of an older release").heldUp
+            return .hostFailure(.later, "the node's runner is unavailable or from an older release")
+                .heldUp
         }
         callbackCount += 1
         let number = callbackCount
@@ -265,7 +266,7 @@ package actor RunnerConnection {
     private func completeDelivery(_ number: Int64, _ attempt: Attempt? = nil) {
         deliveries.removeValue(forKey: number)?.resume(
             returning: attempt
-                ?? .hostFailure(.unknown, "the node's runner has not answered").heldUp
+                ?? .hostFailure(.unknown, "the node's runner did not respond").heldUp
         )
         replaceIfIdle()
     }
@@ -385,8 +386,8 @@ package actor RunnerConnection {
             guard line.bytes.count <= LineChannel.lineLimit else {
                 // The runner would hang up, and be given the same order again.
                 let why = """
-                    job and inputs come to \(line.bytes.count) bytes on their way to \
-                    the runner, which takes \(LineChannel.lineLimit). Make them smaller
+                    the job and its inputs total \(line.bytes.count) bytes, but the runner accepts \
+                    at most \(LineChannel.lineLimit). Make them smaller
                     """
                 fail(line.order, Reasons.endings.notStarted(why))
                 continue
@@ -443,7 +444,10 @@ package actor RunnerConnection {
         if failures % 50 == 49 {
             log.error(
                 "runner.silent",
-                ["attempts": "\(failures)", "next": "look for what it says above this line"]
+                [
+                    "attempts": "\(failures)",
+                    "next": "look for the runner's errors earlier in this log",
+                ]
             )
         }
         let pause = Duration.milliseconds(min(500, 5 * failures))

@@ -13,15 +13,15 @@ enum RunnerMismatch: Equatable, Sendable {
 
     private var text: String {
         switch self {
-        case .olderRelease: "is of an older release"
-        case .otherRule(let path): "still goes by \(path)"
+        case .olderRelease: "is from an older release"
+        case .otherRule(let path): "still uses \(path)"
         }
     }
 
     /// The message for a run that `node` returns because its rule requires tenant isolation.
     func refusal(at node: NodeName) -> String {
-        "the runner of \(node) \(text), and would not keep tenants apart as the "
-            + "host rule says. It is replaced once nothing runs: rota node drain \(node)"
+        "the runner of \(node) \(text), and would not isolate tenants as the host rule requires. "
+            + "It is replaced once it is idle: rota node drain \(node)"
     }
 
     /// The `rota doctor` finding for `node`.

@@ -61,7 +61,8 @@ struct ForgottenRuns: Sendable {
             }
             for record in found where suspects.contains(record.id) {
                 let why =
-                    await isUnanswered(record.id) ? "its node has not heard of its claim" : nil
+                    await isUnanswered(record.id)
+                    ? "its node never received the response to its claim" : nil
                 report(record, of: session, unstarted: why)
             }
             suspects = Set(found.map(\.id))

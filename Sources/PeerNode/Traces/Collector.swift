@@ -20,7 +20,7 @@ struct Collector: Sendable {
     /// They are read again from `file` for each call.
     init(endpoint: String, headerLines: String = "", from file: String? = nil) throws(MemberError) {
         guard endpoint.wholeMatch(of: #/https?://[^\s/?#:][^\s?#]*/#) != nil else {
-            throw MemberError("--otlp-endpoint is no URL. Write one such as http://localhost:4318")
+            throw MemberError("--otlp-endpoint is not a URL. Use one such as http://localhost:4318")
         }
         let base = endpoint.hasSuffix("/") ? String(endpoint.dropLast()) : endpoint
         url = base.hasSuffix(Self.path) ? base : base + Self.path

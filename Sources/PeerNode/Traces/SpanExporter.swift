@@ -151,7 +151,7 @@ final class SpanExporter: Sendable {
         guard !spans.isEmpty else { return 0 }
         let response = try await send(JSON.bytes(SpanDocument.value(of: spans)))
         let body = String(decoding: response.body.prefix(200), as: UTF8.self).sanitized
-        let message = "the collector has answered HTTP \(response.status) \(body)"
+        let message = "the collector returned HTTP \(response.status) \(body)"
         guard (200...299).contains(response.status) else {
             recordFailure(message)
             return Self.retriedStatuses.contains(response.status) ? nil : 0

@@ -4,7 +4,7 @@ internal import HTTPClient
 package import LockLease
 
 extension EtcdSettings {
-    private static let hint = "Write it as in etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
+    private static let hint = "Example: etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
 
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
     ///
@@ -32,14 +32,14 @@ extension EtcdSettings {
                 quotaBytes = bytes
             default:
                 let known = "tls, ca, cert, key, quota, compact"
-                throw Self.invalid("no option is called \(name); there are \(known)")
+                throw Self.invalid("unknown option \(name); the options are \(known)")
             }
         }
         guard isEncrypted || identity == HTTPIdentity() else {
             throw Self.invalid("ca, cert and key need encryption; write etcds:// or tls=true")
         }
         guard keyFile == nil || certificateFile != nil else {
-            throw Self.invalid("there is a key and no cert it belongs to")
+            throw Self.invalid("the key option requires the cert option")
         }
     }
 
@@ -60,7 +60,9 @@ extension EtcdSettings {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         guard let user = parts[0].percentDecoded, !user.isEmpty,
             let password = parts.count == 2 ? parts[1].percentDecoded : ""
-        else { throw Self.invalid("user or password cannot be read; write odd characters as %XX") }
+        else {
+            throw Self.invalid("the user or password is invalid; escape special characters as %XX")
+        }
         self.user = user
         self.password = password
     }
@@ -82,11 +84,11 @@ extension EtcdSettings {
                 }
             }
             guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
-                throw invalid("\"\(part)\" is no host:port")
+                throw invalid("\"\(part)\" is not a valid host:port")
             }
             let number = port.isEmpty ? 2_379 : UInt16(port.dropFirst())
             guard let number, number > 0 else {
-                throw invalid("\"\(part)\" has no port from 1 to 65535")
+                throw invalid("the port of \"\(part)\" must be from 1 to 65535")
             }
             endpoints.append("\(host):\(number)")
         }
@@ -111,7 +113,9 @@ extension EtcdSettings {
                 }
         }
         guard isValid, text.utf8.count <= 200 else {
-            throw invalid("there is no prefix of letters, digits, '.', '-', '_' behind the hosts")
+            throw invalid(
+                "the hosts must be followed by a key prefix of letters, digits, '.', '-', '_'"
+            )
         }
         return String(text)
     }
@@ -133,11 +137,11 @@ extension EtcdSettings {
 
         init(_ text: String) throws(StoreError) {
             guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
-                throw invalid("this is no etcd:// setting")
+                throw invalid("this is not an etcd:// URL")
             }
             scheme = text[..<colon]
             guard scheme == "etcd" || scheme == "etcds" else {
-                throw invalid("this is no etcd:// setting")
+                throw invalid("this is not an etcd:// URL")
             }
             let rest = text[colon...].dropFirst(3)
             let queryStart = rest.firstIndex(of: "?")
@@ -161,7 +165,7 @@ extension EtcdSettings {
                     omittingEmptySubsequences: false
                 )
                 guard sides.count == 2, let value = sides[1].percentDecoded else {
-                    throw invalid("an option behind the ? is not of the form name=value")
+                    throw invalid("an option after the ? is not of the form name=value")
                 }
                 options.append((String(sides[0]), value))
             }

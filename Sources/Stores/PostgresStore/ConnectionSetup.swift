@@ -108,13 +108,13 @@ struct ConnectionSetup {
         let state = try query(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
             .first
         guard state?.flag(0) == false else {
-            throw .unavailable("\(endpoint) is a standby: name the primary in the URL as well")
+            throw .unavailable("\(endpoint) is a standby: add the primary to the URL")
         }
         guard state?.flag(1) == true else {
             throw .incompatible(
                 """
-                \(endpoint) runs with fsync = off: after a power loss it would have forgotten runs, \
-                and they would start again. Set fsync = on in postgresql.conf
+                \(endpoint) runs with fsync = off: a power loss could erase run records, and those \
+                runs would start again. Set fsync = on in postgresql.conf
                 """
             )
         }

@@ -99,7 +99,9 @@ final class ConnectionState: Sendable {
             // Check the write count too: a machine restored from a live snapshot keeps its
             // identity.
             if try setup.writes() < writes || server ?? found != found {
-                suspend("another server answers at \(setup.connection.endpoint) than before")
+                suspend(
+                    "the server at \(setup.connection.endpoint) was restarted, restored or replaced"
+                )
             }
             state.withLock { state in
                 state.server = found

@@ -24,7 +24,9 @@ extension LaneClient {
     @discardableResult
     func sweep(_ steps: [Step]) throws(StoreError) -> [Rows] {
         guard let results = try sweepUnlessLocked(steps) else {
-            throw .unavailable("\(url.address): upkeep has met a lock, and goes on later")
+            throw .unavailable(
+                "\(url.address): maintenance was blocked by a lock, and will continue later"
+            )
         }
         return results
     }

@@ -229,7 +229,9 @@ final class LaneClient {
             throw error
         }
         guard let borrowed else {
-            throw .unavailable("\(url.address): all connections of this member are waiting for it")
+            throw .unavailable(
+                "\(url.address): all of this member's connections are busy waiting for the server"
+            )
         }
         return borrowed.connection
     }
@@ -244,7 +246,8 @@ final class LaneClient {
 
     func storeError(_ failure: QueryFailure) -> StoreError {
         switch failure {
-        case .conflict(let error): .unavailable("too many others at once: \(error.message)")
+        case .conflict(let error):
+            .unavailable("too many conflicting transactions: \(error.message)")
         case .blocked(let error): .unavailable(describeLockHolder() ?? error.message)
         case .unavailable(let error), .store(let error): error
         }
@@ -287,8 +290,8 @@ final class LaneClient {
             let state = row.text(3), let age = row.integer(4)
         else { return nil }
         return """
-            store held by \(name.isEmpty ? "another program" : name) on \(host) for \(age) ms \
-            (server process \(process), \(state)): continue or end it
+            store locked by \(name.isEmpty ? "another program" : name) on \(host) for \(age) ms \
+            (server process \(process), \(state)): resume or terminate it
             """
     }
 }

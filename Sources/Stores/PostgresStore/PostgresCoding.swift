@@ -56,7 +56,7 @@ extension Rows {
         try map { (row) throws(StoreError) in
             var reader = RowReader(row)
             guard let value = read(&reader), reader.isValid else {
-                throw .corrupt("the row of \(what) makes no sense")
+                throw .corrupt("cannot decode the row of \(what)")
             }
             return value
         }
@@ -70,7 +70,7 @@ extension Rows {
         guard let row = first else { return nil }
         var reader = RowReader(row)
         guard let value = read(&reader), reader.isValid else {
-            throw .corrupt("the row of \(what) makes no sense")
+            throw .corrupt("cannot decode the row of \(what)")
         }
         return value
     }

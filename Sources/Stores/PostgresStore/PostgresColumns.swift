@@ -40,7 +40,7 @@ struct ColumnList {
         definition = text
         columns = text.split(separator: ",").map { column in
             let words = column.split { $0 == " " || $0 == "\n" }
-            precondition(words.count == 2, "\"\(column)\" is no name with a type")
+            precondition(words.count == 2, "\"\(column)\" is not a column name followed by a type")
             return String(words[0])
         }
     }

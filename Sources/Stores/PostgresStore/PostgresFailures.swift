@@ -45,25 +45,28 @@ extension StoreError {
         case .invalidPassword, .invalidAuthorization:
             self = .incompatible(
                 """
-                \(address) does not let \(user) in: \(detail). \
-                Correct the password in the URL or in PGPASSFILE, or pg_hba.conf on the server
+                \(address): authentication failed for \(user): \(detail). Correct the password in \
+                the URL or in PGPASSFILE, or pg_hba.conf on the server
                 """
             )
         case .invalidDatabase:
             self = .incompatible(
-                "\(address): \(detail). Make it with CREATE DATABASE, or name another in the URL"
+                """
+                \(address): \(detail). Create it with CREATE DATABASE, or name another database in \
+                the URL
+                """
             )
         case .insufficientPrivilege:
             self = .incompatible(
                 """
-                \(address): \(detail). \(user) must own the schema \(url.schema), or be allowed \
-                to make it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO it
+                \(address): \(detail). \(user) must own the schema \(url.schema), or be allowed to \
+                create it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO that user
                 """
             )
         case .notInThisState where error.message.contains("WAL control functions"):
             self = .incompatible(
                 """
-                \(address) does not say where its log is: \(detail). On Amazon Aurora set \
+                \(address) does not report its WAL position: \(detail). On Amazon Aurora set \
                 rds.logical_replication to 1, and restart it
                 """
             )
@@ -77,7 +80,7 @@ extension StoreError {
         case .diskFull: self = .full("\(address): \(detail)")
         case .dataCorrupted, .indexCorrupted: self = .corrupt("\(address): \(detail)")
         case .readOnlyTransaction:
-            self = .unavailable("\(address) takes no writes: \(detail)")
+            self = .unavailable("\(address) is read-only: \(detail)")
         case _ where error.kind == .misconfigured: self = .incompatible("store: \(detail)")
         default: self = .unavailable("\(address): \(detail)")
         }

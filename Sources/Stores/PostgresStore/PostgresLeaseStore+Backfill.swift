@@ -82,7 +82,7 @@ extension PostgresLeaseStore {
             guard let packed = results[2].first?.bytes(1) else { return slice }
             var reader = PackedReader(packed)
             guard let kept = reader.backfill(of: order) else {
-                throw .unavailable("request \(id) was used for something else before")
+                throw .unavailable("request ID \(id) was already used for a different request")
             }
             slice.model.requests[id] = .backfill(kept)
             slice.isRepeated = true

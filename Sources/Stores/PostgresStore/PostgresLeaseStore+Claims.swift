@@ -252,7 +252,7 @@ extension PostgresLeaseStore {
             var reader = PackedReader(packed)
             outcomes = reader.outcomes(of: items, runs: runs)
             guard outcomes != nil else {
-                throw .store(.unavailable("request \(id) was sent before with other items"))
+                throw .store(.unavailable("request ID \(id) was already used with different items"))
             }
         } else {
             outcomes = items.outcomes(

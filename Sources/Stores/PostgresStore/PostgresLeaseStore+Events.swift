@@ -27,7 +27,7 @@ extension PostgresLeaseStore {
                 since.duration(to: SystemClock.monotonic) >= settings.callTimeout * 2
             else { return [] }
             throw .unavailable(
-                "events wait for the open transaction of server process \(writer.process)"
+                "events are blocked by an open transaction of server process \(writer.process)"
             )
         }
         guard end.epoch == position.epoch else { return nil }
@@ -92,7 +92,7 @@ extension PostgresLeaseStore {
             EventPosition(epoch: UInt32(clamping: columns.integer()), commit: columns.integer())
         }
         guard let found else {
-            throw .corrupt("\(client.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         return found
     }

@@ -195,7 +195,7 @@ extension PostgresError {
     static let concurrentCommit = Self(
         kind: .refused,
         code: .serializationFailure,
-        message: "a claim came in between",
-        work: "deciding about runs"
+        message: "a claim was committed concurrently",
+        work: "updating runs"
     )
 }

@@ -36,7 +36,7 @@ extension PostgresLeaseStore {
             )
         }
         guard let identity else {
-            throw .corrupt("\(client.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         client.shared.record(writes: identity.writes)
         return identity

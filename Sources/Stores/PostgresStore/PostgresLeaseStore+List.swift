@@ -56,7 +56,7 @@ extension PostgresLeaseStore {
         )
         var slice = try client.decoding { () throws(StoreError) in
             guard var slice = try results[2].first("the store", { self.slice(&$0) }) else {
-                throw .corrupt("\(client.url.address) has lost the store's own row")
+                throw .corrupt("\(client.url.address): the store's metadata row is missing")
             }
             try slice.addObjects(results[3])
             try slice.addJobs(results[4])

@@ -70,7 +70,7 @@ extension PostgresLeaseStore {
             guard let packed = results[2].first?.bytes(1) else { return slice }
             var reader = PackedReader(packed)
             guard let kept = reader.trigger(author: author) else {
-                throw .unavailable("request \(id) was used for something else before")
+                throw .unavailable("request ID \(id) was already used for a different request")
             }
             slice.model.requests[id] = .trigger(kept)
             slice.isRepeated = true

@@ -58,7 +58,7 @@ actor PostgresRenewalLane {
             )
         }
         guard let renewal else {
-            throw .corrupt("\(client.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         client.shared.record(writes: renewal.writes)
         return renewal

@@ -56,7 +56,7 @@ actor PulseLane {
             )
         }
         guard let pulse else {
-            throw .corrupt("\(client.url.address) has lost the store's own row")
+            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         return pulse
     }

@@ -20,8 +20,9 @@ struct StoreTables {
         if !server.settings.createsStore, try version() == 0 {
             throw .incompatible(
                 """
-                the schema \(schema) of \(server.url.address) holds no store, and this member has \
-                had one. Correct the URL or restore the dump; for a new cluster, empty --data
+                the schema \(schema) of \(server.url.address) contains no store, but this member \
+                used one before. Correct the URL or restore the dump; for a new cluster, empty the \
+                --data folder
                 """
             )
         }
@@ -45,8 +46,8 @@ struct StoreTables {
         guard done <= Migration.newest else {
             throw .incompatible(
                 """
-                the store in schema \(schema) of \(server.url.address) has tables of number \
-                \(done); this release knows \(Migration.newest). Run the newer release
+                the store in schema \(schema) of \(server.url.address) has schema version \(done), \
+                but this release supports \(Migration.newest). Run the newer release
                 """
             )
         }

@@ -18,7 +18,9 @@ extension SQLiteLeaseStore {
             return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 if var kept = try file.recordedOutcome(id) {
                     guard let verdicts = kept.backfill(of: order) else {
-                        throw .unavailable("request \(id) was used for something else before")
+                        throw .unavailable(
+                            "request ID \(id) was already used for a different request"
+                        )
                     }
                     model.requests[id] = .backfill(verdicts)
                 } else {

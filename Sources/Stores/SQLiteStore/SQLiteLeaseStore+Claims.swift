@@ -57,7 +57,7 @@ extension StoreFile {
         for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
         if var kept = try recordedOutcome(id) {
             guard let outcomes = kept.outcomes(of: items, runs: runs) else {
-                throw .unavailable("request \(id) was sent before with other items")
+                throw .unavailable("request ID \(id) was already used with different items")
             }
             return outcomes
         }

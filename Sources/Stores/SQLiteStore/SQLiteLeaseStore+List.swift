@@ -88,7 +88,7 @@ extension StoreFile {
             guard key.kind == .job else { continue }
             let uid = object.uid
             guard try load(job: uid, into: &model) != nil || object.isDeleted else {
-                throw .corrupt("\(path): \(key) is listed and has no cursor")
+                throw .corrupt("\(path): \(key) is in the job list but has no cursor")
             }
             try loadTriggers(where: "uid=?", [.text(uid.text)], into: &model)
         }

@@ -129,7 +129,7 @@ extension StoreFile {
     ) throws(StoreError) -> Trigger? {
         guard var kept = try recordedOutcome(id) else { return nil }
         guard let trigger = kept.trigger(author: author) else {
-            throw .unavailable("request \(id) was used for something else before")
+            throw .unavailable("request ID \(id) was already used for a different request")
         }
         return trigger
     }

@@ -47,7 +47,9 @@ extension StoreFile {
                 fenceFloor: FencingToken(columns.integer(row))
             )
         }
-        guard let meta = found ?? nil else { throw .corrupt("\(path) has lost its own row") }
+        guard let meta = found ?? nil else {
+            throw .corrupt("\(path): the store's metadata row is missing")
+        }
         return meta
     }
 
@@ -173,7 +175,7 @@ extension StoreFile {
         what: @autoclosure () -> String
     ) throws(StoreError) -> Result? {
         guard let found = result else { return nil }
-        guard let found else { throw .corrupt("\(path): the row of \(what()) makes no sense") }
+        guard let found else { throw .corrupt("\(path): cannot decode the row of \(what())") }
         return found
     }
 
@@ -181,7 +183,7 @@ extension StoreFile {
     func all<Result>(_ results: [Result?], what: String) throws(StoreError) -> [Result] {
         let valid = results.compactMap { $0 }
         guard valid.count == results.count else {
-            throw .corrupt("\(path): the row of \(what) makes no sense")
+            throw .corrupt("\(path): cannot decode the row of \(what)")
         }
         return valid
     }

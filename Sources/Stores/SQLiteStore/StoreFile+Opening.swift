@@ -60,8 +60,8 @@ extension StoreFile {
         guard let shared else { return }
         throw .incompatible(
             """
-            \(path) lies on \(shared), where file locks do not hold between machines. \
-            Put the store on a local disk
+            \(path) is on \(shared), where file locks do not work across machines. Put the store \
+            on a local disk
             """
         )
     }
@@ -100,7 +100,7 @@ extension StoreFile {
             guard pragmas[2] <= StoreSchema.version else {
                 throw .incompatible(
                     """
-                    the store \(path) has schema \(pragmas[2]); this release knows \
+                    the store \(path) has schema \(pragmas[2]); this release supports \
                     \(StoreSchema.version). Run the newer release
                     """
                 )
@@ -109,7 +109,7 @@ extension StoreFile {
         }
         guard pragmas[0] == 0, pragmas[1] == 0 else {
             throw .incompatible(
-                "\(path) is a database, but not a store of Rota. Name another file"
+                "\(path) is a database, but not a Rota store. Use another file"
             )
         }
     }
@@ -117,8 +117,8 @@ extension StoreFile {
     private static func noStore(at path: String) -> StoreError {
         .incompatible(
             """
-            there is no store at \(path). If this is a copy: \(path)-wal belongs to it, and has \
-            what was written last
+            there is no store at \(path). If this is a copy, also copy \(path)-wal, which holds \
+            the latest writes
             """
         )
     }
@@ -126,7 +126,7 @@ extension StoreFile {
     private static func openError(_ path: String, _ error: SQLiteError) -> StoreError {
         switch error.primaryCode {
         case SQLiteError.notADatabase:
-            .incompatible("\(path) is not a store of Rota. Name another file")
+            .incompatible("\(path) is not a Rota store. Use another file")
         case SQLiteError.corrupt: .corrupt("\(path): \(error.message)")
         case SQLiteError.busy:
             .unavailable("\(path) is locked by another program, such as rota-master store move")
@@ -145,7 +145,9 @@ extension StoreFile {
     private func createIfNew(_ settings: SQLiteStoreSettings) throws(StoreError) {
         let mode = try first("PRAGMA journal_mode=WAL") { $0.text(0) }
         guard mode == "wal" else {
-            throw .unavailable("\(path) cannot keep a write-ahead log, only \(mode ?? "none")")
+            throw .unavailable(
+                "\(path) cannot use a write-ahead log; its journal mode is \(mode ?? "none")"
+            )
         }
         guard try first("PRAGMA schema_version", row: { $0.integer(0) }) == 0 else { return }
         guard settings.createsStore else { throw Self.noStore(at: path) }

@@ -107,11 +107,11 @@ final class StoreFile {
             throw .unavailable("\(error)")
         }
         guard let holder = writeLock.holder() else {
-            throw .unavailable("\(path) is held by another process for too long")
+            throw .unavailable("timed out waiting for another process to unlock \(path)")
         }
         let state = holder.state == "T" ? "T, stopped" : holder.state
         throw .unavailable(
-            "store held by pid \(holder.processID) (state \(state)): continue or end it"
+            "store locked by pid \(holder.processID) (state \(state)): resume or terminate it"
         )
     }
 

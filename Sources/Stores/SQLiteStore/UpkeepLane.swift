@@ -42,7 +42,7 @@ actor UpkeepLane {
     /// <https://www.sqlite.org/lang_vacuum.html#vacuuminto>
     func backUp(to target: String) throws(StoreError) {
         guard !FileStore.exists(target) else {
-            throw .incompatible("\(target) is there already. Name a file that is not")
+            throw .incompatible("\(target) already exists. Choose another file name")
         }
         let file = try StoreFile.join(path: path, settings: settings)
         PrivateFile.create(target)

@@ -48,7 +48,9 @@ package func backUpStore(_ url: String, to target: String) async throws(StoreErr
         settings.createsStore = false
         try await SQLiteLeaseStore(path: path, settings: settings).backUp(to: target)
     case .postgres:
-        throw .incompatible("a PostgreSQL store is backed up with pg_dump, or as its server is")
+        throw .incompatible(
+            "back up a PostgreSQL store with pg_dump, or as part of its server's backups"
+        )
     case .etcd: throw .incompatible("an etcd store is backed up with: etcdctl snapshot save FILE")
     }
 }

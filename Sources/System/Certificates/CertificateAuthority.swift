@@ -21,7 +21,9 @@ package struct CertificateAuthority: Sendable {
                 ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
             })
         else {
-            throw CertificateError(description: "the key belongs to none of the authorities")
+            throw CertificateError(
+                description: "the key does not match any of the certificate authorities"
+            )
         }
         certificate = own
         self.key = key
@@ -37,7 +39,7 @@ package struct CertificateAuthority: Sendable {
             until: now + Self.lifetime
         )
         try unsafe GnuTLS.check(
-            "make an authority",
+            "create a certificate authority",
             gnutls_x509_crt_set_basic_constraints(draft.pointer, 1, 0),
             gnutls_x509_crt_set_key_usage(draft.pointer, UInt32(GNUTLS_KEY_KEY_CERT_SIGN))
         )
@@ -60,7 +62,7 @@ package struct CertificateAuthority: Sendable {
             unsafe gnutls_x509_crt_get_subject_key_id(issuer.pointer, $0, $1, nil)
         }
         try unsafe GnuTLS.check(
-            "make a certificate",
+            "create a certificate",
             gnutls_x509_crt_set_basic_constraints(draft.pointer, 0, -1),
             gnutls_x509_crt_set_key_usage(draft.pointer, UInt32(GNUTLS_KEY_DIGITAL_SIGNATURE)),
             gnutls_x509_crt_set_key_purpose_oid(draft.pointer, GNUTLS_KP_TLS_WWW_SERVER, 0),
@@ -75,7 +77,7 @@ package struct CertificateAuthority: Sendable {
                 UInt32(bytes.count),
                 UInt32(GNUTLS_FSAN_APPEND)
             )
-            try GnuTLS.check("name \(host.quoted) in a certificate", code)
+            try GnuTLS.check("add \(host.quoted) to a certificate", code)
         }
         return try Self.sign(draft, as: issuer, with: key)
     }
@@ -99,7 +101,7 @@ package struct CertificateAuthority: Sendable {
             unsafe gnutls_pubkey_get_key_id(keyHandle.pointer, 0, $0, $1)
         }
         try unsafe GnuTLS.check(
-            "make a certificate",
+            "create a certificate",
             gnutls_x509_crt_set_version(draft.pointer, 3),
             gnutls_x509_crt_set_serial(draft.pointer, serial, serial.count),
             gnutls_x509_crt_set_dn_by_oid(

@@ -33,7 +33,7 @@ package struct PrivateKey: Equatable, Sendable {
         let key = unsafe Handle(gnutls_x509_privkey_init, gnutls_x509_privkey_deinit)
         defer { withExtendedLifetime(key) {} }
         try GnuTLS.check(
-            "make a key",
+            "generate a key",
             unsafe gnutls_x509_privkey_generate(key.pointer, GNUTLS_PK_ECDSA, cgnutls_p256(), 0)
         )
         let pem = try unsafe GnuTLS.text {

@@ -49,12 +49,12 @@ package struct AddressRule: Equatable, Sendable {
             }
             guard let verb else {
                 throw ValidationError(
-                    description: "\"\(part)\" has no verb; write deny or allow before it"
+                    description: "\"\(part)\" must be preceded by deny or allow"
                 )
             }
             guard !words.isEmpty else {
                 throw ValidationError(
-                    description: "\(verb.rawValue) says nothing; write a network behind it"
+                    description: "\(verb.rawValue) must be followed by a network"
                 )
             }
             for word in words {
@@ -71,8 +71,9 @@ package struct AddressRule: Equatable, Sendable {
         let networks = texts.compactMap(Network.init)
         guard networks.count == texts.count else {
             throw ValidationError(
-                description: "\"\(word)\" is no network; write one such as 10.0.0.0/8, fd00::/8, "
-                    + "a single address, or all"
+                description:
+                    "\"\(word)\" is not a network; write one such as 10.0.0.0/8, fd00::/8, a "
+                    + "single address, or all"
             )
         }
         return networks

@@ -53,7 +53,7 @@ package struct HTTPClientError: Error, Equatable, Sendable {
 extension HTTPClientError.Kind {
     /// Classifies the `errno` from connect(2), where 0 means that it was not called.
     init(connectError code: Int32) {
-        let reason = code == 0 ? "no answer" : unsafe String(cString: strerror(code))
+        let reason = code == 0 ? "no response" : unsafe String(cString: strerror(code))
         // A local firewall causes `EACCES` or `EPERM`.
         let isLocal = [ENETUNREACH, EHOSTUNREACH, ENETDOWN, EACCES, EPERM].contains(code)
         self = isLocal ? .noRoute(reason) : .cannotConnect(reason)
@@ -63,27 +63,36 @@ extension HTTPClientError.Kind {
 extension HTTPClientError: CustomStringConvertible {
     package var description: String {
         switch kind {
-        case .malformedURL: "\(url) is no URL; write one like https://host:8080/path"
+        case .malformedURL: "\(url) is not a URL; write one like https://host:8080/path"
         case .unsupportedScheme(let scheme):
             "\(url) has the scheme \(scheme); write http or https"
-        case .unsendable(let what): "\(url): \(what) holds a control character; remove it"
+        case .unsendable(let what): "\(url): \(what) contains a control character; remove it"
         case .cannotResolve(let host):
             "\(url): no address found for \(host); check the name and the resolver"
         case .cannotConnect(let reason):
-            "\(url): cannot connect: \(reason); check that it runs and that the port is right"
+            """
+            \(url): cannot connect: \(reason); check that the server is running and the port is \
+            right
+            """
         case .noRoute(let reason):
             "\(url): cannot connect: \(reason); check this host's routes and firewall"
         case .offeredTLSFailed(let reason): "\(url): STARTTLS has failed: \(reason)"
         case .connectTimedOut(let time):
             "\(url): no connection within \(Self.text(time)); check the address and the firewall"
         case .forbiddenAddress(let address):
-            "\(url): this node may not reach \(address); its owner's rule about addresses says so"
+            "\(url): this node may not reach \(address); the host's address rule denies it"
         case .timedOut(let time):
-            "\(url): no complete answer within \(Self.text(time)); allow more time or ask for less"
+            """
+            \(url): no complete response within \(Self.text(time)); allow more time or request \
+            less data
+            """
         case .notTrusted(let reason): "\(url): the certificate is not trusted: \(reason)"
         case .unusableCertificate(let reason):
-            "\(url): our own certificate cannot be used: \(reason); check its file and the key's"
-        case .tooLarge(let limit): "\(url): the answer has more than \(limit) bytes"
+            """
+            \(url): the client certificate cannot be used: \(reason); check the certificate and \
+            key files
+            """
+        case .tooLarge(let limit): "\(url): the response is larger than \(limit) bytes"
         case .tooManyRedirects(let limit): "\(url): more than \(limit) redirects"
         case .broken(let reason): "\(url): the connection broke: \(reason)"
         case .cancelled: "\(url): cancelled"

@@ -205,7 +205,7 @@ final class Transfer {
         ),
             easy.hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
         {
-            return .broken("no answer came, and then: \(reason)")
+            return .broken("no response arrived, and reconnecting failed: \(reason)")
         }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:

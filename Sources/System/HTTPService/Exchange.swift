@@ -242,11 +242,11 @@ extension HTTPRequest {
 
 extension HTTPResponse {
     fileprivate static func bodyTooLarge(limit: Int) -> Self {
-        problem(413, "too-large", "The body is too large", "At most \(limit) bytes are taken.")
+        problem(413, "too-large", "The body is too large", "The limit is \(limit) bytes.")
     }
 
     fileprivate static func headerTooLarge(limit: Int) -> Self {
-        problem(431, "too-large", "The headers are too large", "At most \(limit) bytes are taken.")
+        problem(431, "too-large", "The headers are too large", "The limit is \(limit) bytes.")
     }
 
     /// A 400 response that closes the connection, since the start of the next request is unknown.
@@ -260,8 +260,8 @@ extension HTTPResponse {
     fileprivate static let unsendable = problem(
         500,
         "internal",
-        "The answer cannot be sent",
-        "A header of it holds a character that HTTP does not allow."
+        "The response cannot be sent",
+        "One of its headers contains a character that HTTP does not allow."
     )
 
     /// Whether the status is valid, and every header has a valid name and a single-line value.

@@ -39,15 +39,15 @@ package struct HTTPServerSettings: Equatable, Sendable {
         )
         require(
             (0...(1 << 30)).contains(maximumBody),
-            "a body of \(maximumBody) bytes is outside 0–1 GiB"
+            "a body limit of \(maximumBody) bytes is outside 0–1 GiB"
         )
         require(
             ((1 << 10)...(1 << 20)).contains(maximumHeader),
-            "headers of \(maximumHeader) bytes are outside 1 KiB–1 MiB"
+            "a header limit of \(maximumHeader) bytes is outside 1 KiB–1 MiB"
         )
         require(
             (1...100_000).contains(maximumConnections),
-            "\(maximumConnections) connections are outside 1–100000"
+            "a connection limit of \(maximumConnections) is outside 1–100000"
         )
         require(
             idleTimeout >= .seconds(1) && idleTimeout <= .seconds(86_400),
@@ -55,7 +55,7 @@ package struct HTTPServerSettings: Equatable, Sendable {
         )
         require(
             stopGrace >= .zero && stopGrace <= .seconds(60),
-            "a grace of \(stopGrace) at the stop is outside 0–60 s"
+            "a shutdown grace period of \(stopGrace) is outside 0–60 s"
         )
         return errors
     }

@@ -17,14 +17,13 @@ extension HTTPServiceError: CustomStringConvertible {
         case .portTaken(let address, let port):
             "\(Self.join(address, port)) is taken; choose another with --listen"
         case .portNotAllowed(let address, let port):
-            "\(Self.join(address, port)) is not allowed for this user; choose a port from 1024 on"
-                + " with --listen"
+            "\(Self.join(address, port)) is not allowed for this user; choose a port of 1024 or "
+                + "higher with --listen"
         case .unknownAddress(let address):
-            "\(address) is no address of this machine that can be found; choose one that"
-                + " `ip address` shows with --listen"
+            "cannot resolve \(address); set --listen to an address that `ip address` shows"
         case .foreignAddress(let address):
-            "\(address) is not an address of this machine; choose one that `ip address` shows"
-                + " with --listen"
+            "\(address) is not an address of this machine; set --listen to one that `ip address` "
+                + "shows"
         case .cannotListen(let address, let port, let reason):
             "cannot listen on \(Self.join(address, port)): \(reason); choose another with --listen"
         case .settings(let errors): errors.joined(separator: "\n")

@@ -15,9 +15,11 @@ enum RequestFraming {
         }
         let hosts = values("host").count
         if hosts > 1 { return "There are \(hosts) Host headers; send one." }
-        if hosts == 0, version == "HTTP/1.1" { return "There is no Host header; HTTP/1.1 has one." }
+        if hosts == 0, version == "HTTP/1.1" {
+            return "There is no Host header; HTTP/1.1 requires one."
+        }
         let lengths = Set(values("content-length"))
-        if lengths.count > 1 { return "Content-Length says two things; send it once." }
+        if lengths.count > 1 { return "Content-Length has conflicting values; send it once." }
         if !lengths.isEmpty, !values("transfer-encoding").isEmpty {
             return "There are both Content-Length and Transfer-Encoding; send one of them."
         }

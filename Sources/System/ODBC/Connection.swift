@@ -23,7 +23,7 @@ package final class Connection {
     package init(to address: ODBCConnectionString, within timeout: Duration) throws(ODBCError) {
         let work = "connecting"
         guard let environment = unsafe Self.allocate(.environment, under: nil) else {
-            throw ODBCError(work: work, state: "HY001", "the driver manager has no memory")
+            throw ODBCError(work: work, state: "HY001", "the driver manager is out of memory")
         }
         let version = unsafe codbc_number(SQL_OV_ODBC3)
         unsafe SQLSetEnvAttr(environment, SQL_ATTR_ODBC_VERSION, version, 0)

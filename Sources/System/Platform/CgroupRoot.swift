@@ -143,10 +143,10 @@ package struct CgroupRoot: Equatable, Sendable {
     ) throws(SystemError) -> CgroupFolder {
         let folder = CgroupFolder(path: "\(path)/\(name)")
         if unsafe mkdir(folder.path, 0o755) != 0, errno != EEXIST {
-            guard errno == ENOENT else { throw .last(while: "make the cgroup \(folder.path)") }
+            guard errno == ENOENT else { throw .last(while: "create the cgroup \(folder.path)") }
             try Self.prepare(path, below: own)
             guard unsafe mkdir(folder.path, 0o755) == 0 || errno == EEXIST else {
-                throw .last(while: "make the cgroup \(folder.path)")
+                throw .last(while: "create the cgroup \(folder.path)")
             }
         }
         do throws(SystemError) {

@@ -65,7 +65,9 @@ extension ChildCommand {
         for (name, value) in environment {
             guard !name.isEmpty, !name.utf8.contains(UInt8(ascii: "=")), !name.utf8.contains(0)
             else {
-                throw .invalidString("`\(name.prefix(40))` is no name for an environment variable")
+                throw .invalidString(
+                    "`\(name.prefix(40))` is not a valid environment variable name"
+                )
             }
             guard !value.utf8.contains(0) else {
                 throw .invalidString("the environment variable `\(name)` has a zero byte in it")

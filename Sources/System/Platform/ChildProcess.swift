@@ -249,7 +249,7 @@ package final class ChildProcess: Sendable {
             var isSignal: Int32 = 0
             let found = unsafe clinux_peek_exit(pidfd, &code, &isSignal)
             guard found != 0, found > 0 || errno != EINTR else { return nil }
-            let work = "ask how process \(processID) ended"
+            let work = "get the exit status of process \(processID)"
             let failure = found < 0 ? SystemError.last(while: work) : nil
             loop.unwatch(pidfd)
             state.hasExited = true

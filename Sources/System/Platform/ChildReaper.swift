@@ -11,7 +11,7 @@ package enum ChildReaper {
     /// - SeeAlso: PR_SET_CHILD_SUBREAPER in prctl(2).
     package static func adoptOrphans() throws(SystemError) {
         guard clinux_become_subreaper() == 0 else {
-            throw .last(while: "become the parent of orphans")
+            throw .last(while: "become the subreaper for orphaned processes")
         }
     }
 

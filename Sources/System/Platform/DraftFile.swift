@@ -18,7 +18,7 @@ package final class DraftFile {
     package init(for path: String) throws(SystemError) {
         var status = stat()
         if unsafe lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
-            throw SystemError(code: EINVAL, while: "replace \(path), which is no plain file")
+            throw SystemError(code: EINVAL, while: "replace \(path), which is not a regular file")
         }
         let draft = "\(path).\(String(UInt32.random(in: 0...UInt32.max), radix: 16)).new"
         let descriptor = unsafe clinux_open(draft, O_WRONLY | O_CREAT | O_EXCL, 0o600)

@@ -29,7 +29,7 @@ extension FileStore {
         let above = path.split(separator: "/").dropLast().joined(separator: "/")
         try makeFolder(path.hasPrefix("/") ? "/" + above : above)
         if unsafe mkdir(path, 0o700) == 0 { return }
-        guard errno == EEXIST else { throw .last(while: "make folder \(path)") }
+        guard errno == EEXIST else { throw .last(while: "create folder \(path)") }
         guard let mode = mode(of: path), mode & 0o077 != 0, mode & 0o1000 == 0 else { return }
         // Ignore failure: another user's folder is still usable, and its mode is up to that user.
         unsafe chmod(path, mode & 0o700)

@@ -127,7 +127,7 @@ package enum FileStore {
         for part in path.split(separator: "/") {
             prefix += "/\(part)"
             guard unsafe mkdir(prefix, mode) == 0 || errno == EEXIST else {
-                throw .last(while: "make folder \(prefix)")
+                throw .last(while: "create folder \(prefix)")
             }
         }
     }

@@ -18,7 +18,7 @@ package enum FileSystemKind {
     package static func sharedName(of path: String) throws(SystemError) -> String? {
         var status = statfs()
         guard unsafe statfs(path, &status) == 0 else {
-            throw .last(while: "ask for the file system of \(path)")
+            throw .last(while: "determine the file system of \(path)")
         }
         return shared[UInt32(truncatingIfNeeded: status.f_type)]
     }

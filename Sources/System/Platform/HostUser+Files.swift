@@ -15,9 +15,14 @@ extension HostUser {
     package func withFileRights(_ work: () throws(SystemError) -> Void) throws(SystemError) {
         let own = (user: geteuid(), group: getegid())
         guard userID != own.user else { return try work() }
-        defer { precondition(clinux_use_files_as(own.user, own.group), "still \(name) to files") }
+        defer {
+            precondition(
+                clinux_use_files_as(own.user, own.group),
+                "cannot switch the file system user back from \(name)"
+            )
+        }
         guard clinux_use_files_as(userID, groupID) else {
-            throw SystemError(code: EPERM, while: "use files as the user \(name)")
+            throw SystemError(code: EPERM, while: "access files as the user \(name)")
         }
         try work()
     }

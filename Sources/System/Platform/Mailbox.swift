@@ -75,7 +75,7 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
 
     private func deliver(to reader: CheckedContinuation<Item?, Never>) {
         let result: Item?? = state.withLock { state in
-            precondition(state.reader == nil, "a mailbox has one reader")
+            precondition(state.reader == nil, "a mailbox can have only one reader")
             let item = state.takeItem()
             if item != nil || state.isClosed { return .some(item) }
             state.reader = reader

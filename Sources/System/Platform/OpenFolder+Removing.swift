@@ -25,10 +25,13 @@ extension OpenFolder {
         var status = stat()
         guard unsafe fstatat(descriptor, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
             if errno == ENOENT { return }
-            throw .last(while: "look at \(path)/\(name)")
+            throw .last(while: "stat \(path)/\(name)")
         }
         guard status.st_uid == owner.userID else {
-            throw SystemError(code: EPERM, while: "remove \(path)/\(name), which is another's")
+            throw SystemError(
+                code: EPERM,
+                while: "remove \(path)/\(name), which belongs to another user"
+            )
         }
         try owner.withFileRights { () throws(SystemError) in
             try removeTree(Name(name.utf8CString), shownAs: "\(path)/\(name)")
@@ -80,7 +83,12 @@ extension OpenFolder {
         let parent = try OpenFolder(Name("..".utf8CString), in: descriptor, shownAs: path)
         guard let found = parent.status, found.st_ino == expected?.st_ino,
             found.st_dev == expected?.st_dev
-        else { throw SystemError(code: ESTALE, while: "remove \(path), in which things move") }
+        else {
+            throw SystemError(
+                code: ESTALE,
+                while: "remove \(path), whose contents were moved during the removal"
+            )
+        }
         return parent
     }
 

@@ -32,7 +32,7 @@ package final class OpenFolder {
     /// - Throws: ``SystemError``, including when `path` already exists.
     package static func makeUnlisted(_ path: String) throws(SystemError) {
         guard unsafe mkdir(path, 0o700) == 0, unsafe chmod(path, 0o1733) == 0 else {
-            throw .last(while: "make folder \(path)")
+            throw .last(while: "create folder \(path)")
         }
     }
 
@@ -50,7 +50,7 @@ package final class OpenFolder {
     /// Creates a subfolder that only its owner can enter; `name` must not exist yet.
     package func makeFolder(_ name: String) throws(SystemError) -> OpenFolder {
         guard unsafe mkdirat(descriptor, name, 0o700) == 0 else {
-            throw .last(while: "make folder \(path)/\(name)")
+            throw .last(while: "create folder \(path)/\(name)")
         }
         return try folder(name)
     }

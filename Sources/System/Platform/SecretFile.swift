@@ -49,7 +49,7 @@ package enum SecretFile {
         )
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else {
-            throw .unreadable(.last(while: "look at \(path)"))
+            throw .unreadable(.last(while: "stat \(path)"))
         }
         guard status.st_mode & S_IFMT == S_IFREG else { throw .notAFile }
         guard status.st_mode & 0o006 == 0 else { throw .openToAll(status.st_mode & 0o7777) }

@@ -34,7 +34,7 @@ extension Socket {
         var ends: [Int32] = [-1, -1]
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
         guard unsafe socketpair(AF_UNIX, type, 0, &ends) == 0 else {
-            throw .last(while: "make a pair of sockets")
+            throw .last(while: "create a socket pair")
         }
         _ = clinux_set_nonblocking(ends[0])
         return (Socket(ends[0]), Socket(ends[1]))

@@ -158,7 +158,7 @@ package final class Socket: Sendable {
         }
         let flags = type.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue
         let descriptor = Glibc.socket(family, Int32(flags), 0)
-        guard descriptor >= 0 else { throw .last(while: "make a socket for \(address)") }
+        guard descriptor >= 0 else { throw .last(while: "create a socket for \(address)") }
         return Socket(descriptor)
     }
 
@@ -188,7 +188,7 @@ package final class WriteWatch: Sendable {
     /// - SeeAlso: epoll(7), "an epoll file descriptor is itself poll-able".
     package init(of socket: Socket) throws(SystemError) {
         descriptor = epoll_create1(Int32(EPOLL_CLOEXEC))
-        guard descriptor >= 0 else { throw .last(while: "make an epoll set") }
+        guard descriptor >= 0 else { throw .last(while: "create an epoll set") }
         let code = clinux_epoll_set(
             descriptor,
             EPOLL_CTL_ADD,

@@ -32,29 +32,31 @@ extension SpawnError: CustomStringConvertible {
         case .notExecutable(let path):
             "`\(path)` may not be executed by the task's user. Check its mode and its owner"
         case .noSuchDirectory(let path):
-            "there is no folder `\(path)` on this node. Make it, or name one that is there"
+            "there is no folder `\(path)` on this node. Create it, or name an existing one"
         case .directoryRefused(let path):
             "the task's user may not enter the folder `\(path)`. Check its mode and its owner"
         case .tooLarge(let bytes):
             """
-            command and environment take \(bytes) bytes, more than the kernel passes on. \
-            Put long text into the task's standard input
+            the command and environment total \(bytes) bytes, more than the kernel allows. Put \
+            long text into the task's standard input
             """
         case .invalidString(let what):
-            "\(what). Leave it out: the kernel cannot pass it on"
+            "\(what). Remove it: the kernel cannot pass it to a process"
         case .outOfProcesses:
             """
-            the kernel gives no more processes (EAGAIN). Raise the task's limit, TasksMax or \
-            `ulimit -u`
+            the process limit was reached (EAGAIN). Raise the task's limit, TasksMax or `ulimit -u`
             """
         case .outOfDescriptors:
             "this node is out of file descriptors. Raise LimitNOFILE or `ulimit -n`"
         case .userRefused(let user, let error):
-            "\(error). Run the node as root, or leave out that the task runs as \(user)"
+            "\(error). Run the node as root, or do not run the task as \(user)"
         case .nicenessRefused(let niceness, let error):
-            "\(error). Only root may go below the node's own; write more than \(niceness)"
+            """
+            \(error). Only root may set a niceness below the node's own; use a value above \
+            \(niceness)
+            """
         case .limitRefused(let error):
-            "\(error). Leave the limit out"
+            "\(error). Remove the limit"
         case .cgroupRefused(let path, let error):
             "\(error). Check who may write to \(path)"
         case .forbidden(let sentence):
@@ -82,7 +84,7 @@ extension SpawnError {
         case CLINUX_STEP_LIMIT:
             let limits = command.limits.kernelLimits
             let name = limits.indices.contains(result.limit) ? limits[result.limit].name : ""
-            self = .limitRefused(failure("set the limit of \(name)"))
+            self = .limitRefused(failure("set the \(name) limit"))
         case CLINUX_STEP_IDENTITY:
             let user = command.identity?.name ?? ""
             self = .userRefused(user, failure("become user \(user)"))

@@ -121,7 +121,7 @@ private struct OwnedDescriptors: ~Copyable {
     mutating func makePipe() throws(SpawnError) -> (reading: Int32, writing: Int32) {
         var ends: [Int32] = [-1, -1]
         let code = unsafe clinux_pipe(&ends)
-        guard code == 0 else { throw Self.failure("make a pipe") }
+        guard code == 0 else { throw Self.failure("create a pipe") }
         descriptors += ends
         _ = clinux_set_nonblocking(ends[0])
         return (ends[0], ends[1])
@@ -147,7 +147,7 @@ private struct OwnedDescriptors: ~Copyable {
             return descriptor
         }
         let descriptor = unsafe clinux_memory_file("rota-input")
-        guard descriptor >= 0 else { throw Self.failure("make a file in memory") }
+        guard descriptor >= 0 else { throw Self.failure("create an in-memory file") }
         descriptors.append(descriptor)
         var written = 0
         while written < bytes.count {

@@ -29,7 +29,10 @@ package struct TrustedFile: Equatable, Sendable {
     ///
     /// - Throws: ``SystemError`` if it cannot be read or is longer than `limit` bytes.
     package static func read(_ path: String, limit: Int) throws(SystemError) -> Self? {
-        let irregular = SystemError(code: EINVAL, while: "read \(path), which is no regular file")
+        let irregular = SystemError(
+            code: EINVAL,
+            while: "read \(path), which is not a regular file"
+        )
         var status = stat()
         // Check first, since merely opening a device can have side effects.
         if unsafe stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG { throw irregular }
@@ -41,7 +44,7 @@ package struct TrustedFile: Equatable, Sendable {
             throw .last(while: "open \(path)")
         }
         defer { close(descriptor) }
-        guard unsafe fstat(descriptor, &status) == 0 else { throw .last(while: "look at \(path)") }
+        guard unsafe fstat(descriptor, &status) == 0 else { throw .last(while: "stat \(path)") }
         guard status.st_mode & S_IFMT == S_IFREG else { throw irregular }
         var bytes = [UInt8](repeating: 0, count: limit + 1)
         var count = 0

@@ -97,7 +97,7 @@ extension Connection {
                 close()
                 throw PostgresError(
                     kind: .lost,
-                    message: "the server behind the pooler has restarted or is another",
+                    message: "the server behind the pooler was restarted or replaced",
                     work: .waiting
                 )
             }

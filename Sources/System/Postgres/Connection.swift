@@ -154,7 +154,11 @@ package final class Connection {
         }
         guard unsafe Self.wait(on: PQsocket(open), for: events, until: deadline) else {
             close()
-            throw PostgresError(kind: .timedOut, message: "no answer in time", work: work)
+            throw PostgresError(
+                kind: .timedOut,
+                message: "timed out waiting for a response",
+                work: work
+            )
         }
         guard unsafe PQconsumeInput(open) == 1 else { throw closeWithError(work) }
     }
@@ -206,7 +210,9 @@ extension Connection {
             try unsafe finish(opened, work, until: deadline)
             _ = unsafe PQsetErrorVerbosity(opened, PQERRORS_DEFAULT)
             guard unsafe PQsetnonblocking(opened, 1) == 0, unsafe PQenterPipelineMode(opened) == 1
-            else { throw PostgresError(kind: .lost, message: "no pipeline", work: work) }
+            else {
+                throw PostgresError(kind: .lost, message: "cannot enter pipeline mode", work: work)
+            }
             return unsafe opened
         } catch {
             unsafe PQfinish(opened)
@@ -226,7 +232,11 @@ extension Connection {
             }
             let events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT
             guard unsafe wait(on: PQsocket(connection), for: Int16(events), until: deadline) else {
-                throw PostgresError(kind: .timedOut, message: "no answer in time", work: work)
+                throw PostgresError(
+                    kind: .timedOut,
+                    message: "timed out waiting for a response",
+                    work: work
+                )
             }
             step = unsafe PQconnectPoll(connection)
         }
@@ -256,7 +266,12 @@ extension Connection {
     private static func summary(of failures: [PostgresError], work: String) -> PostgresError {
         let best = failures.first { $0.code != nil } ?? failures.first
         guard failures.count > 1 else {
-            return best ?? PostgresError(kind: .timedOut, message: "no time to try", work: work)
+            return best
+                ?? PostgresError(
+                    kind: .timedOut,
+                    message: "timed out before any host was tried",
+                    work: work
+                )
         }
         return PostgresError(
             kind: best?.kind ?? .timedOut,

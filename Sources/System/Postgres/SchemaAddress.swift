@@ -42,8 +42,8 @@ package struct SchemaAddress: Sendable {
         guard Self.isValid(schema) else {
             throw Self.invalid(
                 """
-                the schema "\(schema)" is no name of one. Write ?schema= with up to 40 of a-z, \
-                0-9 and _, not a digit or pg_ first
+                "\(schema)" is not a valid schema name. Write ?schema= with up to 40 characters \
+                from a-z, 0-9 and _, not starting with a digit or pg_
                 """
             )
         }
@@ -55,8 +55,9 @@ package struct SchemaAddress: Sendable {
         } catch {
             throw Self.invalid(
                 """
-                \(error.message) in the postgres:// URL. Write it as in \
-                postgres://user@host:5432/database?schema=\(defaultSchema), %xx for other characters
+                \(error.message) in the postgres:// URL. Use the form \
+                postgres://user@host:5432/database?schema=\(defaultSchema), and escape special \
+                characters as %xx
                 """
             )
         }

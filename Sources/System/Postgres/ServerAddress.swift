@@ -36,7 +36,9 @@ package struct ServerAddress: Equatable, Sendable {
         guard isConsistent, ports.count <= 1 || ports.count == count else {
             throw PostgresError(
                 kind: .misconfigured,
-                message: "it lists \(count) hosts and \(ports.count) ports. Write a port for each",
+                message: """
+                    \(count) hosts and \(ports.count) ports are listed. Write a port for each host
+                    """,
                 work: "reading the connection string"
             )
         }
@@ -78,7 +80,7 @@ package struct ServerAddress: Equatable, Sendable {
             let isSafe = !["://", "percent-encoded", "@", text].contains { message.contains($0) }
             throw PostgresError(
                 kind: .misconfigured,
-                message: isSafe ? message.onOneLine : "it cannot be read",
+                message: isSafe ? message.onOneLine : "invalid syntax",
                 work: "reading the connection string"
             )
         }

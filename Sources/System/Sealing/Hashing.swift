@@ -59,7 +59,7 @@ package enum Hashing {
     package static func blake2b(_ bytes: [UInt8], length: Int, key: [UInt8]) -> [UInt8] {
         precondition(
             (16...64).contains(length) && (key.isEmpty || (16...64).contains(key.count)),
-            "BLAKE2b of \(length) bytes under a key of \(key.count)"
+            "invalid BLAKE2b sizes: a hash of \(length) bytes, a key of \(key.count)"
         )
         Sodium.prepare()
         var hash = [UInt8](repeating: 0, count: length)

@@ -24,7 +24,7 @@ package enum Sealer {
         additional: [UInt8],
         key: SecretKey
     ) -> [UInt8] {
-        precondition(nonce.count == nonceLength, "a nonce of \(nonce.count) bytes")
+        precondition(nonce.count == nonceLength, "invalid nonce length: \(nonce.count) bytes")
         Sodium.prepare()
         var sealed = [UInt8](repeating: 0, count: plain.count + tagLength)
         var length: UInt64 = 0
@@ -50,7 +50,7 @@ package enum Sealer {
         additional: [UInt8],
         key: SecretKey
     ) -> [UInt8] {
-        precondition(nonce.count == nonceLength, "a nonce of \(nonce.count) bytes")
+        precondition(nonce.count == nonceLength, "invalid nonce length: \(nonce.count) bytes")
         Sodium.prepare()
         let length = header.count + plain.count + tagLength
         return unsafe [UInt8](unsafeUninitializedCapacity: length) { buffer, count in

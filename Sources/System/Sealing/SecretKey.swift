@@ -15,7 +15,7 @@ package struct SecretKey: Sendable {
     }
 
     init(exactly bytes: [UInt8]) {
-        precondition(bytes.count == Self.length, "a key of \(bytes.count) bytes")
+        precondition(bytes.count == Self.length, "invalid key length: \(bytes.count) bytes")
         self.bytes = bytes
     }
 

@@ -5,7 +5,7 @@ internal import CSodium
 /// Bytes from the kernel's generator, `getrandom(2)`.
 package enum SecureRandom {
     package static func bytes(_ count: Int) -> [UInt8] {
-        precondition(count >= 0, "\(count) random bytes")
+        precondition(count >= 0, "cannot generate \(count) random bytes")
         Sodium.prepare()
         var bytes = [UInt8](repeating: 0, count: count)
         unsafe randombytes_buf(&bytes, count)

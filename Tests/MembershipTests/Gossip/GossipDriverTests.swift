@@ -271,10 +271,10 @@ struct `Gossip on loopback` {
         settings.clusterID = ""
         #expect(
             settings.errors == [
-                "cluster: it has no name. Write one",
+                "cluster: the name is missing. Specify one",
                 "gossip key: there is none, and 0.0.0.0:0 can be reached from other machines. "
                     + "Give the cluster's key, or listen at 127.0.0.1",
-                "advertised address: others cannot dial 0.0.0.0:0. Say where they find us",
+                "advertised address: other members cannot connect to 0.0.0.0:0. Set --advertise",
                 "seed: 'nowhere' is not host:port",
             ]
         )

@@ -383,7 +383,9 @@ import Vocabulary
         fixture.pass(seconds: 60)
         #expect(fixture.incidents.count == 2)
         #expect(
-            fixture.arrived.first?.title.hasSuffix("n1 does not match where: room=cellar") == true
+            fixture.arrived.first?.title.hasSuffix(
+                "n1 does not match the job's where field: room=cellar"
+            ) == true
         )
         switch ending {
         case .ended, .deleted: causes = []

@@ -35,8 +35,8 @@ import Vocabulary
         #expect(refusal(rule) { $0.user = "rota" } == nil)
         #expect(
             refusal(rule) { $0.user = "root" } == """
-                this host, which has no rule, does not allow tasks as the user root: leave user \
-                out, or let the host's owner write `user root` into its rule
+                this host, which has no rule, does not allow tasks as the user root: omit user, or \
+                ask the host's owner to add `user root` to the host rule
                 """
         )
     }
@@ -84,7 +84,7 @@ import Vocabulary
             #expect(
                 refusal(rule, program: [program]) == """
                     this host's rule, /etc/rota/host.rule, does not allow the program \(program): \
-                    write one of /usr/bin/rsync, /opt/jobs/, as argv if it is no shell
+                    use one of /usr/bin/rsync, /opt/jobs/, in argv unless it is a shell
                     """
             )
         }
@@ -201,8 +201,8 @@ import Vocabulary
             ),
             (
                 "program rsync",
-                ", line 1: program is \"rsync\"; write paths such as /usr/bin/rsync, or of "
-                    + "folders, which end with /: /opt/jobs/"
+                ", line 1: program is \"rsync\"; write program paths such as /usr/bin/rsync, or "
+                    + "folders ending in /, such as /opt/jobs/"
             ),
             (
                 "directory /srv/../etc",
@@ -210,12 +210,12 @@ import Vocabulary
             ),
             (
                 "limit memory",
-                ", line 1: limit takes two words; write limit, then memory, cpu, processes, files "
-                    + "or file_size, then the most of it"
+                ", line 1: limit takes two values; write limit, then memory, cpu, processes, files "
+                    + "or file_size, then the maximum"
             ),
             (
                 "limit memory 1K",
-                ", line 1: limit memory is \"1K\"; write a size such as 2GB, from 1MB"
+                ", line 1: limit memory is \"1K\"; write a size such as 2GB, at least 1MB"
             ),
             (
                 "limit files few",
@@ -225,7 +225,7 @@ import Vocabulary
             (
                 "limit disk 1GB",
                 ", line 1: there is no limit \"disk\"; write limit, then memory, cpu, processes, "
-                    + "files or file_size, then the most of it"
+                    + "files or file_size, then the maximum"
             ),
             ("nice low", ", line 1: nice is \"low\"; write a whole number from -20 to 19"),
             ("new-privileges maybe", ", line 1: new-privileges is \"maybe\"; write yes or no"),
@@ -254,7 +254,7 @@ import Vocabulary
         let error = #expect(throws: HostRuleError.self) { try host.readRule() }
         #expect(
             error?.description
-                == "\(path): there is no such file. Write one, or leave --host-rule out"
+                == "\(path): there is no such file. Create it, or omit --host-rule"
         )
         try write("user backup\n")
         defer { try? FileManager.default.removeItem(atPath: path) }

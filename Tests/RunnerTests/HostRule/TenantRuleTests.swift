@@ -128,8 +128,8 @@ import Vocabulary
         #expect(report.state == .failed)
         #expect(
             report.reason == """
-                this host's rule, host.rule, does not allow tasks of the tenant bank: let the \
-                host's owner write `serve bank` into it
+                this host's rule, host.rule, does not allow tasks of the tenant bank: ask the \
+                host's owner to add `serve bank` to it
                 """
         )
         let served = RunOrder.order(.shell(ShellTask(command: "true")), tenant: "shop/eu")

@@ -131,7 +131,7 @@ def pod_on_silent_machine(**fields: str) -> Iterator[tuple[Cluster, Kubernetes]]
         kubernetes.is_silent = True
         (cluster.folder / "host.rule").write_text(kubernetes.rule)
         cluster.restart("n1", "--host-rule", cluster.folder / "host.rule")
-        says(cluster, "doctor", "its runner answers", "namespace prod/default")
+        says(cluster, "doctor", "its runner is responding", "namespace prod/default")
         cluster.add({"dump": {"pod": POD, "kill_grace": "1s"} | fields})
         cluster.rota("job", "run", "dump")
         eventually(lambda: "schedulingGates" in kubernetes.changes)

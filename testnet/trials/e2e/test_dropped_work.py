@@ -32,7 +32,7 @@ def test_a_restore_lists_what_it_has_dropped(tmp_path: Path) -> None:
     with Cluster() as tenant.cluster:
         tenant.rota("cluster", "restore", backup)
         assert "a restore has dropped" in tenant.rota("status", codes=tuple(ANY_EXIT))
-        for words in "the waiting starts of second", "at which ticking came due", "the open incidents of failing":
+        for words in "the queued runs of second", "at which ticking came due", "the open incidents of failing":
             await_status(tenant, words)
         assert "nothing was due" not in tenant.rota("why", "second", "--at", time, codes=tuple(ANY_EXIT))
         eventually(lambda: "dropped-work" in tenant.rota("message", "list"), 60, "an alert")

@@ -14,7 +14,7 @@ enum ForeignImport {
     static let acceptOption = Option.repeated(
         "accept",
         "CHANGE",
-        "Pause no job for changes of this kind",
+        "Accept this kind of change instead of pausing the job",
         from: .choices(Difference.allCases.map(\.rawValue) + ["all"])
     )
 
@@ -163,7 +163,7 @@ enum ForeignImport {
         guard !plan.jobs.isEmpty else {
             throw Failure(
                 .failed,
-                "\(shown) has no job of \(kind.rawValue)",
+                "\(shown) contains no \(kind.rawValue) jobs",
                 why: ImportReport.sentence(skipping: plan.skipped),
                 next: "rota help job import \(kind.rawValue)"
             )
@@ -202,7 +202,10 @@ enum ForeignImport {
             // Even UTC is written out, or the tenant's zone would take its place.
             options.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
             session.printNote(
-                "Times are taken in \(options.zone ?? "UTC") by default; --tz says otherwise."
+                """
+                Schedules use the time zone \(options.zone ?? "UTC") by default; set another with \
+                --tz.
+                """
             )
         }
         for word in given.texts(acceptOption.name) {
@@ -214,7 +217,7 @@ enum ForeignImport {
         if given.flag("container") { options.form = .container }
         if let cluster = given.text("cluster") {
             guard options.form == .command else {
-                throw .usage("--cluster does not go with --container")
+                throw .usage("--cluster cannot be used with --container")
             }
             options.form = .pod(cluster: cluster)
         }
@@ -222,7 +225,7 @@ enum ForeignImport {
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard let app = parts.last, AppName.isValid(app) else {
-                throw .usage("--app is \(text.quoted). Write as in 2=billing")
+                throw .usage("--app cannot be \(text.quoted). Expected a value such as 2=billing")
             }
             options.apps[parts.count == 2 ? parts[0] : "*"] = app
         }

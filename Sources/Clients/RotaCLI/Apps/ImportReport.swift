@@ -12,7 +12,7 @@ struct ImportReport {
 
     /// Returns a sentence that lists the skipped `items`, or an empty string if there are none.
     static func sentence(skipping items: [String]) -> String {
-        items.isEmpty ? "" : "Passed over: \(items.map(\.sanitized).listed(atMost: 10))."
+        items.isEmpty ? "" : "Skipped: \(items.map(\.sanitized).listed(atMost: 10))."
     }
 
     /// Returns the report; `showsAllFields` adds the fields that need no attention, for human
@@ -25,7 +25,7 @@ struct ImportReport {
             lines(of: $0, showsAllFields)
         }
         guard !jobs.isEmpty || !usersHint.isEmpty else { return "" }
-        let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
+        let hint = "To see the manifests, add -o yaml. To import them, run again without --plan."
         let end = [
             Self.sentence(skipping: plan.skipped), usersHint, pausesHint,
             isPlan && showsAllFields ? hint : "", totals,
@@ -38,14 +38,16 @@ struct ImportReport {
     private var usersHint: String {
         let names = Set(importable.compactMap { $0.spec.text(at: "shell.user") }).sorted()
         guard !names.isEmpty else { return "" }
-        return "The host rule of their nodes needs the line: user " + names.joined(separator: " ")
+        return "Add this line to the host rule of these jobs' nodes: user "
+            + names.joined(separator: " ")
     }
 
     private var pausesHint: String {
         let kinds = Difference.allCases.filter(Set(importable.flatMap(\.unaccepted)).contains)
         guard !kinds.isEmpty else { return "" }
         let flags = kinds.map { " --accept " + $0.rawValue }.joined()
-        return "Changed jobs arrive paused. Read the changes, then: rota job resume JOB"
+        return
+            "Jobs with changes are imported paused. Review the changes, then: rota job resume JOB"
             + (isPlan ? "; or add" + flags : "")
     }
 
@@ -57,7 +59,8 @@ struct ImportReport {
         guard !changed.isEmpty else { return start + "; no changes." }
         let changes = changed.flatMap(\.differences).count.counted("change")
         let paused = changed.count { !$0.unaccepted.isEmpty }
-        return "\(start); \(changes) in \(changed.count.counted("job")), \(paused) paused for them."
+        return
+            "\(start); \(changes) in \(changed.count.counted("job")), \(paused) paused for review."
     }
 
     private func lines(of job: ImportedJob, _ showsAllFields: Bool) -> [String] {
@@ -90,9 +93,9 @@ struct ImportReport {
         let pause =
             switch (job.isExistingPaused, job.isPaused) {
             case (true?, _): "(stays paused)"
-            case (nil, true): "(paused, as it was)"
+            case (nil, true): "(paused, like the original)"
             case _ where job.pauseReason != nil: "(paused)"
-            case (_, true): "(stays on; its original is off)"
+            case (_, true): "(stays active; the original is disabled)"
             case (_, false): ""
             }
         return ["\(sign) job/\(job.name)", schedule.sanitized, pause].filter { !$0.isEmpty }.joined(

@@ -6,7 +6,11 @@ internal import Vocabulary
 
 /// The commands under `rota worker`.
 enum WorkerCommands {
-    static let worker = Argument("WORKER", "Its name in worker list", from: Noun.worker.source)
+    static let worker = Argument(
+        "WORKER",
+        "The worker's name, as shown by worker list",
+        from: Noun.worker.source
+    )
 
     private static let columns: [ListColumn<WorkerView>] = [
         ListColumn(.fixed("APP")) { $0.app }, ListColumn(.fixed("WORKER")) { $0.name },
@@ -23,11 +27,14 @@ enum WorkerCommands {
         try session.list(
             workers,
             as: { "worker/\($0.name)" },
-            ifEmpty: "No worker is there. Make a token: rota token create --role worker --app APP",
+            ifEmpty: """
+                No workers are connected. Create a token for one: rota token create --role worker \
+                --app APP
+                """,
             columns: columns
         )
         for app in Set(workers.filter(\.isAppPaused).map(\.app.sanitized)).sorted() {
-            session.printNote("The app \(app) is paused. To end that: rota worker resume \(app)")
+            session.printNote("The app \(app) is paused. To resume it: rota worker resume \(app)")
         }
         return .done
     }
@@ -40,7 +47,9 @@ enum WorkerCommands {
         }
         var facts = FactSheet(columns, of: found.content)
         facts.add("slots", found.slots?.description)
-        if found.isAppPaused { facts.add("paused", "its app; rota worker resume \(found.app)") }
+        if found.isAppPaused {
+            facts.add("paused", "with its app; to resume: rota worker resume \(found.app)")
+        }
         facts.add("seen", found.lastSeen.map(session.times.inFull))
         for run in found.runs ?? [] { facts.add("run", run.text) }
         session.print(found.value, as: "worker/\(name)", facts: facts)
@@ -70,7 +79,9 @@ enum WorkerCommands {
         let host = try await session.api.change(endpoint(name)).response
         let runs = host.workers.flatMap { $0.runs ?? [] }.count
         session.report(
-            drains ? "\(name) takes no more runs; \(runs) under way" : "\(name) takes runs again",
+            drains
+                ? "\(name) accepts no new runs; \(runs) still running"
+                : "\(name) accepts runs again",
             revision: nil,
             object: host.value,
             as: ["worker/\(name)"]

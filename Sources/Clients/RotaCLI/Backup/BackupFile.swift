@@ -59,7 +59,7 @@ struct BackupWriter {
             .failed,
             "The backup cannot be written",
             why: "\(error)".sanitized,
-            next: "name a file in a folder that you may write to, and that has room"
+            next: "choose a file in a writable directory with enough free space"
         )
     }
 }
@@ -108,8 +108,11 @@ struct BackupReader {
         guard text.hasPrefix(BackupFile.title), let version else {
             throw Failure(
                 .failed,
-                "\(path) is no backup of a cluster",
-                why: "A backup is made by rota cluster backup; unpack it if it was compressed.",
+                "\(path) is not a cluster backup",
+                why: """
+                    Backups are created by rota cluster backup. If the file is compressed, unpack \
+                    it.
+                    """,
                 next: "rota apply -f FILE, if it holds manifests"
             )
         }
@@ -127,10 +130,12 @@ struct BackupReader {
         var timers: [Int] = []
         while true {
             let (offset, line) = (file.offset, try line())
-            guard line.last == 0x0A else { throw damaged("It is cut after \(file.offset) bytes.") }
+            guard line.last == 0x0A else {
+                throw damaged("It is truncated after \(file.offset) bytes.")
+            }
             guard let tree = Wire.value(line) else {
                 guard line == checksum.lastLine, try self.line().isEmpty else {
-                    throw damaged("Its checksum does not match what it holds.")
+                    throw damaged("Its checksum does not match its contents.")
                 }
                 return offsets += list + timers
             }
@@ -173,7 +178,7 @@ struct BackupReader {
             .failed,
             "The backup cannot be read",
             why: "\(error)".sanitized,
-            next: "name a file that rota cluster backup has written"
+            next: "use a file created by rota cluster backup"
         )
     }
 }

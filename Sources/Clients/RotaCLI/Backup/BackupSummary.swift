@@ -47,7 +47,7 @@ struct BackupSummary {
     var warning: String? {
         guard let count = counts["logs_missing"] else { return nil }
         let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.why.sanitized }
-        let more = count > shown.count ? "\n  -o json names more of them." : ""
+        let more = count > shown.count ? "\n  Use -o json to list more." : ""
         return "The backup lacks \(count.counted("log")), wholly or in part:" + shown.joined()
             + more
     }
@@ -56,8 +56,8 @@ struct BackupSummary {
     var noteOnTimers: String? {
         guard counts["timers", default: 0] > 0 else { return nil }
         return
-            "Timers that are due by now may have run since, and count as failed. "
-            + "Retry or cancel them: rota timer list JOB --state failed"
+            "Timers that are already due may have run since the backup, so they are marked as "
+            + "failed. Retry or cancel them: rota timer list JOB --state failed"
     }
 
     /// A note on restoring encrypted values; `nil` if no object in the backup can have any.
@@ -67,9 +67,10 @@ struct BackupSummary {
         }
         guard !kinds.isEmpty else { return nil }
         let lists = kinds.map { "rota \($0.rawValue) list" }.joined(separator: " and ")
-        return "The values of \(kinds.map(\.plural).joined(separator: " and ")) stay sealed, and "
-            + "the backup has no key. Where the restoring cluster lacks the key, write them again: "
-            + "see \(lists)."
+        return
+            "The values of \(kinds.map(\.plural).joined(separator: " and ")) stay encrypted, and "
+            + "the key is not in the backup. If the target cluster lacks the key, set them "
+            + "again: see \(lists)."
     }
 
     /// Returns the fields of the machine-readable summary.

@@ -16,7 +16,7 @@ enum ClusterBackup {
     static func backUp(_ session: Session) async throws(Failure) -> ExitCode {
         let path = try path(session)
         // A user who meant to type `restore` would overwrite the backup.
-        if FileStore.exists(path) { try session.confirm("Replace \(path) by a new backup") }
+        if FileStore.exists(path) { try session.confirm("Overwrite \(path) with a new backup") }
         let summary = try await fetch(into: path, session)
         session.report(
             "\(path) holds \(summary.countsText)",
@@ -26,7 +26,9 @@ enum ClusterBackup {
         )
         if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning {
-            session.warn(warning + "\n  Try: rota node list, and back up again when all are alive")
+            session.warn(
+                warning + "\n  Try: rota node list, and back up again when all nodes are alive"
+            )
         }
         return .done
     }
@@ -47,7 +49,7 @@ enum ClusterBackup {
             guard response.page.value != .null, response.next != cursor else {
                 throw Failure(
                     .failed,
-                    "The master answered no page of a backup",
+                    "The master's response is not a backup page",
                     next: "rota context show"
                 )
             }
@@ -80,13 +82,15 @@ enum ClusterBackup {
             object: .object(members),
             as: ["backup/\(summary.id)"]
         )
-        session.printNote("What was due since \(summary.createdAt) is skipped. Next: rota status")
+        session.printNote(
+            "Runs that were due since \(summary.createdAt) are skipped. Next: rota status"
+        )
         if let note = summary.noteOnTimers { session.printNote(note) }
         if let note = summary.noteOnEncryptedValues { session.printNote(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {
             session.warn(
-                "\(name.sanitized) is not restored: this cluster has its own of that name."
+                "\(name.sanitized) was not restored: the name is already in use in this cluster."
             )
         }
         return .done
@@ -119,7 +123,7 @@ enum ClusterBackup {
         let more = names.count > namedLimit ? ", and \(names.count - namedLimit) more" : ""
         throw Failure(
             .failed,
-            "The backup has more than this store takes at once, so nothing was changed",
+            "Some items in the backup are too large for this store, so nothing was changed",
             why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".sanitized,
             next: "\(hint.sanitized), or restore into a cluster on SQLite or PostgreSQL"
         )
@@ -150,7 +154,9 @@ enum ClusterBackup {
                 "The restore is not finished",
                 why: "\(error.what). \(error.why)",
                 next: remedy
-                    + "rota cluster restore \(path.sanitized) once more; it keeps what is back already"
+                    + """
+                    rota cluster restore \(path.sanitized) again; data already restored is kept
+                    """
             )
         }
     }
@@ -158,7 +164,11 @@ enum ClusterBackup {
     private static func path(_ session: Session) throws(Failure) -> String {
         let path = session.invocation.argument("FILE") ?? ""
         guard path != "-", !path.isEmpty else {
-            throw .usage("a backup is a file, and no standard stream. Name one, as in rota.backup")
+            throw .usage(
+                """
+                a backup cannot use standard input or output. Give a file name, such as rota.backup
+                """
+            )
         }
         return path
     }

@@ -16,14 +16,14 @@ enum CalendarImport {
         let given = session.invocation
         guard let name = given.text("name") else {
             throw .usage(
-                "--name is missing: what to call the calendar",
+                "--name is missing: the name of the calendar",
                 next: "rota calendar import cn.ics --name cn-workdays --workweek"
             )
         }
         guard ObjectKey.isValid(name: name) else {
             throw .usage(
-                "\(name.quoted) cannot be a name. Write up to 127 of a-z 0-9 . _ / -, "
-                    + "beginning with a letter or digit"
+                "\(name.quoted) is not a valid name. Use up to 127 characters from a-z 0-9 . _ / "
+                    + "-, beginning with a letter or digit"
             )
         }
         let file = given.argument("FILE") ?? ""
@@ -35,8 +35,8 @@ enum CalendarImport {
         guard !classifier.isEmpty else {
             throw Failure(
                 .failed,
-                "\(file.sanitized) has no events that last whole days",
-                why: "\(source.timedEventCount) have a time of day."
+                "\(file.sanitized) has no all-day events",
+                why: "Events with a time of day are ignored (\(source.timedEventCount) found)."
             )
         }
         let existing = try await current(name, session)
@@ -44,7 +44,9 @@ enum CalendarImport {
             session.printNote(
                 "note: these days are \(classifier.categoryCounts.joined(separator: ", "))"
             )
-            session.printNote("      --exclude-matching takes out those with a text only")
+            session.printNote(
+                "      use --exclude-matching to exclude only events that contain a given text"
+            )
         }
         let days = classifier.days(besides: existing.entries(\.periods).count)
         if let last = days.lastYear {
@@ -75,7 +77,7 @@ enum CalendarImport {
         let defaultMode = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
         let isWorkCalendar = given.text("as") ?? defaultMode == "exclude"
         guard daysOff.isEmpty || isWorkCalendar else {
-            throw .usage("--exclude-matching takes days out. Add --workweek or --as exclude")
+            throw .usage("--exclude-matching requires --workweek or --as exclude")
         }
         return EventClassifier(
             source.events,

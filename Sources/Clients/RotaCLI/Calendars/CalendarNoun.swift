@@ -28,15 +28,17 @@ extension CalendarSpec: CommandCustomizingSpec {
             details: "Shows twelve months. Days in the calendar appear as numbers, and other days "
                 + "as dots.",
             arguments: [noun.name],
-            options: [.number("year", "YEAR", "This year if not given", in: 1970...2199)],
+            options: [
+                .number("year", "YEAR", "The year to show (default: this year)", in: 1970...2199)
+            ],
             examples: [
                 Example(
                     "rota calendar show cn-workdays --year 2026",
-                    "Look before you rely on it."
+                    "Check a year before you rely on it."
                 ),
                 Example(
                     "rota calendar show cn-workdays -o json",
-                    "With the year's days as a list."
+                    "Print the year's days as a list."
                 ),
             ]
         )
@@ -44,7 +46,7 @@ extension CalendarSpec: CommandCustomizingSpec {
 
     private static let importCommand = Command(
         "calendar import",
-        "Make a calendar of an iCalendar file",
+        "Create a calendar from an iCalendar file",
         details: "Reads the days of all all-day events. These become the calendar's days. "
             + "With --workweek, the calendar is Monday to Friday without these days. An "
             + "event counts as a workday if the file marks it as a make-up workday, or if "
@@ -75,27 +77,30 @@ extension CalendarSpec: CommandCustomizingSpec {
             Example(
                 "rota calendar import cn.ics --name cn-workdays --workweek "
                     + "--include-matching 班",
-                "Workdays: without holidays, with make-up days."
+                "Import workdays: exclude holidays, include make-up workdays."
             ),
             Example(
                 "rota calendar import de.ics --name de-workdays --workweek "
                     + "--exclude-matching 'Public holiday'",
-                "Without days that are only observed."
+                "Exclude public holidays, but not other observances."
             ),
-            Example("rota calendar import closed.ics --name closed --plan", "Look first."),
+            Example("rota calendar import closed.ics --name closed --plan", "Preview the changes."),
         ]
     )
 
     private static func testCommand(_ noun: ObjectNoun) -> Command {
         Command(
             "calendar test",
-            "Tell whether days are in a calendar",
+            "Check whether days are in a calendar",
             details: "Exits with 0 if all the days are in the calendar, and with 1 otherwise.",
             arguments: [
                 noun.name, Argument("DATE", "Days, as in 2026-02-17 or tomorrow", count: .several),
             ],
             examples: [
-                Example("rota calendar test cn-workdays 2026-02-14 2026-02-17", "Two days at once.")
+                Example(
+                    "rota calendar test cn-workdays 2026-02-14 2026-02-17",
+                    "Check two days at once."
+                )
             ]
         )
     }

@@ -23,8 +23,8 @@ extension SpecTree<CalendarSpec> {
             guard let text = entries(path).first(where: { !known.contains($0) }) else { continue }
             throw Failure(
                 .failed,
-                "The calendar has \(text.quoted), which this program does not know",
-                why: "The master is of a newer release."
+                "The calendar contains \(text.quoted), which this version of rota cannot read",
+                why: "The master runs a newer release."
             )
         }
         return spec.calendar.days

@@ -55,7 +55,7 @@ enum Calendars {
             zones: session.zones
         )
         guard let time = reader.parse(text, looking: .forward) else {
-            throw .usage("DATE is \(text.quoted). Write a day such as 2026-02-17")
+            throw .usage("DATE cannot be \(text.quoted). Expected a day such as 2026-02-17")
         }
         return reader.date(at: time)
     }
@@ -76,7 +76,7 @@ enum Calendars {
         var facts = FactSheet([
             "calendar": calendar.head.name, "about": spec.read().description,
             "days": summary(spec), "jobs": status.jobCount > 0 ? jobs : "none",
-            "year": "\(page.year), \(page.dates.count.counted("day")) of it",
+            "year": "\(page.year), \(page.dates.count.counted("day")) included",
         ])
         for period in spec.entries(\.periods) { facts.add("period", period) }
         ObjectNoun.addCommonFacts(of: Encoded(reading: calendar.value), to: &facts, session)

@@ -51,12 +51,12 @@ enum ClusterKeys {
         if let waiting = keys.first(where: { $0.head.state == .waiting }) {
             let lacking = names(waiting.lacking)
             guard lacking.isEmpty else {
-                return "see to \(lacking.joined(separator: ", ")), then rota cluster key list"
+                return "check \(lacking.joined(separator: ", ")), then rota cluster key list"
             }
             return "rota cluster key use \(waiting.head.id)"
         }
         guard let retired = keys.first(where: { $0.head.state == .retired }) else { return nil }
-        return "rota cluster key rm \(retired.head.id), once members that are away are back"
+        return "rota cluster key rm \(retired.head.id), once any unreachable members are back"
     }
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
@@ -65,7 +65,7 @@ enum ClusterKeys {
         let key = try await session.api.change(Endpoints.addKey(body: body)).response
         let id = key.head.id
         let lacking = try await waitForKey(for: id, session)
-        let outcome = key.isNew ? "is made" : "waits already"
+        let outcome = key.isNew ? "created" : "is already waiting to be used"
         session.report(
             "key/\(id) \(outcome): \(key.head.fingerprint)",
             revision: nil,
@@ -106,12 +106,12 @@ enum ClusterKeys {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
-        try session.confirm("Take key \(id) away, so that nothing sealed with it is read any more")
+        try session.confirm("Remove key \(id), making anything encrypted with it unreadable")
         let key = try await session.api.change(Endpoints.removeKey(id)).response
-        session.report("key/\(id) is gone", revision: nil, object: key.value, as: ["key/\(id)"])
+        session.report("key/\(id) removed", revision: nil, object: key.value, as: ["key/\(id)"])
         session.printNote(
-            "Hosts to be set up from now on need a later key file: "
-                + "the file `keys` in any member's data folder."
+            "New hosts now need an up-to-date key file: copy the file `keys` from any member's "
+                + "data folder."
         )
         return .done
     }

@@ -27,7 +27,7 @@ enum ClusterStatus {
         let detail: MemberTable.Detail = session.settings.format == .wide ? .full : .brief
         session.print(MemberTable(detail, clocks: true).table(members))
         if !warnings.isEmpty {
-            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
+            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let width = warnings.map { $0.name.displayWidth }.max() ?? 0
             let lines = warnings.map { warning in
                 "  " + session.settings.styler.apply(.warning, "!") + " "
@@ -71,7 +71,7 @@ enum ClusterStatus {
             states.joined(separator: ", "), "as \(observer.name) sees it",
             "revision \(observer.revision)", "key \(observer.activeKey)",
         ]
-        let verdict = warnings == 0 ? "all are well" : warnings.counted("trouble")
+        let verdict = warnings == 0 ? "all healthy" : warnings.counted("problem")
         return facts.joined(separator: " · ").sanitized + " · "
             + session.settings.styler.apply(warnings == 0 ? .good : .warning, verdict) + "\n"
     }

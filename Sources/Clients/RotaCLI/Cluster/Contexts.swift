@@ -9,7 +9,7 @@ enum Contexts {
     static let invitation = Option.text(
         "invitation",
         "TEXT",
-        "Take master and authority from cluster invite"
+        "Read the master URL and CA certificate from a cluster invite"
     )
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -44,7 +44,7 @@ enum Contexts {
         file.current = name
         try file.write(in: session.world)
         session.report(
-            "commands go to context \(name)",
+            "switched to context \(name)",
             revision: nil,
             object: .null,
             as: ["context/\(name)"]
@@ -56,12 +56,12 @@ enum Contexts {
         let given = session.invocation
         let name = given.argument("NAME") ?? ""
         guard ObjectKey.isValid(name: name) else {
-            throw .usage("\(name.quoted) cannot be a name. Write a-z 0-9 . _ / -")
+            throw .usage("\(name.quoted) is not a valid name. Use only a-z 0-9 . _ / -")
         }
         let invited = try await Invitations.accept(given.text(invitation), in: session.world)
         guard let urls = given.text(GlobalOption.url) ?? invited?.url else {
             throw .usage(
-                "--url is missing: where the masters are",
+                "--url is missing: the URLs of the masters",
                 next: "rota context add \(name) --url https://m1:8470"
             )
         }
@@ -69,7 +69,7 @@ enum Contexts {
         guard file.contexts[name] == nil || given.has(RotaTable.confirmed) else {
             throw Failure(
                 .conflict,
-                "There is a context \(name) already",
+                "The context \(name) already exists",
                 next: "rota context rm \(name)"
             )
         }
@@ -101,7 +101,7 @@ enum Contexts {
         if file.current == name { file.current = nil }
         try file.write(in: session.world)
         session.report(
-            "context \(name) forgotten",
+            "context \(name) removed",
             revision: nil,
             object: .null,
             as: ["context/\(name)"]
@@ -124,7 +124,7 @@ enum Contexts {
         }
         let facts = FactSheet([
             "context": name ?? "none", "masters": context.shownURLs.joined(separator: ", "),
-            "tenant": context.tenant ?? "the token's own",
+            "tenant": context.tenant ?? "the token's tenant",
             "sign-in": hasToken ? "by token" : "no token",
             "file": ContextFile.path(in: session.world),
         ])
@@ -143,7 +143,7 @@ enum Contexts {
         }
         throw Failure(
             .conflict,
-            "The context \(name) is there only while rota dev runs",
+            "The context \(name) exists only while rota dev is running",
             next: "export ROTA_CONTEXT=\(name)"
         )
     }

@@ -18,7 +18,7 @@ enum Doctor {
     private static func checkCluster(
         _ session: Session
     ) async throws(Failure) -> [Encoded<FindingView>] {
-        if session.canPrompt { session.printNote("Asking every member …") }
+        if session.canPrompt { session.printNote("Checking every member …") }
         do {
             return try await session.longTimeoutAPI.get(Endpoints.checks()).items
         } catch {
@@ -48,8 +48,8 @@ enum Doctor {
             throw Failure(
                 .notFound,
                 "There is no member to check here",
-                why: "Neither rota-node nor rota-master was found with its settings.",
-                next: "rota doctor, which asks the cluster"
+                why: "No configured rota-node or rota-master was found on this host.",
+                next: "rota doctor, which checks the whole cluster"
             )
         }
         return results

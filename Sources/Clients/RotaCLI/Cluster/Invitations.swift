@@ -22,7 +22,7 @@ enum Invitations {
                     "! The store is SQLite, which other machines cannot reach. A fleet needs"
                 )
                 session.printNote(
-                    "  PostgreSQL or etcd; rota-master store move takes the cluster there."
+                    "  PostgreSQL or etcd; migrate with rota-master store move."
                 )
             }
             session.printNote("Run this as root on each new host, before \(end). Keep it secret.")
@@ -58,13 +58,13 @@ enum Invitations {
         } catch let error as APITransportError {
             throw Failure(
                 .unreachable,
-                "The master that invites cannot be reached",
+                "The master named in the invitation cannot be reached",
                 why: error.reason.sanitized
             )
         } catch {
             throw Failure(
                 .failed,
-                "The invitation does not hold",
+                "The invitation is not valid",
                 why: "\(error)",
                 next: "rota cluster invite --role client"
             )

@@ -29,13 +29,15 @@ enum NodeNotice {
         let present = nodes.map(\.name.text)
         for name in selector.nodes.map(\.text) where !present.contains(name) {
             let suggestion = name.nearest(among: present).map { ": did you mean \($0)?" } ?? ""
-            session.printNote("note: there is no node \(name.quoted) now\(suggestion)")
+            session.printNote("note: there is currently no node \(name.quoted)\(suggestion)")
         }
         let tags = selector.tags
         let isMet = nodes.contains { node in tags.allSatisfy { node.tags[$0.key] == $0.value } }
         if !tags.isEmpty, !isMet {
             let pairs = tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-            session.printNote("note: no node has \(pairs.joined(separator: " and ").sanitized) now")
+            session.printNote(
+                "note: no node is currently tagged \(pairs.joined(separator: " and ").sanitized)"
+            )
         }
     }
 }

@@ -9,7 +9,7 @@ enum Nodes {
     static let deadline = TimeOption(
         "deadline",
         looking: .forward,
-        "Kill the runs that are left then, as in 30m"
+        "Kill any runs still running at this time, such as 30m"
     )
     static let node = Argument("NODE", "The node's name", from: Noun.node.source)
 
@@ -44,7 +44,9 @@ enum Nodes {
         // Validate first, so that the user is not asked to confirm an invalid command.
         let end = try session.time(deadline)
         if let end, end < session.times.now {
-            throw .usage("--deadline has passed, and would kill every run. For that, write now")
+            throw .usage(
+                "--deadline is in the past and would kill every run. To do that, use --deadline now"
+            )
         }
         let open = RunsQuery { query in
             query.filter.node = name
@@ -52,7 +54,7 @@ enum Nodes {
         }
         let runs = try await session.api.list(Endpoints.runs(query: open), limit: 100)
         let effect =
-            runs.isEmpty ? "" : ", which has \(runs.count.counted("open run")) that may end"
+            runs.isEmpty ? "" : ", which has \(runs.count.counted("open run")) still to finish"
         try session.confirm("Drain node \(name)\(effect)")
         let body = DrainRequest {
             $0.deadline = end.map(session.times.now.duration(to:))
@@ -61,7 +63,7 @@ enum Nodes {
         return try await sendAndReport(
             question,
             of: name,
-            done: "drains: it starts nothing more",
+            done: "is draining: it starts no new runs",
             session
         )
     }
@@ -78,8 +80,8 @@ enum Nodes {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let name = name(session)
-        try session.confirm("Remove \(name) for good, and change the cluster's keys")
-        if session.canPrompt { session.printNote("Closing its runs and changing the keys …") }
+        try session.confirm("Remove \(name) permanently, and rotate the cluster's keys")
+        if session.canPrompt { session.printNote("Closing its runs and rotating the keys …") }
         let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).response
         let lost = node.lostRuns
         let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
@@ -89,18 +91,28 @@ enum Nodes {
             object: node.value,
             as: ["node/\(name)"]
         )
-        if lost > 0 { session.printNote("Their processes may live on: end them on its host.") }
+        if lost > 0 {
+            session.printNote(
+                "The processes of those runs may still be running: stop them on the node's host."
+            )
+        }
         for other in node.sameHostMembers.map(\.text) {
             session.printNote(
-                "Its host still gets keys as \(other.sanitized): rota node rm \(other.sanitized)"
+                """
+                The same host still receives keys as member \(other.sanitized): rota node rm \
+                \(other.sanitized)
+                """
             )
         }
         session.printNote(
-            "If others have its disk, change the store's password and the secrets it had."
+            "If anyone else can read its disk, change the store's password and the secrets it held."
         )
         if node.hadAuthorityKey {
             session.printNote(
-                "It had the authority's key, too: rota-master authority generate --help"
+                """
+                It also held the certificate authority's key. To replace that: rota-master \
+                authority generate --help
+                """
             )
         }
         return .done

@@ -18,7 +18,7 @@ enum Status {
         }
         session.print(headline(cluster.content, session))
         if !cluster.attention.isEmpty {
-            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
+            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let lines = await lastLines(in: cluster.content, session)
             session.print(incidentsText(cluster.content, lines, session))
         }
@@ -29,7 +29,7 @@ enum Status {
         }
         guard cluster.tenant != "*" else { return .done }
         guard !cluster.isLoadingJobs else {
-            session.printNote("The next starts are not known yet; rota next waits for them.")
+            session.printNote("Upcoming runs are still being computed; rota next waits for them.")
             return .done
         }
         try await Upcoming.printFirst(session)
@@ -46,7 +46,7 @@ enum Status {
         var health =
             isHealthy
             ? "all is well"
-            : incidentCount == 0 ? "others need you" : incidentCountText(incidentCount)
+            : incidentCount == 0 ? "other tenants need attention" : incidentCountText(incidentCount)
         if !hasTenant { health = "no such tenant" }
         let facts = [
             "\(cluster.aliveNodes) of \(cluster.allNodes) nodes alive", cluster.jobs.counted("job"),
@@ -59,7 +59,7 @@ enum Status {
     }
 
     private static func incidentCountText(_ count: Int) -> String {
-        "\(count) need\(count == 1 ? "s" : "") you"
+        "\(count) need\(count == 1 ? "s" : "") attention"
     }
 
     /// Fetches the last log line of each failed run, as shown in the console; errors are ignored.
@@ -108,11 +108,11 @@ enum Status {
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,
             item.healthySince.map {
-                "well since \(times.absolute(Instant(unixSeconds: $0.unixSeconds)))"
+                "healthy since \(times.absolute(Instant(unixSeconds: $0.unixSeconds)))"
             },
             others.isEmpty ? nil : "also \(others)",
             item.silence.map {
-                $0.incident == nil ? "silenced by \($0.author)" : "\($0.author) has it"
+                $0.incident == nil ? "silenced by \($0.author)" : "acknowledged by \($0.author)"
             },
         ].compactMap(\.self)
     }

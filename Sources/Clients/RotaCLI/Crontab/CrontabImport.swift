@@ -86,7 +86,9 @@ enum CrontabImport {
         var options = CrontabOptions()
         options.prefix = given.text("prefix") ?? ""
         guard options.label.utf8.count <= JobSpec.Limits.labelBytes else {
-            throw .usage("--prefix is \(options.prefix.quoted). Write a shorter one, as in web1/")
+            throw .usage(
+                "--prefix \(options.prefix.quoted) is too long. Use a shorter one, such as web1/"
+            )
         }
         options.user = try user(session)
         options.zone = try zone(for: file, session)
@@ -100,10 +102,14 @@ enum CrontabImport {
         let given = session.invocation
         if let name = given.text("user") {
             guard !given.flag("user-field") else {
-                throw .usage("--user does not go with --user-field: each line has its own")
+                throw .usage(
+                    "--user cannot be used with --user-field: each line names its own user"
+                )
             }
             guard ShellTask.isUser(name) else {
-                throw .usage("--user is \(name.quoted). Write the name of a user, such as backup")
+                throw .usage(
+                    "--user cannot be \(name.quoted). Expected a user name, such as backup"
+                )
             }
             return name
         }
@@ -111,7 +117,9 @@ enum CrontabImport {
         guard !given.flag("user-field"), caller != "root", ShellTask.isUser(caller) else {
             return nil
         }
-        session.printNote("The jobs run as \(caller), like your crontab; --user says otherwise.")
+        session.printNote(
+            "The jobs run as \(caller), like your crontab; set another user with --user."
+        )
         return caller
     }
 
@@ -130,15 +138,20 @@ enum CrontabImport {
             case .named(let name):
                 zone = name
                 session.printNote(
-                    "Times are taken in \(name), this machine's zone; --tz says otherwise."
+                    "Schedules use \(name), this machine's time zone; set another with --tz."
                 )
             case .unset:
                 session.printNote(
-                    "Times are taken in UTC, as this machine names no zone; --tz says otherwise."
+                    """
+                    Schedules use UTC, as this machine has no time zone set; set another with --tz.
+                    """
                 )
             case .nameless(let text):
                 throw .usage(
-                    "this machine's time zone, \(text.quoted), has no name. Give it by --tz",
+                    """
+                    this machine's time zone, \(text.quoted), is not a named zone. Specify one \
+                    with --tz
+                    """,
                     next: "crontab -l | rota job import crontab --tz Europe/Berlin"
                 )
             }
@@ -158,7 +171,7 @@ enum CrontabImport {
         let jobs = plan.manifests.count
         session.print("\(jobs.counted("job")) to add, \(plan.refusedSummary).\n")
         guard jobs > 0 else { return }
-        session.print("Add them: the same without --plan. Take them back: \(plan.undoCommand)\n")
+        session.print("To add them, run again without --plan. To undo that: \(plan.undoCommand)\n")
     }
 
     /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.

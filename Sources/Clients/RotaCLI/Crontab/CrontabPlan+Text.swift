@@ -44,22 +44,30 @@ extension CrontabPlan {
         let users = Set(jobs.compactMap { $0.spec["shell"]?["user"]?.string })
         if !users.isEmpty {
             let list = users.sorted().joined(separator: " ")
-            text += "Hosts run them only if their rule has the line: user \(list.sanitized)\n"
+            text += """
+                These jobs run only on hosts whose host rule has the line: user \(list.sanitized)\n
+                """
         }
-        text += "Not as under cron:\n"
+        text += "Differences from cron:\n"
         if users.isEmpty {
-            text += "  They run as each node's task-user, who may not be root (--user root).\n"
+            text += """
+                  Jobs run as each node's task-user, which might not be root (for root: --user \
+                root).\n
+                """
         }
         if options.members["overlap"] == nil {
-            text += "  While the last run goes on, none is started (cron's way: --overlap allow).\n"
+            text += """
+                  No run starts while the previous one is running (to match cron: --overlap \
+                allow).\n
+                """
         }
         if options.members["misfire"] == nil {
-            text += "  The latest missed start is made up for (cron's way: --misfire skip).\n"
+            text += "  The latest missed run is caught up (to match cron: --misfire skip).\n"
         }
         if jobs.contains(where: { $0.spec[JobSpec.name(of: \.mailTo)] != nil }) {
-            return text + "  What jobs print is kept in their logs, and mailed only by MAILTO.\n"
+            return text + "  Output is kept in the run logs, and mailed only where MAILTO is set.\n"
         }
-        return text + "  What jobs print is kept in their logs, and mailed to nobody.\n"
+        return text + "  Output is kept in the run logs, and is not mailed.\n"
     }
 
     /// The command that undoes the import.

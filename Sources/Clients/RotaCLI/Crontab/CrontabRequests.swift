@@ -79,7 +79,7 @@ enum CrontabRequests {
         session.printNote(
             "  cron still runs these lines. Remove them from the crontab, or they run twice."
         )
-        session.printNote("  Take them back: \(plan.undoCommand)")
+        session.printNote("  To undo the import: \(plan.undoCommand)")
     }
 
     static func delete(

@@ -10,12 +10,12 @@ internal import Vocabulary
 struct Dev: Sendable {
     private static let examples = Option.flag(
         "examples",
-        "Load a chain, a failure with its alert, and a calendar"
+        "Load examples: a chain, a failing job with an alert, and a calendar"
     )
     private static let nodes = Option.number(
         "nodes",
         "N",
-        "How many nodes, at least (1)",
+        "The minimum number of nodes (1)",
         in: 1...DevPlan.nodeLimit
     )
     private static let data = Option.text(
@@ -36,15 +36,15 @@ struct Dev: Sendable {
         "Run a cluster on this machine, until Ctrl-C",
         details: """
             Starts a master and nodes on SQLite, on loopback only. Tasks run as you, in the \
-            current folder. While it runs, commands in other terminals go there. If you have \
-            another context or ROTA_URL, say --context \(DevContextFile.contextName). A member \
-            that is killed starts again after a while. Jobs, runs and nodes are kept for the next \
-            time; delete the folder of --data to begin anew.
+            current folder. While it runs, commands in other terminals use this cluster. If you \
+            have another context or ROTA_URL, add --context \(DevContextFile.contextName). A \
+            member that is killed restarts after a delay. Jobs, runs and nodes are kept for the \
+            next time; delete the --data folder to start over.
             """,
         options: [examples, nodes, data, port],
         examples: [
             Example("rota dev --examples", "Try Rota."),
-            Example("rota dev --nodes 3", "With nodes to kill."),
+            Example("rota dev --nodes 3", "Start three nodes, then kill one to try failover."),
         ]
     )
 
@@ -109,7 +109,7 @@ struct Dev: Sendable {
         guard DevPlan.mayUseFolder(with: names) else {
             throw Failure(
                 .conflict,
-                "The folder \(folder.sanitized) has other things in it",
+                "The folder \(folder.sanitized) is not empty and was not created by rota dev",
                 next: "rota dev --data \((folder + "/rota-dev").shellQuoted)"
             )
         }
@@ -124,7 +124,7 @@ struct Dev: Sendable {
         else {
             throw Failure(
                 .failed,
-                "Too few ports from \(first) on are free",
+                "Not enough free ports starting at \(first)",
                 next: "rota dev --port 20000"
             )
         }
@@ -173,7 +173,7 @@ struct Dev: Sendable {
             "Alerts": "a webhook channel with the url file:\(plan.alertsFile) prints here",
             "Data": plan.folder,
         ])
-        facts.add("Mind", other.map { "without that option, commands still go to \($0)" })
+        facts.add("Note", other.map { "without that option, commands still go to \($0)" })
         let last = plan.nodes.dropFirst().last.flatMap { node in
             processes[node.name]?.integer.map { "kill -9 \($0), which is \(node.name)" }
         }
@@ -182,7 +182,7 @@ struct Dev: Sendable {
             let styler = session.settings.styler
             let nodes = plan.nodes.count.counted("node")
             return styler.apply(.good, "✓")
-                + " Rota runs, with a master and \(nodes). Ctrl-C stops it.\n"
+                + " Rota is running with a master and \(nodes). Ctrl-C stops it.\n"
                 + facts.text(styler: styler)
         }
     }
@@ -200,7 +200,7 @@ struct Dev: Sendable {
         let delay = member.isMaster ? Self.masterRestartDelay : Self.nodeRestartDelay
         let end =
             if case .signal = exit { "was killed" } else {
-                "has ended; see \(plan.logFile(of: member))"
+                "exited; see \(plan.logFile(of: member))"
             }
         printEvent(member.name, "\(end). It starts again in \(DurationText.format(delay)).")
         await session.world.clock.wait(delay)
@@ -209,12 +209,12 @@ struct Dev: Sendable {
             try await members.start([member])
             printEvent(member.name, "is back.")
         } catch {
-            if !Task.isCancelled { printEvent(member.name, "is not back: \(error.what)") }
+            if !Task.isCancelled { printEvent(member.name, "failed to restart: \(error.what)") }
         }
     }
 
     private func stop() async {
-        session.printNote("Stopping; Ctrl-C once more does not wait.")
+        session.printNote("Stopping; press Ctrl-C again to exit immediately.")
         // Restart dead nodes first: only a node can stop its runner and that runner's runs.
         await bestEffort {
             try await members.start(

@@ -31,7 +31,9 @@ struct DevCluster {
         let program = try DevMembers.path(of: plan.master.program, in: world)
         let line = ([program] + arguments).map(\.shellQuoted).joined(separator: " ")
         let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
-        guard !printed.isEmpty else { throw Failure(.failed, "\(path) cannot be made", next: line) }
+        guard !printed.isEmpty else {
+            throw Failure(.failed, "\(path) cannot be created", next: line)
+        }
         try Failure.reading { () throws(SystemError) in try FileStore.replace(path, with: printed) }
     }
 

@@ -34,7 +34,7 @@ final class DevContextFile: Sendable {
             throw Failure(
                 .failed,
                 "The folder \(candidateFolders[0]) cannot be written to",
-                next: "set HOME or XDG_STATE_HOME to a folder of yours"
+                next: "set HOME or XDG_STATE_HOME to a writable folder"
             )
         }
         folder = usable
@@ -42,9 +42,9 @@ final class DevContextFile: Sendable {
         guard ifSuccessful({ try lock.lock(within: .milliseconds(200)) }) == true else {
             throw Failure(
                 .conflict,
-                "rota dev runs already"
+                "rota dev is already running"
                     + (lock.holder().map { ", as process \($0.processID)" } ?? ""),
-                next: "rota status, or end it with Ctrl-C"
+                next: "rota status, or stop it with Ctrl-C"
             )
         }
         self.lock = Mutex(lock)

@@ -6,9 +6,21 @@ internal import Vocabulary
 
 /// The commands under `backfill`.
 enum Backfills {
-    static let id = Argument("BACKFILL", "Its id in backfill list", from: Noun.backfill.source)
-    static let job = Option.text("job", "JOB", "Only this job's", from: Noun.job.source)
-    static let wait = Option.flag("wait", "Wait until it is over; exit 6 if it does not succeed")
+    static let id = Argument(
+        "BACKFILL",
+        "The backfill's id, as shown by backfill list",
+        from: Noun.backfill.source
+    )
+    static let job = Option.text(
+        "job",
+        "JOB",
+        "List only this job's backfills",
+        from: Noun.job.source
+    )
+    static let wait = Option.flag(
+        "wait",
+        "Wait until the backfill finishes; exit 6 if it does not succeed"
+    )
 
     private typealias Status = BackfillStatusView
 
@@ -42,11 +54,13 @@ enum Backfills {
     static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.value(id)
         let before = try await session.api.get(Endpoints.backfill(id))
-        let waiting = before.content.count(of: .waiting).counted("instant")
-        try session.confirm("Cancel \(before.title) of job/\(before.job), with \(waiting) to come")
+        let waiting = before.content.count(of: .waiting).counted("scheduled time")
+        try session.confirm(
+            "Cancel \(before.title) of job/\(before.job), with \(waiting) still waiting"
+        )
         let after = try await session.api.change(Endpoints.cancelBackfill(id)).response
         let running = after.content.count(of: .running)
-        let rest = running == 0 ? "" : "; what has begun goes on: \(running.counted("instant"))"
+        let rest = running == 0 ? "" : "; still running: \(running.counted("scheduled time"))"
         let outcome = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
         session.report(
             "\(after.title) \(outcome)\(rest)",
@@ -74,7 +88,10 @@ enum Backfills {
                 }
                 session.showProgress(status.content.progress)
             }
-            try await poller.pause(pollInterval, while: "it goes on: rota backfill show \(id)")
+            try await poller.pause(
+                pollInterval,
+                while: "the backfill continues: rota backfill show \(id)"
+            )
         }
     }
 
@@ -84,13 +101,13 @@ enum Backfills {
             ListColumn(.fixed("STATE").of(Status.State.words)) { $0.state.cell },
             ListColumn(.fixed("FROM")) { time($0.from) }, ListColumn(.fixed("TO")) { time($0.to) },
             ListColumn(.fixed("BY")) { $0.author },
-            ListColumn(.elastic("INSTANTS")) { $0.progress },
+            ListColumn(.elastic("PROGRESS")) { $0.progress },
         ]
     }
 
     private static func print(_ status: Encoded<Status>, _ session: Session) {
         var facts = FactSheet(columns(session.times.withWeekday), of: status.content)
-        facts.add("order", status.isSerial ? "one backfilled instant at a time" : nil)
+        facts.add("order", status.isSerial ? "one scheduled time after another" : nil)
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
         session.print(status.value, as: status.title, facts: facts)
         guard session.settings.format.isForPeople, let all = status.items else { return }
@@ -105,7 +122,7 @@ enum Backfills {
         session.print("\n")
         session.print(TextTable(columns, of: Array(items.prefix(shownLimit))))
         if all.count > shownLimit {
-            session.printNote("Not all instants are listed; -o json has them.")
+            session.printNote("Not all scheduled times are listed; use -o json to see them all.")
         }
     }
 }

@@ -9,9 +9,9 @@ enum Chains {
     static let scheduledTime = TimeOption(
         "at",
         looking: .back,
-        "Another instant, as in yesterday 03:00"
+        "The scheduled time to show, such as yesterday 03:00"
     )
-    static let reason = Option.text("reason", "TEXT", "Why; it stays with the run")
+    static let reason = Option.text("reason", "TEXT", "The reason, which is stored with the run")
 
     static func graph(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
@@ -34,7 +34,7 @@ enum Chains {
     /// `run kill --graph`, once it is confirmed.
     static func kill(_ session: Session) async throws(Failure) -> ExitCode {
         let question = Endpoints.killChain(RunID(session.invocation.run))
-        return try await sendAndReport(question, to: "kill", done: "kill is ordered", session)
+        return try await sendAndReport(question, to: "kill", done: "kill requested", session)
     }
 
     private static func sendAndReport(
@@ -77,7 +77,10 @@ enum Chains {
                     return .chain(tree, wentWell: steps.allSatisfy(\.content.isHealthy))
                 }
             }
-            try await poller.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")
+            try await poller.pause(
+                .milliseconds(250),
+                while: "the chain is still running: rota run tree \(run)"
+            )
         }
     }
 

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 extension PoolSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
-        noun.summary = "Limits over several jobs"
+        noun.summary = "Limits shared by several jobs"
         noun.example = ("db", ["limit=3"])
         noun.columns = [
             .field(Self.self, \.limit), usageColumn("RUNNING", \.running),
@@ -19,9 +19,9 @@ extension PoolSpec: CommandCustomizingSpec {
             },
         ]
         let command = noun.setCommand(
-            more: "A number alone is the limit, and adds the pool if there is none.",
+            more: "A bare number sets the limit, and creates the pool if it does not exist.",
             examples: [
-                Example("rota pool set db 3", "For jobs with pool: db."),
+                Example("rota pool set db 3", "Allow 3 runs at a time for jobs with pool: db."),
                 Example("rota pool set db description='The warehouse'", ""),
             ]
         )
@@ -43,7 +43,9 @@ extension PoolSpec: CommandCustomizingSpec {
         guard arguments.count == 1, let text = arguments.first, !text.contains("=") else {
             return try await noun.set(session)
         }
-        guard let limit = Int(text) else { throw .usage("LIMIT is \(text.quoted). Write a number") }
+        guard let limit = Int(text) else {
+            throw .usage("LIMIT cannot be \(text.quoted). Expected a number")
+        }
         let pool = session.invocation.value(noun.name)
         let writer = ManifestWriter(kind: .pool)
         let patch: Value = [name(of: \.limit): .of(limit)]

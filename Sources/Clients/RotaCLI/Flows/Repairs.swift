@@ -6,21 +6,27 @@ internal import Vocabulary
 
 /// The commands `run retry --plan` and `run mark`.
 enum Repairs {
-    static let again = Option.flag("again", "Also if it has succeeded, with the jobs after it")
+    static let again = Option.flag(
+        "again",
+        "Rerun even if the run succeeded, along with its downstream jobs"
+    )
     static let plan = Option.flag("plan", "Only show what would run")
     static let outcome = Argument(
         "STATE",
-        "How it is to count",
+        "The outcome to record",
         from: .choices(MarkRequest.End.exposedCases.map(\.word))
     )
     static let job = Option.text(
         "job",
         "JOB",
-        "Another job of its chain, which has no run",
+        "Mark another job in the run's chain, one that has no run",
         from: Noun.job.source
     )
-    static let result = Option.repeated("set", "NAME=VALUE", "A result for the jobs after it")
-    static let force = Option.flag("force", "Also if another instant has been in its serial chain")
+    static let result = Option.repeated("set", "NAME=VALUE", "A result to pass to downstream jobs")
+    static let force = Option.flag(
+        "force",
+        "Mark it even if its serial chain has since run for another scheduled time"
+    )
 
     /// Shows what a retry of each of the runs would do.
     static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
@@ -41,7 +47,7 @@ enum Repairs {
     }
 
     private static func render(_ plan: RetryPlanView, _ session: Session) -> String {
-        let details = [plan.attempt.map { "attempt \($0)" }, plan.shards?.counted("part")]
+        let details = [plan.attempt.map { "attempt \($0)" }, plan.shards?.counted("shard")]
         let first = plan.jobs.isEmpty ? ["nothing"] : plan.jobs + details.compactMap(\.self)
         let facts = FactSheet([
             "due": session.times.withWeekday(plan.scheduledTime),
@@ -57,7 +63,9 @@ enum Repairs {
         var body = MarkRequest()
         body.end = OpenEnum(text: given.value(outcome))
         guard body.end?.known != nil else {
-            throw .usage("STATE is \(given.value(outcome).quoted). Write succeeded or skipped")
+            throw .usage(
+                "STATE cannot be \(given.value(outcome).quoted). Expected succeeded or skipped"
+            )
         }
         body.job = given.text(job)
         body.reason = given.text(Chains.reason)
@@ -68,7 +76,7 @@ enum Repairs {
             .response
         let scheduledTime = session.times.withWeekday(mark.scheduledTime)
         session.report(
-            "job/\(mark.job) counts as \(mark.state.text) for \(scheduledTime)",
+            "job/\(mark.job) marked as \(mark.state.text) for \(scheduledTime)",
             revision: nil,
             object: mark.value,
             as: [mark.title]
@@ -84,7 +92,7 @@ extension Invocation {
         for word in texts(option) {
             guard let sign = word.firstIndex(of: "=") else {
                 let name = option.short.map { "-\($0)" } ?? "--\(option.name)"
-                throw .usage("\(name) is \(word.quoted). Write KEY=VALUE")
+                throw .usage("\(name) cannot be \(word.quoted). Expected KEY=VALUE")
             }
             values[String(word[..<sign])] = String(word[sign...].dropFirst())
         }

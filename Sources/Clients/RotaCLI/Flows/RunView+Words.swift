@@ -33,6 +33,7 @@ extension RunView.Approval {
             case .skip: "skipped"
             case nil: otherwise.text
             }
-        return "\(people) may answer until \(time(deadline)); then it is \(outcome)"
+        return
+            "\(people) may approve or refuse until \(time(deadline)); after that it is \(outcome)"
     }
 }

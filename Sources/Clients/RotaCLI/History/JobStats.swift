@@ -10,7 +10,7 @@ enum JobStats {
     static let days = Option.number(
         "days",
         "N",
-        "So many days up to today (30)",
+        "The number of days to show, ending today (30)",
         in: 1...Limits.daysOfTotals
     )
 
@@ -87,7 +87,7 @@ enum JobStats {
     }
 
     private static func describe(for audience: [AudienceView.Item]) -> String {
-        guard !audience.isEmpty else { return "nobody is told" }
+        guard !audience.isEmpty else { return "nobody is notified" }
         return audience.map { item in
             var words = [item.channel]
             if !item.recipients.isEmpty {

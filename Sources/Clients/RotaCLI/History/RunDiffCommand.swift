@@ -8,7 +8,7 @@ internal import Vocabulary
 enum RunDiffCommand {
     static let other = Argument(
         "OTHER",
-        "A run of the same job; its last good one before, if not given",
+        "Another run of the same job (default: the previous successful run)",
         count: .optional,
         from: Noun.run.source
     )
@@ -22,8 +22,8 @@ enum RunDiffCommand {
         session.print(diff.value, as: "run/\(id)") { render(diff.content, session) }
         if diff.other == nil {
             session.printNote(
-                "No good run before it is kept, or it is a timer's. "
-                    + "Name another: rota run diff \(id.sanitized) OTHER"
+                "Nothing to compare with: no earlier successful run is stored, or this is a timer "
+                    + "run. Name a run: rota run diff \(id.sanitized) OTHER"
             )
         } else if !diff.hasAllLines {
             session.printNote(

@@ -7,12 +7,12 @@ internal import Vocabulary
 
 /// The command `run search`.
 enum RunSearchCommand {
-    static let text = Argument("TEXT", "What to look for")
+    static let text = Argument("TEXT", "The text to search for")
     static let job = Option.text("job", "JOB", "Only this job's runs", from: Noun.job.source)
     static let terms = Option.text(
         "filter",
         "TERMS",
-        "Only jobs that job list shows for this filter"
+        "Only jobs that match this filter, as in job list"
     )
     static let node = Option.text("node", "NODE", "Only runs on this node", from: Noun.node.source)
     static let states = Option.repeated(
@@ -21,7 +21,7 @@ enum RunSearchCommand {
         "Only runs in this state",
         from: .choices(RunState.words)
     )
-    static let ignoreCase = Option.flag("ignore-case", short: "i", "Capitals make no difference")
+    static let ignoreCase = Option.flag("ignore-case", short: "i", "Ignore case when matching")
 
     static func search(_ session: Session) async throws(Failure) -> ExitCode {
         let limit = session.invocation.number(RotaTable.limit) ?? 20
@@ -56,11 +56,18 @@ enum RunSearchCommand {
         session.printNote("\(progressText(of: all, session)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {
             session.warn(
-                "\(all.unread.counted("log")) could not be read: removed, or the node is away."
+                """
+                \(all.unread.counted("log")) could not be read: deleted, or the node is unreachable.
+                """
             )
         }
         if all.partial > 0 {
-            session.warn("Of \(all.partial.counted("log")) only a part is kept, and was searched.")
+            session.warn(
+                """
+                \(all.partial.counted("log")) could be searched only in part, because the rest is \
+                not stored.
+                """
+            )
         }
         if all.items.isEmpty { session.printNote("The runs of timers are not searched.") }
         return .done

@@ -11,7 +11,7 @@ enum ContainerOptions {
     private static let mount = Option.repeated(
         "mount",
         "HOST:PATH",
-        "A path of the host that it sees; with :ro only to read"
+        "Mount a host path in the container; append :ro for read-only"
     )
     private static let network = Option.text(
         "network",

@@ -40,16 +40,24 @@ enum JobEditing {
         {
             let edit = "\(JobSpec.name(of: \.timeZone))=\(zone.sanitized)"
             session.warn(
-                "--zone only says how times are shown; the job runs in \(jobZone). "
-                    + "Use --tz, or now: rota job set \(name) \(edit)"
+                "--zone only sets how times are shown; the job runs in \(jobZone). Use --tz next "
+                    + "time. To fix this job: rota job set \(name) \(edit)"
             )
         } else if jobZone == "UTC", let zone = unusedLocalZone(session) {
             session.printNote(
-                "Its times are in UTC, this machine's in \(zone); --tz says otherwise."
+                """
+                The job's schedule uses UTC, but this machine uses \(zone); set the job's zone \
+                with --tz.
+                """
             )
         }
         if session.invocation.has(SpecDocument.once.option), job.status.next == nil {
-            session.warn("That time is over, so it will not start. rota job run \(name) starts it.")
+            session.warn(
+                """
+                That time is in the past, so the job will not start. To run it now: rota job run \
+                \(name)
+                """
+            )
         }
     }
 
@@ -108,7 +116,7 @@ enum JobEditing {
             report.add(noun.title(name), "deleted", change)
             if names.count == 1, session.settings.format.isForPeople {
                 session.printNote(
-                    "  To get it back within 7 days: rota job rollback \(name) \(version)"
+                    "  To restore it within 7 days: rota job rollback \(name) \(version)"
                 )
             }
         }

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension JobSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
-        noun.summary = "What runs, and when"
+        noun.summary = "Jobs and their schedules"
         noun.name = RotaTable.jobName
         noun.example = ("etl/orders", ["timeout=20m", "retries.limit=3"])
         noun.selectors = [.label, .filter]
@@ -24,16 +24,17 @@ extension JobSpec: CommandCustomizingSpec {
         "job list",
         "List jobs",
         details: """
-            A filter's terms must all hold: state:failed, label:etl, owner:ops, node:n2, \
-            name:web1/, next<1h, or a word. a,b means either; - before a term its opposite.
+            A job must match every term of the filter: state:failed, label:etl, owner:ops, \
+            node:n2, name:web1/, next<1h, or plain text. a,b matches either value; a leading - \
+            negates a term.
             """,
         options: [
             JobReading.matching, JobReading.labelled, RowFilter.option, JobReading.order,
             RotaTable.limit,
         ],
         examples: [
-            Example("rota job list -o wide", "With zone, owner and version."),
-            Example("rota job list -o name --match etl", "For scripts."),
+            Example("rota job list -o wide", "Also show zone, owner and version."),
+            Example("rota job list -o name --match etl", "Print only names, for scripts."),
         ]
     )
 
@@ -41,7 +42,8 @@ extension JobSpec: CommandCustomizingSpec {
         Command(
             "job add",
             "Add a job",
-            details: "A job without a schedule runs only when asked to. Policies with a number are "
+            details:
+                "A job without a schedule runs only on demand. Policies that take a number are "
                 + "written like allow:3.",
             arguments: [noun.newName],
             options: [noun.file] + RotaTable.jobOptions,
@@ -54,7 +56,7 @@ extension JobSpec: CommandCustomizingSpec {
                 ),
                 Example(
                     "rota job add ping --every 5m --http https://example.com/ping --retries 2",
-                    "A request instead of a command."
+                    "Send an HTTP request instead of running a command."
                 ),
                 Example("rota job add -f job.yaml", "From a manifest."),
             ]
@@ -82,7 +84,7 @@ extension ObjectSelector {
 
     /// The jobs that `job list` shows for a filter.
     static let filter = Self(
-        option: .text("filter", "TERMS", "All jobs that job list shows for this filter")
+        option: .text("filter", "TERMS", "All jobs that match this filter, as in job list")
     ) { terms, session async throws(Failure) in
         let terms = terms.joined()
         // An unset variable in a script must not select every job.
@@ -90,13 +92,18 @@ extension ObjectSelector {
             $0.split(omittingEmptySubsequences: false) { ":,".contains($0) }
         }
         guard !values.isEmpty, !values.contains("") else {
-            throw .usage("--filter is empty, or one of its values is. For all jobs, write '*'")
+            throw .usage("--filter is empty or has an empty value. To select all jobs, use '*'")
         }
         let noun = ObjectNoun(.job)
         let hasName = session.invocation.values(noun.names).contains { !$0.contains("=") }
         // In `job list` these selectors intersect, but here they would form a union.
         guard !hasName, !session.invocation.has(label.option) else {
-            throw .usage("--filter goes alone. Write name:PREFIX or label:LABEL into it")
+            throw .usage(
+                """
+                --filter cannot be used with job names or --label. Put name:PREFIX or label:LABEL \
+                in the filter
+                """
+            )
         }
         let query = JobsQuery { $0.search.filter = terms }
         let jobs = try await session.api.list(Endpoints.jobs(query: query))

@@ -12,13 +12,13 @@ enum JobReading {
     static let matching = Option.repeated(
         "match",
         "TEXT",
-        "Only jobs whose name or description has this in it"
+        "Only jobs whose name or description contains this text"
     )
     static let labelled = Option.repeated("label", "TEXT", "Only jobs with this label")
     static let order = Option.text(
         "sort",
         "ORDER",
-        "name, next, last or updated; -next is backwards"
+        "Sort by name, next, last or updated; a leading - reverses, as in -next"
     )
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -28,7 +28,7 @@ enum JobReading {
             .varying(\.search.filter, over: given.texts(RowFilter.option))
             .varying(\.search.sort, over: given.texts(order))
         guard queries.count == 1 || !given.has(order) else {
-            throw .usage("--sort goes with one --match at most")
+            throw .usage("--sort cannot be used with more than one --match")
         }
         let labels = given.texts(labelled)
         let limit = given.number(RotaTable.limit) ?? .max
@@ -62,7 +62,7 @@ enum JobReading {
     private static func table(_ jobs: [JobView], _ session: Session) -> TextTable {
         let isWide = session.settings.format == .wide
         var table = TextTable(
-            [.elastic("NAME"), .fixed("STATE"), .fixed("NEXT"), .fixed("LAST"), .elastic("WORDS")]
+            [.elastic("NAME"), .fixed("STATE"), .fixed("NEXT"), .fixed("LAST"), .elastic("WHEN")]
                 + (isWide
                     ? [
                         .fixed("SCHEDULE"), .fixed("ZONE"), .fixed("VERSION"), .fixed("REVISION"),
@@ -109,7 +109,7 @@ enum JobReading {
         facts.add("started", status.pingStart.map(times.inFull))
         facts.add("next", status.next.map(times.inFull))
         facts.add("last", status.last.map { "\($0.combinedStateWord)  \($0.id)" })
-        facts.add("parts", status.last?.shards?.summary)
+        facts.add("shards", status.last?.shards?.summary)
         facts.add("approval", status.last?.approval?.terms(times.absolute))
         for warning in status.warnings { facts.add("warning", warning) }
         return facts

@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// The command `job rename`.
 enum JobRenaming {
-    static let newName = Argument("NEW", "Its new name")
+    static let newName = Argument("NEW", "The job's new name")
 
     static func rename(_ session: Session) async throws(Failure) -> ExitCode {
         let old = session.invocation.argument("JOB") ?? ""

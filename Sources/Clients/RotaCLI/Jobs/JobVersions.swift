@@ -41,7 +41,7 @@ enum JobVersions {
             version: session.invocation.argument("VERSION") ?? ""
         )
         let change = try await session.api.change(Endpoints.restoreJob(path))
-        session.report("job/\(path.job)", "is as in version \(path.version)", change)
+        session.report("job/\(path.job)", "rolled back to version \(path.version)", change)
         return .done
     }
 }

@@ -8,16 +8,23 @@ internal import Vocabulary
 
 /// The commands `job pause` and `job resume`.
 enum PauseCommands {
-    static let reason = Option.text("reason", "TEXT", "Tell others why the job is paused")
+    static let reason = Option.text(
+        "reason",
+        "TEXT",
+        "The reason for the pause, shown to other users"
+    )
     static let term = PeriodOptions(allowsLaterStart: true)
     static let onlyReason = Option.text(
         "reason",
         "TEXT",
-        "Only the pause with this reason; others stay"
+        "End only the pause with this reason, and keep any others"
     )
-    static let planned = Option.flag("planned", "Take back pauses that are still to begin")
-    static let continuing = Option.flag("continue", "Go on with the instants that it has cut")
-        .excluding(planned.name)
+    static let planned = Option.flag("planned", "Cancel planned pauses that have not started yet")
+    static let continuing = Option.flag(
+        "continue",
+        "Continue the chains that the pause interrupted"
+    )
+    .excluding(planned.name)
 
     private static let noun = ObjectNoun(.job)
     /// The maximum number of interrupted scheduled times that are listed per job.
@@ -33,7 +40,7 @@ enum PauseCommands {
         }
         let question = { Endpoints.pauseJob($0, body: body) }
         let jobs = try await changeEach(by: question, session) { status in
-            let held = status.blockedJobs.map { "; that holds up \($0.joined(separator: ", "))" }
+            let held = status.blockedJobs.map { "; this blocks \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span =
                     "from \(session.times.absolute(start)) until \(session.times.absolute(end))"
@@ -85,7 +92,7 @@ enum PauseCommands {
             guard !body.cancelsPlanned else { return "has \(plannedText)" }
             let rest =
                 status.plannedPauses.isEmpty
-                ? "" : "; it has \(plannedText), which --planned takes back"
+                ? "" : "; it has \(plannedText), which you can cancel with --planned"
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
         }
         for job in jobs {
@@ -114,13 +121,14 @@ enum PauseCommands {
         let list = (interrupted.prefix(shownLimit).map(session.times.iso) + more).joined(
             separator: ", "
         )
-        let count = interrupted.count.counted("instant")
+        let count = interrupted.count.counted("scheduled time")
         session.printNote(
-            "The pause has cut the chain at job/\(job.sanitized) in \(count): \(list)"
+            "The pause interrupted the chain at job/\(job.sanitized) for \(count): \(list)"
         )
         let isWanted =
             isContinuing
-            || session.canPrompt && ifSuccessful { try session.confirm("Go on with them") } != nil
+            || session.canPrompt
+                && ifSuccessful { try session.confirm("Continue the interrupted chains") } != nil
         guard isWanted else {
             var overtaken = 0
             for time in interrupted where await adviseIfOvertaken(time, at: job, session) {
@@ -129,7 +137,7 @@ enum PauseCommands {
             guard overtaken < interrupted.count else { return }
             let rest = overtaken == 0 ? "them" : "the rest"
             return session.printNote(
-                "  To go on with \(rest): rota job resume \(job.sanitized) --continue"
+                "  To continue \(rest): rota job resume \(job.sanitized) --continue"
             )
         }
         var failure: Failure?
@@ -139,12 +147,15 @@ enum PauseCommands {
                 try await continueChain(with: time, from: job, session)
                 done += 1
             } catch  where error.code == .conflict {
-                session.warn("\(session.times.iso(time)) stays cut. \(error.why)".sanitized)
+                session.warn(
+                    "The chain for \(session.times.iso(time)) was not continued. \(error.why)"
+                        .sanitized
+                )
                 _ = await adviseIfOvertaken(time, at: job, session)
                 failure = error
             }
         }
-        session.printNote("job/\(job.sanitized) goes on with \(done.counted("instant"))")
+        session.printNote("job/\(job.sanitized) continues for \(done.counted("scheduled time"))")
         if let failure { throw failure }
     }
 
@@ -174,8 +185,8 @@ enum PauseCommands {
         } catch {
             guard error.response?["code"]?.string == SteeredView.overtakenCode else { return false }
             session.printNote(
-                "  \(session.times.iso(time)) is overtaken in its serial chain. "
-                    + "To begin it anew: rota \(command) --again"
+                "  \(session.times.iso(time)) cannot continue: its serial chain has since run for "
+                    + "another scheduled time. To restart it: rota \(command) --again"
             )
             return true
         }
@@ -197,7 +208,10 @@ enum PauseCommands {
             } catch  where error.response?["code"]?.string == SteeredView.busyCode {
                 if !hasPrinted {
                     session.printNote(
-                        "\(session.times.iso(time)) is cut until its turn; waiting here"
+                        """
+                        \(session.times.iso(time)) cannot continue until its serial chain is free; \
+                        waiting
+                        """
                     )
                 }
                 hasPrinted = true

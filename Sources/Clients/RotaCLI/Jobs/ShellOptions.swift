@@ -52,7 +52,9 @@ enum ShellOptions {
         var codes: [Value] = []
         for text in given.texts("success") {
             guard let code = Int64(text) else {
-                throw .usage("--success is an exit code such as 2; repeat it for several")
+                throw .usage(
+                    "--success expects an exit code such as 2; repeat the option for several"
+                )
             }
             codes.append(.integer(code))
         }

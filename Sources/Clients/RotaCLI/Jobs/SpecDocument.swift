@@ -8,16 +8,20 @@ internal import Vocabulary
 
 /// Builds the `spec` of a job.
 enum SpecDocument {
-    static let once = TimeOption("at", looking: .forward, "Instead: once, as in tomorrow 06:00")
+    static let once = TimeOption(
+        "at",
+        looking: .forward,
+        "Run once at this time, such as tomorrow 06:00"
+    )
     static let scheduleOption = Option.text(
         "schedule",
         "CRON",
-        "Five to seven fields, @daily, or 'weekdays at 9:30'"
+        "A cron expression (5 to 7 fields), @daily, or 'weekdays at 9:30'"
     )
     static let interval = Option.text(
         "every",
         "DURATION",
-        "Instead: every 5m, on a grid that never moves"
+        "Run at a fixed interval, such as 5m, without drift"
     )
     static let zoneOption = Option.text(
         "tz",
@@ -62,7 +66,10 @@ enum SpecDocument {
             guard let text = given.text(option) else { continue }
             guard let word = JobSpec.field(path)?.shape.word(typedAs: text) else {
                 throw .usage(
-                    "--\(option) is \(text.quoted). Write one of \(JobSpec.listedValues(of: path))"
+                    """
+                    --\(option) cannot be \(text.quoted). Expected one of \
+                    \(JobSpec.listedValues(of: path))
+                    """
                 )
             }
             policies[path] = .string(word)
@@ -73,7 +80,7 @@ enum SpecDocument {
     static let cooldownOption = Option.duration(
         "cooldown",
         "DURATION",
-        "Start no sooner than this after the last run's end"
+        "The minimum delay between the end of one run and the next start"
     )
 
     /// Returns the spec's `where` field, built from `--on-tag` and `--on-node`.
@@ -95,8 +102,8 @@ enum SpecDocument {
                 length.contains(" ") || length.first?.isLetter == true
             {
                 throw .usage(
-                    "--every takes a duration such as 5m. For words, write "
-                        + "--schedule \(sentence.sanitized.shellQuoted)"
+                    "--every takes a duration such as 5m. For a schedule in words, use --schedule "
+                        + "\(sentence.sanitized.shellQuoted)"
                 )
             }
             let inDays = length.contains("w") ? DurationText.parseArgument(length) : nil
@@ -178,7 +185,12 @@ enum SpecDocument {
         let codes = try given.texts("expect").map { text throws(Failure) -> Value in
             if let code = Int64(text) { return .integer(code) }
             guard text.split(separator: "-").compactMap({ Int($0) }).count == 2 else {
-                throw .usage("--expect is a status such as 204, or 200-299; repeat it for more")
+                throw .usage(
+                    """
+                    --expect takes an HTTP status such as 204 or 200-299; repeat the option for \
+                    several
+                    """
+                )
             }
             return .string(text)
         }
@@ -192,7 +204,7 @@ enum SpecDocument {
     ) throws(Failure) -> Value {
         guard let connection = given.text("connection") else {
             throw .usage(
-                "--sql needs --connection: ODBC's connection string, or the name of a data source",
+                "--sql needs --connection: an ODBC connection string or data source name",
                 next: "rota job add tidy --every 1h --sql 'DELETE FROM old' --connection warehouse"
             )
         }
@@ -226,7 +238,7 @@ extension Invocation {
         var found: [String: Value] = [:]
         for text in texts(option) {
             guard let equals = text.firstIndex(of: "="), equals != text.startIndex else {
-                throw .usage("--\(option) is \(text.quoted). Write KEY=VALUE")
+                throw .usage("--\(option) cannot be \(text.quoted). Expected KEY=VALUE")
             }
             found[String(text[..<equals])] = .string(String(text[text.index(after: equals)...]))
         }

@@ -7,22 +7,29 @@ internal import Vocabulary
 
 /// The commands under `rota window`.
 enum Windows {
-    private static let id = Argument("WINDOW", "Its id in window list", from: Noun.window.source)
+    private static let id = Argument(
+        "WINDOW",
+        "The window's id, as shown by window list",
+        from: Noun.window.source
+    )
     private static let jobs = Argument(
         "JOB",
-        "A job; a last * stands for any rest",
+        "A job name; a trailing * matches any suffix",
         count: .several,
         from: Noun.job.source
     )
     private static let term = PeriodOptions(allowsLaterStart: true)
     private static let reason = Option.text("reason", "TEXT", "Why")
-    private static let catchUp = Option.flag("catch-up", "Run afterwards what it takes out")
+    private static let catchUp = Option.flag(
+        "catch-up",
+        "Catch up the missed runs when the window ends"
+    )
     private static let noAlerts = Option.flag(
         "no-alerts",
-        "Also silence the jobs and nodes that fit"
+        "Also silence alerts for matching jobs and nodes"
     )
-    private static let giveUp = Option.flag("give-up", "Catch up no further jobs")
-    private static let plan = Option.flag("plan", "Only say what it would take out")
+    private static let giveUp = Option.flag("give-up", "Stop catching up the remaining jobs")
+    private static let plan = Option.flag("plan", "Only show which jobs and runs would be affected")
 
     static let commands: [Command] = [
         .list("window", "List maintenance windows"),
@@ -34,14 +41,14 @@ enum Windows {
         ),
         Command(
             "window add",
-            "Pause some jobs for a time, and skip or catch up their starts",
+            "Pause jobs for a period, and skip or catch up their runs",
             arguments: [jobs],
             options: term.options + [reason, catchUp, noAlerts, plan],
             examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up", "")]
         ),
         Command(
             "window rm",
-            "Take a window back, or end it now",
+            "Cancel a planned window, or end an open one now",
             arguments: [id],
             options: [giveUp, RotaTable.confirmed],
             examples: [Example("rota window rm 5be0c1d2a7", "")]
@@ -64,7 +71,7 @@ enum Windows {
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
         facts.add("behind", window.jobsToCatchUp?.joined(separator: ", "))
-        facts.add("obstacle", window.catchUpFailure?.text)
+        facts.add("last error", window.catchUpFailure?.text)
         session.print(window.value, as: window.title, facts: facts)
         return .done
     }
@@ -90,7 +97,7 @@ enum Windows {
             + "\(window.starts.counted("start")) to \(body.catchesUp ? "catch up" : "skip")"
         if given.has(plan) {
             let text = session.settings.format.text(of: window.value, as: names.map { "job/\($0)" })
-            session.print(text ?? "It would pause \(effect.sanitized)\n")
+            session.print(text ?? "The window would pause \(effect.sanitized)\n")
         } else {
             let message = "\(window.title) pauses \(effect)"
             session.report(message, revision: nil, object: window.value, as: [window.title])
@@ -98,7 +105,7 @@ enum Windows {
         for warning in window.warnings { session.warn(warning.text.sanitized) }
         if body.catchesUp {
             session.printNote(
-                "Where a regular start meets the catch-up, the job's overlap decides."
+                "If a regular run is due during the catch-up, the job's overlap policy applies."
             )
         }
         return .done
@@ -115,7 +122,11 @@ enum Windows {
         try session.confirm("\(query.abandonsCatchUp ? "Give up" : question) \(window.title)")
         let change = try await session.api.change(Endpoints.endWindow(window.id, query: query))
         let isCatchingUp = change.response.state == .catchingUp
-        session.report(window.title, isCatchingUp ? "has ended, and catches up" : "deleted", change)
+        session.report(
+            window.title,
+            isCatchingUp ? "has ended and is catching up" : "deleted",
+            change
+        )
         if isCatchingUp { session.printNote("To stop that: rota window rm \(window.id) --give-up") }
         return .done
     }

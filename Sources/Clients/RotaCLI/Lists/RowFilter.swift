@@ -10,11 +10,11 @@ internal import Vocabulary
 struct RowFilter {
     private typealias Test = ([Cell]) -> Bool
 
-    static let option = Option.text("filter", "TERMS", "Only those of which this holds")
+    static let option = Option.text("filter", "TERMS", "List only items that match this filter")
     /// The description of the filter syntax in each list command's help.
     static let help = """
-        A filter's terms must all hold: COLUMN:VALUE for a column of the list, or a word. a,b \
-        means either; - before a term its opposite.
+        An item must match every term of the filter: COLUMN:VALUE for a column of the list, or \
+        plain text. a,b matches either value; a leading - negates a term.
         """
 
     private let columns: [TextTable.Column]
@@ -62,7 +62,12 @@ struct RowFilter {
     }
 
     private static func invalidTerm(_ term: String, _ choices: [String]) -> Failure {
-        .usage("The filter has \(term.quoted); write one of \(choices.joined(separator: ", "))")
+        .usage(
+            """
+            The filter term \(term.quoted) is not valid; use one of \
+            \(choices.joined(separator: ", "))
+            """
+        )
     }
 }
 

@@ -62,7 +62,7 @@ enum LogReading {
         in id: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        guard !text.isEmpty else { throw .usage("--grep needs a text to look for") }
+        guard !text.isEmpty else { throw .usage("--grep needs a string to search for") }
         var query = LogSearchQuery()
         query.text = text
         query.limit = hitLimit
@@ -78,7 +78,9 @@ enum LogReading {
         if count > hits.count, writer.selectedStream != nil {
             let option = session.invocation.flag("stderr") ? "--stderr" : "--stdout"
             session.printNote(
-                "  All of them: rota run logs \(id) \(option) | grep -F -e \(text.shellQuoted)"
+                """
+                  To see all matches: rota run logs \(id) \(option) | grep -F -e \(text.shellQuoted)
+                """
             )
         }
         return .done
@@ -141,9 +143,9 @@ enum LogReading {
             guard page.trailer != nil else {
                 throw Failure(
                     .unreachable,
-                    "The log of run \(id) was cut at byte \(offset) or behind it",
-                    why: "The answer has no end; the master may have been stopped meanwhile.",
-                    next: "ask again"
+                    "The download of the log of run \(id) was cut off at or after byte \(offset)",
+                    why: "The response is incomplete; the master may have been stopped.",
+                    next: "run the command again"
                 )
             }
         }
@@ -167,7 +169,7 @@ struct LogFollower: Sendable {
             let before = writer.count
             var failure = Failure(
                 .unreachable,
-                "The log of run \(run) was cut and could not be taken up again",
+                "The log stream of run \(run) was interrupted and could not be resumed",
                 next: "rota run logs \(run) -f"
             )
             do throws(Failure) {
@@ -184,7 +186,7 @@ struct LogFollower: Sendable {
                 failure = error
             }
             if writer.count > before { budget.reset() } else { try budget.recordFailure(failure) }
-            try await deadline.pause(RetryBudget.pause, while: "run \(run) is still under way")
+            try await deadline.pause(RetryBudget.pause, while: "run \(run) is still running")
         }
     }
 }

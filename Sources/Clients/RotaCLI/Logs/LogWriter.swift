@@ -79,18 +79,19 @@ final class LogWriter: Sendable {
     /// Returns a note, if needed, on a search that returned `hits` of `count` matches on any
     /// stream.
     func summary(ofHits hits: Int, of count: Int) -> String? {
-        if count == 0 { return "No line of the log has this text." }
+        if count == 0 { return "No log line contains this text." }
         guard let selectedStream else {
             return count > hits ? "(the first \(hits) of \(count.counted("line")))" : nil
         }
         let shown = state.withLock { $0.shown }
         if count > hits {
-            return "(of \(count) lines with this text, on any stream, only the first \(hits) were "
-                + "looked at: \(shown) of them \(shown == 1 ? "is" : "are") shown)"
+            return "(\(count) lines match across all streams; of the first \(hits), \(shown) "
+                + "\(shown == 1 ? "is" : "are") on this stream)"
         }
         let name = selectedStream == .err ? "standard error" : "standard output"
-        let others = count == 1 ? "1 other has" : "\(count) others have"
-        return shown > 0 ? nil : "No line of \(name) has this text; \(others)."
+        let others =
+            count == 1 ? "1 line on another stream does" : "\(count) lines on other streams do"
+        return shown > 0 ? nil : "No line of \(name) contains this text; \(others)."
     }
 
     var count: Int { state.withLock { $0.count } }
@@ -220,7 +221,7 @@ final class LogWriter: Sendable {
         guard !state.hasReportedMissing, let missing, !missing.isEmpty else { return }
         state.hasReportedMissing = true
         let size = missing.count.counted("byte")
-        session.printNote("(left out by the log's limit: \(size) in the middle)")
+        session.printNote("(log size limit reached: \(size) omitted from the middle)")
     }
 
     private func accepts(_ offset: Int64, in state: inout State) -> Bool {

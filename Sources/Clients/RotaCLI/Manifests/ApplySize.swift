@@ -16,9 +16,12 @@ enum ApplySize {
         let bytes = Wire.bytes(ApplyRequest(items).value).count
         let excess: String
         if bytes > Manifest.applyBytes {
-            excess = "come to \(bytes) bytes, and one apply takes at most \(Manifest.applyBytes)"
+            excess = "total \(bytes) bytes, but one apply accepts at most \(Manifest.applyBytes)"
         } else if items.count > Limits.manifestEntries {
-            excess = "are \(items.count), and one apply takes at most \(Limits.manifestEntries)"
+            excess = """
+                define \(items.count) objects, but one apply accepts at most \
+                \(Limits.manifestEntries)
+                """
         } else {
             return nil
         }
@@ -26,9 +29,9 @@ enum ApplySize {
         return Failure(
             .failed,
             "The manifests \(excess)",
-            why: "Apply them in parts, each by its own rota apply -f and without --prune. Keep to "
-                + "the order \(kinds), and put no job before those in its after.",
-            next: "rota export --split FOLDER writes such parts of what a cluster has"
+            why: "Apply them in batches, each with its own rota apply -f and without --prune. Use "
+                + "the order \(kinds), and apply each job after the jobs it depends on.",
+            next: "rota export --split FOLDER exports a cluster's objects in such batches"
         )
     }
 

@@ -55,8 +55,11 @@ struct AttachedFiles {
         guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
             throw Failure(
                 .failed,
-                "\(path.sanitized) is not text in UTF-8",
-                why: "A job brings only such text. Save it so, or install it on the nodes."
+                "\(path.sanitized) is not UTF-8 text",
+                why: """
+                    Only UTF-8 text can be attached to a job. Convert the file, or install it on \
+                    the nodes.
+                    """
             )
         }
         return text
@@ -65,28 +68,38 @@ struct AttachedFiles {
     private func path(of reference: FileReference) throws(Failure) -> String {
         func refusal(_ why: String) -> Failure {
             let source = manifest == "-" ? "standard input" : manifest.sanitized
-            return Failure(.failed, "\(source) cannot bring \(reference.path.quoted)", why: why)
+            return Failure(.failed, "\(source) cannot attach \(reference.path.quoted)", why: why)
         }
         guard manifest != "-", let folder = files.realFolder(ofRegular: manifest) else {
-            throw refusal("It has no folder to look in. Give the manifest by its path: -f FILE.")
+            throw refusal(
+                """
+                The manifest is not a regular file, so relative paths cannot be resolved. Pass its \
+                path: -f FILE.
+                """
+            )
         }
         let steps = TaskFile.segments(of: reference.path).filter { $0 != "." }
         guard !steps.isEmpty, !steps.contains(""), !steps.contains("..") else {
             throw refusal("Write the path of a file in the manifest's folder or below it.")
         }
         guard !steps.contains(where: { $0.utf8.first == UInt8(ascii: ".") }) else {
-            throw refusal("Hidden files often hold secrets. Give it a name without the dot.")
+            throw refusal("Hidden files often hold secrets. Rename it without the leading dot.")
         }
         let top = (TaskFile.segments(of: folder) + steps).first { !$0.isEmpty }
         if let top, Self.systemFolders.contains(top) {
-            throw refusal("No file is read below /\(top). Save the manifest in another folder.")
+            throw refusal(
+                "Files under /\(top) cannot be attached. Save the manifest in another folder."
+            )
         }
         var walked = Array(TaskFile.segments(of: manifest).dropLast())
         for step in steps {
             walked.append(step)
             guard files.link(at: walked.joined(separator: "/")) == nil else {
                 throw refusal(
-                    "\(step.sanitized) is a link, which may lead anywhere. Copy it there."
+                    """
+                    \(step.sanitized) is a symbolic link, which could point anywhere. Replace it \
+                    with a copy.
+                    """
                 )
             }
         }
@@ -101,8 +114,8 @@ struct AttachedFiles {
             throw Failure(
                 .failed,
                 "\(path.sanitized) is too large",
-                why: "A job's script and files have at most \(TaskFile.Limits.bytes) bytes "
-                    + "together. Install what is larger on the nodes."
+                why: "A job's script and files may total at most \(TaskFile.Limits.bytes) bytes. "
+                    + "Install larger files on the nodes."
             )
         }
         return bytes

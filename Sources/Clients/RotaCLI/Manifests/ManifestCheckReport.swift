@@ -45,7 +45,7 @@ struct ManifestCheckReport {
     static func run(_ session: Session) throws(Failure) -> ExitCode {
         guard !session.invocation.flag("plan") else {
             throw .usage(
-                "--check asks no cluster, and --plan compares with one; give one of them",
+                "--check works offline and --plan compares with a cluster; use only one of them",
                 next: "rota apply --check -f jobs/"
             )
         }
@@ -93,7 +93,9 @@ struct ManifestCheckReport {
             let named = check.withHiddenSecrets.listed(atMost: Self.shownTitles)
             unchecked.append("whether the cluster has the secrets of \(named)")
         }
-        unchecked.append("rights, quotas, the size of the commit, and all that is stored already")
+        unchecked.append(
+            "permissions, quotas, the size of the commit, and conflicts with existing objects"
+        )
     }
 
     private func print(_ session: Session) {
@@ -106,11 +108,11 @@ struct ManifestCheckReport {
         }
         let count = titles.count.counted("manifest")
         if errors.isEmpty {
-            session.report("\(count) without a fault", revision: nil, object: value, as: titles)
+            session.report("\(count) checked, no errors", revision: nil, object: value, as: titles)
         } else {
             let sign = session.settings.styler.apply(.bad, "✕")
             session.print(errors.map { "\(sign) \($0.line)\n" }.joined())
-            session.printNote("\(errors.count.counted("fault")); \(count) read.")
+            session.printNote("\(errors.count.counted("error")); \(count) read.")
         }
         for check in unchecked { session.printNote("Not checked: \(check.sanitized).") }
     }

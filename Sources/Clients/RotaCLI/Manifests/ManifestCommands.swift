@@ -45,7 +45,7 @@ enum ManifestCommands {
         }
         let deleted = plan.content.count(of: .delete)
         if deleted > 0 || session.canPrompt {
-            let tail = deleted > 0 ? ", \(deleted) of them deleting" : ""
+            let tail = deleted > 0 ? ", including \(deleted) to delete" : ""
             let tenant = session.settings.cluster.tenant.map { " to tenant \($0)" } ?? ""
             try session.confirm("Apply \(count.counted("change"))\(tail)\(tenant)")
         }
@@ -96,7 +96,7 @@ enum ManifestCommands {
         guard plan.content.applySet == query.marking.applySet else {
             throw Failure(
                 .failed,
-                "This master knows no sets",
+                "This master does not support apply sets",
                 next: "update it, or leave out --set"
             )
         }
@@ -133,7 +133,9 @@ extension Invocation {
         guard let name = text("set") else { return nil }
         guard ObjectKey.isValid(name: name) else {
             throw .usage(
-                "--set is \"\(name.sanitized)\". Write a name of a-z and 0-9, such as shop"
+                """
+                --set cannot be \"\(name.sanitized)\". Expected a name of a-z and 0-9, such as shop
+                """
             )
         }
         return name

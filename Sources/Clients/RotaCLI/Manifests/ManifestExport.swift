@@ -35,8 +35,8 @@ struct ManifestExport {
         }
         if named.isEmpty {
             session.printNote(
-                "Not exported: users, tokens, silences, executors entered by hand, and the values "
-                    + "of sealed secrets."
+                "Not exported: users, tokens, silences, manually added executors, and the values "
+                    + "of encrypted secrets."
             )
         }
         let written = export.manifests.map(\.encoded)
@@ -47,14 +47,19 @@ struct ManifestExport {
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
         session.print(format.text(ofAll: written, as: OutputFormat.title) ?? "")
         if format != .name, let refusal = ApplySize.refusal(of: written) {
-            session.warn("\(refusal.what).\n  Try: rota export --split FOLDER, which writes parts")
+            session.warn(
+                """
+                \(refusal.what).\n  Try: rota export --split FOLDER, which writes several smaller \
+                files
+                """
+            )
         }
         return .done
     }
 
     /// Writes each batch to a file in `folder`, with names that sort in apply order.
     private func write(_ batches: [[Value]], into folder: String) throws(Failure) {
-        guard !folder.isEmpty else { throw .usage("--split names no folder. Write one like parts") }
+        guard !folder.isEmpty else { throw .usage("--split needs a folder name, such as parts") }
         let files = session.world.files
         // Treat an unreadable folder as not empty.
         guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
@@ -62,7 +67,7 @@ struct ManifestExport {
             throw Failure(
                 .failed,
                 "\(folder.sanitized) is not empty",
-                why: "What is there would be applied with the parts. Name a new folder."
+                why: "Its existing files would be applied along with the export. Name a new folder."
             )
         }
         let width = String(batches.count).count
@@ -72,7 +77,7 @@ struct ManifestExport {
             try session.write(text, to: "\(folder)/part-\(zeros)\(number).yaml")
         }
         session.printNote(
-            "Wrote \(batches.count.counted("part")). To apply them in turn: for part in "
+            "Wrote \(batches.count.counted("file")). To apply them in turn: for part in "
                 + "\(folder.sanitized)/*.yaml; do rota apply -f \"$part\" || break; done"
         )
     }
@@ -128,7 +133,7 @@ struct ManifestExport {
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.placeholder {
             session.printWarnings(
-                ["ping.uuid is hidden from readers; write it before you apply this elsewhere"],
+                ["ping.uuid is hidden from readers; fill it in before you apply this elsewhere"],
                 about: manifest.title
             )
         }

@@ -73,7 +73,8 @@ struct ManifestFiles {
     private func noManifestsFailure(in path: String) -> Failure {
         let source = path == "-" ? "standard input" : path.sanitized
         let isPruning = session.invocation.flag("prune")
-        let pruneWarning = isPruning ? ", and --prune would delete every job that is not named" : ""
+        let pruneWarning =
+            isPruning ? ", and --prune would delete every job without a manifest" : ""
         return Failure(
             .failed,
             "\(source) has no manifest; nothing was sent",
@@ -102,9 +103,9 @@ struct ManifestFiles {
         guard manifest[.kind]?.string != nil, isNamed, manifest[.spec]?.object != nil else {
             throw Failure(
                 .failed,
-                "\(path), document \(document), is no manifest",
+                "\(path), document \(document), is not a manifest",
                 why: Self.whatIsMissing(in: manifest),
-                next: "rota export shows what they look like"
+                next: "rota export, to see what manifests look like"
             )
         }
         let title = OutputFormat.title(of: manifest)
@@ -130,8 +131,8 @@ struct ManifestFiles {
         for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
                 .failed,
-                "\(path.sanitized) is a manifest, and a job brings it too",
-                why: "It can be only one of the two. Let the job bring a copy that ends in .txt."
+                "\(path.sanitized) is a manifest, but is also attached to a job",
+                why: "A file cannot be both. Attach a copy whose name ends in .txt."
             )
             refusals.append((path, failure))
         }
@@ -149,7 +150,7 @@ struct ManifestFiles {
         let pruneWarning =
             session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
         session.printNote(
-            "Brought by jobs, and not taken as manifests\(pruneWarning): \(Self.list(unread))"
+            "Attached to jobs, and not read as manifests\(pruneWarning): \(Self.list(unread))"
         )
     }
 
@@ -161,8 +162,8 @@ struct ManifestFiles {
         guard let odd else {
             return "Its fields belong under spec, as in {name: hello, spec: {shell: echo hello}}."
         }
-        return "It has a member \(odd.quoted): what cannot be seen in it is no blank. "
-            + "Indent with spaces."
+        return "The field name \(odd.quoted) contains an invisible character that is not a space. "
+            + "Indent with ordinary spaces."
     }
 
     /// The path itself, or the manifests in the folder and those below it.
@@ -173,15 +174,15 @@ struct ManifestFiles {
             throw Failure(
                 .failed,
                 "The folder \(path.sanitized) cannot be read",
-                why: "What is in it would seem not to be there.",
+                why: "Any manifests in it would be treated as missing.",
                 next: "ls -ld \(path.sanitized)"
             )
         }
         guard depth < 16 else {
             throw Failure(
                 .failed,
-                "\(path) is too deep",
-                why: "Is there a link to a folder above it?"
+                "\(path) is nested too deeply",
+                why: "Check for a symbolic link to a parent folder."
             )
         }
         let base = path.hasSuffix("/") ? String(path.dropLast()) : path
@@ -200,7 +201,7 @@ struct ManifestFiles {
             throw Failure(
                 .failed,
                 "\(path) has no manifests",
-                why: "They end in .yaml, .yml or .json."
+                why: "Manifest file names must end in .yaml, .yml or .json."
             )
         }
         return found
@@ -214,7 +215,9 @@ struct ManifestFiles {
         }
         let isPruning = session.invocation.flag("prune")
         if isPruning, !alike.isEmpty {
-            session.printNote("Not read, so that --prune deletes their jobs: \(Self.list(alike))")
+            session.printNote(
+                "Not read, so --prune will delete the jobs they define: \(Self.list(alike))"
+            )
         }
         let others = isPruning ? skipped.filter { !alike.contains($0) } : skipped
         if !others.isEmpty { session.printNote("Not read: \(Self.list(others))") }

@@ -9,14 +9,14 @@ internal import Vocabulary
 
 extension ChannelSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
-        noun.summary = "Ways to reach people"
+        noun.summary = "Notification channels"
         noun.example = ("ops", ["language=zh"])
         noun.columns = [
             .field(Self.self, \.type), .field(Self.self, \.recipients), .field(Self.self, \.url),
         ]
         let test = Command(
             "channel test",
-            "Send a test, and show the request and the answer",
+            "Send a test message, and show the request and the response",
             arguments: [noun.name],
             options: [RotaTable.recipients, RotaTable.timeout],
             examples: [Example("rota channel test ops", "")]
@@ -34,10 +34,14 @@ extension ChannelSpec: CommandCustomizingSpec {
 enum Channels {
     /// Options that each set the channel field of the same name.
     private static let fieldOptions: [Option] = [
-        option(\.type, "TYPE", "What is at the other end"),
-        option(\.url, "URL", "Where that is, or secret:NAME, or file:PATH on the nodes"),
-        option(\.secret, "TEXT", "Its key or password, or secret:NAME, or file:PATH on the nodes"),
-        option(\.user, "NAME", "Whose password that is"),
+        option(\.type, "TYPE", "The type of channel"),
+        option(\.url, "URL", "The channel's URL, or secret:NAME, or file:PATH on the nodes"),
+        option(
+            \.secret,
+            "TEXT",
+            "The channel's key or password, or secret:NAME, or file:PATH on the nodes"
+        ),
+        option(\.user, "NAME", "The user name to authenticate with"),
         option(\.sender, "WHO", "The sender of mail, SMS and calls"), RotaTable.recipients,
         RotaTable.language,
     ]
@@ -53,11 +57,12 @@ enum Channels {
     fileprivate static func addCommand(_ noun: ObjectNoun) -> Command {
         Command(
             "channel add",
-            "Add a way to reach people",
+            "Add a notification channel",
             details: """
-                Types: \(ChannelSpec.listedValues(of: \.type)). The first channel is offered a \
-                policy. Here --url is the channel's; masters are found by the context or ROTA_URL.
-                Write other fields as for channel set, or give a manifest. \(noun.fieldsHelp)
+                Types: \(ChannelSpec.listedValues(of: \.type)). If there is no alert policy, \
+                offers to add one. Here --url is the channel's URL; masters come from the context \
+                or ROTA_URL.
+                Set other fields as with channel set, or give a manifest. \(noun.fieldsHelp)
                 """,
             arguments: [noun.newName, noun.edits],
             options: fieldOptions + [noun.file, RotaTable.confirmed],
@@ -115,7 +120,7 @@ enum Channels {
             ?? "rota policy add \(name) channel=\(name) when=failed,lost to=WHO"
         let next = command.inTenant(session.invocation.text(GlobalOption.tenant))
         session.printWarnings(
-            ["no policy sends alerts there. For one: \(next)"],
+            ["no policy sends alerts to this channel. To add one: \(next)"],
             about: ObjectNoun(.channel).title(name)
         )
     }
@@ -140,7 +145,7 @@ enum Channels {
     ) async throws(Failure) -> Value? {
         guard PolicySpec.suggested(for: channel, called: name) != nil else { return nil }
         guard try await session.api.objects(of: .policy).isEmpty else { return nil }
-        let offer = "Tell \(name) whenever work is not done"
+        let offer = "Notify \(name) whenever jobs fail or cannot run"
         guard ifSuccessful({ try session.confirm(offer) }) != nil else { return nil }
         let kinds = try await PolicyOffer.kinds(session)
         if channel.type?.medium == .mail, channel.recipients.isEmpty {

@@ -10,10 +10,10 @@ internal import Vocabulary
 enum Incidents {
     static let incident = Argument(
         "INCIDENT",
-        "Its id, or the name of a job or node for all of its incidents",
+        "The incident's id, or the name of a job or node for all of its incidents",
         from: Noun.incident.source
     )
-    static let start = TimeOption.since("Only those that began since then, as in 2h")
+    static let start = TimeOption.since("Only incidents that began since this time, such as 2h")
     static let term = PeriodOptions(defaultValue: "1d")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -104,7 +104,7 @@ enum Incidents {
             ListColumn(.fixed("KIND").of(Incident.Kind.allCases.map(\.word))) { incident in
                 (incident.silence == nil ? StateSign.bad : .ended).cell(incident.kind.text)
             },
-            ListColumn(.fixed("OF")) { Cell($0.subject, .bold) },
+            ListColumn(.fixed("SUBJECT")) { Cell($0.subject, .bold) },
             ListColumn(.fixed("SINCE")) { time($0.since) },
             ListColumn(.fixed("SILENCED BY")) { $0.silence?.author },
             ListColumn(.elastic("REASON")) { $0.reason },
@@ -113,16 +113,16 @@ enum Incidents {
 
     private static func facts(of incident: IncidentView, _ times: TimeText) -> FactSheet {
         var facts = FactSheet(columns(times.inFull), of: incident)
-        facts.add("silent until", (incident.silence?.until).map(times.inFull))
-        facts.add("unstable", incident.isUnstable ? "it comes and goes" : nil)
-        facts.add("well since", incident.healthySince.map(times.inFull))
+        facts.add("silenced until", (incident.silence?.until).map(times.inFull))
+        facts.add("unstable", incident.isUnstable ? "it keeps resolving and reopening" : nil)
+        facts.add("healthy since", incident.healthySince.map(times.inFull))
         facts.add(
             "paused",
-            incident.isPaused ? "so nobody is reminded, and it does not escalate" : nil
+            incident.isPaused ? "no reminders are sent, and it does not escalate" : nil
         )
         facts.add(
             "explained by",
-            incident.cause.map { "incident/\($0), whose alert speaks for it" }
+            incident.cause.map { "incident/\($0), whose alert covers this one" }
         )
         facts.add("in a row", "\(incident.count)")
         for (name, value) in incident.facts.sorted(by: { $0.key < $1.key })
@@ -135,7 +135,7 @@ enum Incidents {
         for listener in incident.unnotified { facts.add("alert for", listener.summary) }
         let isFromMemory = [Incident.nodesSubject, Incident.storeSubject].contains(incident.subject)
         if !incident.notified.isEmpty {
-            facts.add("arrived?", "rota message list")
+            facts.add("delivery", "rota message list")
         } else if incident.unnotified.isEmpty, !isFromMemory {
             facts.add("alert for", Cell("nobody", .warning))
         }

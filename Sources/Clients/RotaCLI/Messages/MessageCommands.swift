@@ -8,27 +8,40 @@ internal import Vocabulary
 
 /// Commands about single messages.
 enum MessageCommands {
-    static let channel = Argument("CHANNEL", "By which way", from: Noun.object(.channel).source)
-    static let messageText = Argument("TEXT", "What to say")
-    static let title = Option.text("title", "TEXT", "Its first line")
-    static let key = Option.text("key", "TEXT", "Send it only once for this key")
-    static let wait = Option.flag("wait", "Wait until it is sent; exit 1 if it is not")
-    static let search = Option.text("search", "TEXT", "Only those with this text")
+    static let channel = Argument(
+        "CHANNEL",
+        "The channel to send through",
+        from: Noun.object(.channel).source
+    )
+    static let messageText = Argument("TEXT", "The text of the message")
+    static let title = Option.text("title", "TEXT", "The message's title")
+    static let key = Option.text(
+        "key",
+        "TEXT",
+        "An idempotency key; the message is sent only once per key"
+    )
+    static let wait = Option.flag("wait", "Wait until the message is sent; exit 1 if it is not")
+    static let search = Option.text("search", "TEXT", "Only messages that contain this text")
     static let channelFilter = Option.text(
         "channel",
         "NAME",
-        "Only this channel's",
+        "Only this channel's messages",
         from: Noun.object(.channel).source
     )
-    static let jobFilter = Option.text("job", "JOB", "Only this job's", from: Noun.job.source)
+    static let jobFilter = Option.text(
+        "job",
+        "JOB",
+        "Only this job's messages",
+        from: Noun.job.source
+    )
     static let stateFilter = Option.text(
         "state",
         "STATE",
-        "Only those in this state",
+        "Only messages in this state",
         from: .choices(Message.State.words)
     )
-    static let id = Argument("MESSAGE", "Its id", from: Noun.message.source)
-    static let start = TimeOption.since("Only those written since then, as in 2h")
+    static let id = Argument("MESSAGE", "The message's id", from: Noun.message.source)
+    static let start = TimeOption.since("Only messages created since this time, such as 2h")
 
     static func send(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -81,7 +94,7 @@ enum MessageCommands {
             while !messages[index].isFinal {
                 try await poller.pause(
                     .milliseconds(200),
-                    while: "it is still to be sent: rota message show \(id)"
+                    while: "the message is not sent yet: rota message show \(id)"
                 )
                 messages[index] = try await poller.get(Endpoints.message(id)) ?? messages[index]
             }

@@ -7,17 +7,17 @@ internal import Messages
 internal import Vocabulary
 
 extension PolicySpec: CommandCustomizingSpec {
-    private static let start = TimeOption.since("How far back (7d)")
+    private static let start = TimeOption.since("How far back to simulate (7d)")
 
     static func describe(_ noun: inout ObjectNoun) {
-        noun.summary = "Who hears of what"
+        noun.summary = "Alert policies: who is notified of which incidents"
         noun.example = ("nightly", ["channel=ops", "when=failed,lost"])
         noun.columns = [
             .field(Self.self, \.channel), .field(Self.self, \.jobs), .field(Self.self, \.kinds),
         ]
         let command = Command(
             "policy simulate",
-            "Count what the policies would have sent",
+            "Count the messages that the policies would have sent",
             options: [start.option],
             examples: [Example("rota policy simulate --since 7d", "")]
         )
@@ -37,12 +37,14 @@ extension PolicySpec: CommandCustomizingSpec {
             row: { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
         )
         let runs = simulation.runs.counted("run")
-        session.printNote("By the failures and losses among \(runs), if nobody had acknowledged.")
+        session.printNote(
+            "Based on the failed and lost runs among \(runs), assuming no acknowledgements."
+        )
         if simulation.uncoveredCount > 0 {
             let more = simulation.uncoveredCount > simulation.uncoveredJobs.count ? ", …" : ""
             let names = simulation.uncoveredJobs.joined(separator: ", ").sanitized + more
             let jobs = simulation.uncoveredCount.counted("job")
-            session.printNote("Nobody is told of the failures of \(jobs): \(names)")
+            session.printNote("Nobody is notified of the failures of \(jobs): \(names)")
         }
         return .done
     }

@@ -26,8 +26,9 @@ enum PolicyOffer {
             "\(PolicySpec.name(of: \.lateBy))=\(DurationText.format(Incident.lateThreshold))",
         ]
         session.printNote(
-            "This policy tells of no dead node, store or start that waits. To hear of all:\n"
-                + "  rota policy set \(policy.head.name.sanitized) \(edits.joined(separator: " "))"
+            "This policy does not alert on dead nodes, store outages or delayed starts. To include "
+                + "them:\n  rota policy set \(policy.head.name.sanitized) "
+                + "\(edits.joined(separator: " "))"
         )
     }
 }

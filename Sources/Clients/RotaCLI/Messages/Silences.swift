@@ -8,10 +8,14 @@ internal import Vocabulary
 
 /// Commands for silences, including acknowledgements.
 enum Silences {
-    static let id = Argument("SILENCE", "Its id in silence list", from: Noun.silence.source)
+    static let id = Argument(
+        "SILENCE",
+        "The silence's id, as shown by silence list",
+        from: Noun.silence.source
+    )
     static let subject = Argument(
         "JOB",
-        "A job or node; a last * stands for any rest",
+        "A job or node name; a trailing * matches any suffix",
         from: Noun.job.source
     )
     static let term = PeriodOptions(defaultValue: "1h", allowsLaterStart: true)
@@ -62,7 +66,9 @@ enum Silences {
             object: silence.value,
             as: [silence.title]
         )
-        if !matchesAnything { session.warn("No job or node is called \(body.subject.quoted) now.") }
+        if !matchesAnything {
+            session.warn("No job or node currently matches \(body.subject.quoted).")
+        }
         return .done
     }
 
@@ -122,7 +128,7 @@ enum Silences {
         let beginning = ListColumn<SilenceView>(.fixed("FROM")) { $0.start.map(time) }
         return [
             ListColumn(.fixed("SILENCE")) { $0.id },
-            ListColumn(.fixed("OF")) { $0.subject ?? $0.incident.flatMap { subjects[$0] } },
+            ListColumn(.fixed("SUBJECT")) { $0.subject ?? $0.incident.flatMap { subjects[$0] } },
             ListColumn(.fixed("INCIDENT")) { $0.incident }, beginning,
             ListColumn(.fixed("UNTIL")) { time($0.until) }, ListColumn(.fixed("BY")) { $0.author },
             ListColumn(.elastic("REASON")) { $0.reason },

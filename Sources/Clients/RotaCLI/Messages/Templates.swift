@@ -8,12 +8,12 @@ internal import Vocabulary
 
 extension TemplateSpec: CommandCustomizingSpec {
     static func describe(_ noun: inout ObjectNoun) {
-        noun.summary = "What messages say"
+        noun.summary = "Templates for messages"
         noun.example = ("alert", ["title=News of {{job}}"])
         noun.columns = [.field(TemplateParts.self, \.title)]
         let command = Command(
             "template preview",
-            "Fill a template from a past run",
+            "Render a template with data from a past run",
             arguments: [noun.name, RotaTable.runID],
             options: [RotaTable.language],
             examples: [Example("rota template preview alert 01JD8ZQ4V0000000000000000A", "")]

@@ -37,7 +37,7 @@ package enum RunChoice: CaseIterable, Sendable {
             if await ifAvailable({ try await session.job(word) })?.spec.read().timers != nil {
                 throw Failure(
                     .notFound,
-                    "The runs of job/\(word.sanitized) belong to its timers. Give the id of one",
+                    "job/\(word.sanitized) is run by timers, so you must give a run id",
                     next:
                         "rota timer list \(word.sanitized), then rota timer show \(word.sanitized) KEY"
                 )
@@ -45,13 +45,15 @@ package enum RunChoice: CaseIterable, Sendable {
             let run = self == .waiting ? "waiting run" : "run"
             throw Failure(
                 .notFound,
-                "There is no \(run) of a job \(word.quoted)",
+                "No \(run) found for job \(word.quoted)",
                 next: Noun.run.listCommand
             )
         }
         guard runs.count == 1 else {
             let ids = runs.map(\.id.text).joined(separator: ", ")
-            throw .usage("several runs of job/\(word.sanitized) wait. Name one, such as \(ids)")
+            throw .usage(
+                "several runs of job/\(word.sanitized) are waiting. Name one, such as \(ids)"
+            )
         }
         // For a sharded run, the user means the shard that failed.
         return (run.state == .open ? run.id : run.shards?.failedRun ?? run.id).text

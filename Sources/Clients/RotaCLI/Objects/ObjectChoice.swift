@@ -113,7 +113,7 @@ extension ObjectNoun {
                 pattern.matches
             )
             guard !found.isEmpty else {
-                throw noMatchFailure("No \(self.word) is called \(word.quoted)")
+                throw noMatchFailure("No \(self.word) matches \(word.quoted)")
             }
             chosen += found
         }

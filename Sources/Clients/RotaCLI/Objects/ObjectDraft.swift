@@ -46,8 +46,8 @@ struct ObjectDraft {
         else {
             throw Failure(
                 .notFound,
-                "No text of \(kind.rawValue)/\(name.sanitized) is kept",
-                why: "It would be \(path), of the same masters and tenant.",
+                "There is no saved draft of \(kind.rawValue)/\(name.sanitized)",
+                why: "A draft for these masters and this tenant would be at \(path).",
                 next: "rota \(kind.rawValue) edit \(name.sanitized)"
             )
         }
@@ -83,7 +83,11 @@ struct ObjectDraft {
         }
         guard manifests.count == 1, let manifest = manifests.first, let spec = manifest[.spec]
         else {
-            throw Failure(.failed, "\(path) is not one mapping with a spec", next: resumeCommand)
+            throw Failure(
+                .failed,
+                "\(path) must contain exactly one mapping with a spec",
+                next: resumeCommand
+            )
         }
         try Wire.checkNames(in: manifest, from: path, next: resumeCommand)
         return spec
@@ -101,7 +105,10 @@ struct ObjectDraft {
         let merged = merge.merge(base: base, mine: mine, theirs: theirs) ?? .null
         let author = object.head.author.isEmpty ? "somebody" : object.head.author.sanitized
         var text = header(object)
-        text += "# \(author) has changed it since; what you left alone is as they made it.\n"
+        text += """
+            # \(author) changed it in the meantime; their changes are merged into the fields you \
+            did not edit.\n
+            """
         for line in try conflictLines()
         where !merge.conflicts.contains(where: { $0.hasMarker(in: line) }) {
             text += line + "\n"
@@ -122,8 +129,12 @@ struct ObjectDraft {
         guard let first = conflictLines.first else { return }
         throw Failure(
             .conflict,
-            "Both of you changed \(conflictLines.count.counted("member")) of \(kind.rawValue)/\(name)",
-            why: "Delete the lines on it in \(path) once you have decided: \(first.sanitized)",
+            """
+            You and another user both changed \(conflictLines.count.counted("field")) of \
+            \(kind.rawValue)/\(name)
+            """,
+            why:
+                "Resolve each conflict in \(path), then delete its marker line: \(first.sanitized)",
             next: resumeCommand
         )
     }
@@ -170,8 +181,8 @@ struct SpecMerge {
 
         /// Describes the field's value on each side.
         func describe(_ author: String) -> String {
-            let other = theirs.map { "made it \(Wire.json($0))" } ?? "took it away"
-            let own = mine.map { "here it is \(Wire.json($0))" } ?? "here it is gone"
+            let other = theirs.map { "set it to \(Wire.json($0))" } ?? "removed it"
+            let own = mine.map { "you set it to \(Wire.json($0))" } ?? "you removed it"
             return "\(path): \(author) \(other); \(own).".sanitized
         }
     }

@@ -12,7 +12,7 @@ extension ObjectNoun {
         guard try await session.objectIfAny(kind, new.name) == nil else {
             throw Failure(
                 .conflict,
-                "There is a \(word) \(new.name) already",
+                "The \(word) \(new.name) already exists",
                 next: "rota \(word) edit \(new.name)"
             )
         }
@@ -34,7 +34,10 @@ extension ObjectNoun {
             // A copy that joined its original's set would be pruned with the next apply.
             for key in [Manifest.Key.set, .pause, .renamedFrom] where manifest[key] != nil {
                 session.warn(
-                    "\(key.rawValue) is left out; rota apply -f \(path.sanitized) takes it."
+                    """
+                    The field \(key.rawValue) is ignored; to apply it, use rota apply -f \
+                    \(path.sanitized).
+                    """
                 )
             }
             var attachments = AttachedFiles(beside: path, in: session.world)
@@ -52,8 +55,8 @@ extension ObjectNoun {
         }
         guard ObjectKey.isValid(name: name) else {
             throw .usage(
-                "\(name.quoted) cannot be a name. Write up to 127 of a-z 0-9 . _ / -, "
-                    + "beginning with a letter or digit"
+                "\(name.quoted) is not a valid name. Use up to 127 characters from a-z 0-9 . _ / "
+                    + "-, beginning with a letter or digit"
             )
         }
         return (name, spec)
@@ -87,7 +90,7 @@ extension ObjectNoun {
                 error.code,
                 error.what,
                 why: (error.why.isEmpty ? "" : "\(error.why) ")
-                    + "Your text is kept in \(draft.path).",
+                    + "Your draft is saved in \(draft.path).",
                 next: draft.resumeCommand,
                 requestID: error.requestID
             )
@@ -162,7 +165,7 @@ extension ObjectNoun {
         let edits = session.invocation.values(edits)
         guard !edits.isEmpty else {
             throw .usage(
-                "what is the \(word) to be? Give KEY=VALUE or -f FILE",
+                "the \(word)'s fields are missing. Give KEY=VALUE or -f FILE",
                 next: exampleOf(.add)
             )
         }
@@ -173,7 +176,7 @@ extension ObjectNoun {
         let manifests = try Wire.manifests(session.world.input(path), from: path)
         let next = "rota apply -f \(path)"
         guard manifests.count == 1, let manifest = manifests.first else {
-            let what = "\(path) describes \(manifests.count) things; \(word) add takes one"
+            let what = "\(path) contains \(manifests.count) manifests; \(word) add takes one"
             throw Failure(.failed, what, next: next)
         }
         if let other = manifest[.kind]?.string, other != word {
@@ -197,8 +200,8 @@ extension ObjectNoun {
         guard code == 0 else {
             throw Failure(
                 .failed,
-                "The editor ended with \(code)",
-                why: "\(editor.sanitized) was to open \(path).",
+                "The editor exited with code \(code)",
+                why: "\(editor.sanitized) was started to edit \(path).",
                 next: "EDITOR=vi rota \(word) edit …"
             )
         }

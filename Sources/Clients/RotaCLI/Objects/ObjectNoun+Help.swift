@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension ObjectNoun {
-    static let fromSaved = Option.flag("from-saved", "Start from the text that was kept")
+    static let fromSaved = Option.flag("from-saved", "Resume editing the saved draft")
 
     /// The kind of names that completion offers for ``edits``.
     var keysKind: String { "\(word) key" }
@@ -28,7 +28,7 @@ extension ObjectNoun {
 
     /// The name argument of `add`.
     var newName: Argument {
-        Argument("NAME", "The new \(word)'s name; slashes make groups", count: .optional)
+        Argument("NAME", "The new \(word)'s name; use slashes to group names", count: .optional)
     }
 
     /// The option that passes a manifest file to `add`.
@@ -37,7 +37,7 @@ extension ObjectNoun {
             "file",
             short: "f",
             "FILE",
-            "The manifest of one \(word), or - for standard input; rota apply takes more",
+            "The manifest of one \(word), or - for standard input; for several, use rota apply",
             from: .files
         )
     }
@@ -67,7 +67,7 @@ extension ObjectNoun {
             "\(word) show",
             "Show one \(word)",
             arguments: [name],
-            examples: [Example(exampleLine(.show, ["-o yaml"]), "All there is to know.")]
+            examples: [Example(exampleLine(.show, ["-o yaml"]), "Print every field.")]
         )
     }
 
@@ -75,7 +75,7 @@ extension ObjectNoun {
         Command(
             "\(word) add",
             "Add a \(word)",
-            details: "Write its fields as for \(word) set, or give a manifest. \(fieldsHelp)",
+            details: "Set its fields as with \(word) set, or give a manifest. \(fieldsHelp)",
             arguments: [newName, edits],
             options: [file],
             examples: [
@@ -108,11 +108,11 @@ extension ObjectNoun {
     func setCommand(more: String = "", examples: [Example]) -> Command {
         Command(
             "\(word) set",
-            "Change single fields of a \(word)'s spec",
+            "Change individual fields of a \(word)'s spec",
             details: """
                 Write KEY=VALUE, with dots for nested fields. KEY= removes a field. A list or \
-                mapping is written as JSON. A mapping is merged into the present one; any other \
-                value replaces it whole. Further names, or patterns such as 'web1/*', may stand \
+                mapping is written as JSON. A mapping is merged into the existing one; any other \
+                value replaces the old value. More names, or patterns such as 'web1/*', may come \
                 before the fields.
                 \(more)
                 """,

@@ -44,7 +44,7 @@ struct ObjectNoun: Sendable {
     var afterList: @Sendable ([Object], Session) async -> Void = { _, _ in }
     /// Returns the warning for the object `name` when the encrypted value of `field` is missing.
     var missingSecretWarning: @Sendable (_ name: String, _ field: String) -> String = { _, field in
-        "it sends nothing until its \(field) is written again"
+        "it cannot send anything until its \(field) is set again"
     }
 
     init(_ kind: ManifestKind) {

@@ -17,7 +17,9 @@ extension SecretSpec: CommandCustomizingSpec {
             },
             .field(Self.self, \.description),
         ]
-        noun.missingSecretWarning = { name, _ in "it has no value here; rota secret set \(name)" }
+        noun.missingSecretWarning = { name, _ in
+            "it has no value in this cluster; run rota secret set \(name)"
+        }
         noun.ownVerbs = [Verb(addCommand(noun), action: add), Verb(setCommand(noun), action: set)]
     }
 
@@ -25,7 +27,7 @@ extension SecretSpec: CommandCustomizingSpec {
         Command(
             "secret add",
             "Add a secret, with the value from standard input",
-            details: "Like secret set, but it never replaces one.",
+            details: "Like secret set, but never replaces an existing secret.",
             arguments: [noun.newName, noun.edits],
             options: [noun.file],
             examples: [Example("rota secret add db description='Of the shop' < db.txt", "")]
@@ -37,13 +39,14 @@ extension SecretSpec: CommandCustomizingSpec {
             "secret set",
             "Store a secret's value from standard input",
             details: """
-                Adds the secret if there is none. At a terminal it asks for one line, and does not \
-                show it. One line end at the end is dropped. Jobs and channels name the secret as \
-                secret:NAME. With description=TEXT it changes only that, and reads nothing.
+                Creates the secret if it does not exist. In a terminal, prompts for one line \
+                without echoing it. One trailing newline is removed. Jobs and channels refer to \
+                the secret as secret:NAME. With description=TEXT, changes only the description and \
+                reads no value.
                 """,
             arguments: [noun.name, noun.edits],
             examples: [
-                Example("rota secret set db", "Type it."),
+                Example("rota secret set db", "Type the value at a prompt."),
                 Example("rota secret set deploy/key < id_ed25519", "From a file."),
             ]
         )
@@ -59,7 +62,7 @@ extension SecretSpec: CommandCustomizingSpec {
         guard try await session.objectIfAny(.secret, new.name) == nil else {
             throw Failure(
                 .conflict,
-                "There is a secret \(new.name) already",
+                "The secret \(new.name) already exists",
                 next: "rota secret set \(new.name)"
             )
         }
@@ -77,14 +80,19 @@ extension SecretSpec: CommandCustomizingSpec {
             }
             // Reading a value here would consume the standard input of a calling script's loop.
             if !session.world.terminal.isTerminal(.input) {
-                session.warn("No value was read; for that, give the name alone.")
+                session.warn(
+                    "The value was not changed; to read it from standard input, give only the name."
+                )
             }
             return code
         }
         let name = session.invocation.value(noun.name)
         guard ObjectKey.isValid(name: name) else {
             // Do not echo the argument: it may be NAME=VALUE, or the secret value itself.
-            throw .usage("that cannot be a name. Write a-z 0-9 . _ / -", next: noun.exampleOf(.set))
+            throw .usage(
+                "the secret's name is not valid. Use only a-z 0-9 . _ / -",
+                next: noun.exampleOf(.set)
+            )
         }
         let present = try await session.objectIfAny(.secret, name)
         return try await store(present?.spec ?? [:], as: name, replacing: present, session)
@@ -99,7 +107,7 @@ extension SecretSpec: CommandCustomizingSpec {
             !arguments.contains(where: { $0.contains("=") && !$0.hasPrefix(description) })
         else {
             throw .usage(
-                "a value is read from standard input, since others can see a command line",
+                "pass the value on standard input, since other users can see a command line",
                 next: noun.exampleOf(.set)
             )
         }
@@ -119,7 +127,7 @@ extension SecretSpec: CommandCustomizingSpec {
             basedOn: Version(present?.head.version ?? 0),
             session
         )
-        let done = present == nil ? "added; name it as secret:\(secret)" : "set"
+        let done = present == nil ? "added; refer to it as secret:\(secret)" : "set"
         session.report(ObjectNoun(.secret).title(secret), done, change)
         return .done
     }
@@ -141,7 +149,7 @@ extension SecretSpec: CommandCustomizingSpec {
         {
             throw Failure(
                 .failed,
-                "A terminal takes one short line; nothing was stored",
+                "A value typed in a terminal must be one short line; nothing was stored",
                 next: fromFile
             )
         }
@@ -174,7 +182,7 @@ extension Session {
             guard error.code == .notFound else { throw error }
             throw Failure(
                 .failed,
-                "This master knows no secrets",
+                "This master does not support secrets",
                 next: "update it, or write file:PATH"
             )
         }

@@ -58,13 +58,13 @@ struct SpecPatch {
     ) throws(Failure) -> Assignment {
         guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
             throw .usage(
-                "\(edit.quoted) sets nothing. Write KEY=VALUE",
+                "\(edit.quoted) is not an assignment. Write KEY=VALUE",
                 next: example
             )
         }
         let (path, shape) = Shape.mapping(fields).member(at: edit[..<equals])
         guard path.count <= Self.depthLimit, !path.contains(where: \.isEmpty) else {
-            throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
+            throw .usage("\"\(edit[..<equals])\" is not a valid key. Write one like retries.limit")
         }
         var text = String(edit[edit.index(after: equals)...])
         if path == [JobSpec.scheduleField] {
@@ -90,7 +90,9 @@ struct SpecPatch {
         }
         guard let named else { return }
         throw .usage(
-            "job set reads no file such as \(named.quoted). Give its text, or apply a manifest",
+            """
+            job set cannot attach the file \(named.quoted). Pass its contents, or apply a manifest
+            """,
             next: "rota job set JOB \"shell.files.NAME=$(cat FILE)\", and likewise shell.script"
         )
     }
@@ -103,8 +105,8 @@ struct SpecPatch {
             short.value != .null
         else {
             throw .usage(
-                "\(short.edit.quoted) and a key inside it would undo each other. "
-                    + "Set them one by one"
+                "\(short.edit.quoted) conflicts with an edit to one of its nested keys. Set them "
+                    + "in separate commands"
             )
         }
         return short.path + [inner]

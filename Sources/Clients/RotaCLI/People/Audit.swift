@@ -6,14 +6,18 @@ internal import Vocabulary
 
 /// The command `audit list`.
 enum Audit {
-    static let start = TimeOption.since("All entries since then, as in 2h")
-    static let follow = Option.flag("follow", short: "f", "Go on with new entries")
-    static let actors = Option.repeated("by", "NAME", "Only what this user or token did")
-    static let actions = Option.repeated("action", "WORD", "Only this, such as job.pause, or token")
+    static let start = TimeOption.since("List all entries since this time, such as 2h")
+    static let follow = Option.flag("follow", short: "f", "Keep printing new entries")
+    static let actors = Option.repeated("by", "NAME", "Only actions by this user or token")
+    static let actions = Option.repeated(
+        "action",
+        "WORD",
+        "Only this action or group of actions, such as job.pause or token"
+    )
     static let subjects = Option.repeated(
         "subject",
         "NAME",
-        "Only what was done to this job, user or other thing"
+        "Only actions on this job, user or other object"
     )
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {

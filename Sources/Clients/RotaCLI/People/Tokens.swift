@@ -6,27 +6,39 @@ internal import Vocabulary
 
 /// Commands about tokens.
 enum Tokens {
-    static let name = Argument("NAME", "Whom or what it is for", count: .optional)
-    static let nameOption = Option.text("name", "NAME", "The same as the argument")
+    static let name = Argument(
+        "NAME",
+        "A name that says who or what uses the token",
+        count: .optional
+    )
+    static let nameOption = Option.text(
+        "name",
+        "NAME",
+        "The token's name; same as the NAME argument"
+    )
     static let role = Option.text(
         "role",
         "ROLE",
-        "What it may do; reader unless told",
+        "The token's role; reader by default",
         from: .choices(RotaTable.roles + ["worker"])
     )
     static let lifetime = Option.duration(
         "ttl",
         "DURATION",
-        "How long it holds; as long as yours unless told"
+        "How long the token is valid; by default as long as your own"
     )
     static let app = Option.text(
         "app",
         "APP",
-        "A worker's app; other roles reach only the jobs APP/…",
+        "The app of a worker token; with other roles, limits access to the jobs APP/…",
         from: Noun.app.source
     )
-    static let isForCluster = Option.flag("cluster", "For all tenants, and for the hosts")
-    static let id = Argument("ID", "Its id in token list", from: Noun.token.source)
+    static let isForCluster = Option.flag("cluster", "Grant access to all tenants and to the hosts")
+    static let id = Argument(
+        "ID",
+        "The token's id, as shown by token list",
+        from: Noun.token.source
+    )
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         try session.list(
@@ -43,7 +55,7 @@ enum Tokens {
         let tokens = try await session.api.list(Endpoints.tokens())
         guard let token = tokens.first(where: { $0.id == id }) else { throw Noun.token.missing(id) }
         var facts = FactSheet(columns(session.times.inFull), of: token.content)
-        facts.add("made", "\(session.times.inFull(token.created)) by \(token.author)")
+        facts.add("created", "\(session.times.inFull(token.created)) by \(token.author)")
         session.print(token.value, as: token.title, facts: facts)
         return .done
     }
@@ -54,7 +66,7 @@ enum Tokens {
             ListColumn(.fixed("TENANT")) { $0.tenant },
             ListColumn(.fixed("ROLE")) { $0.role?.text },
             ListColumn(.fixed("APP")) { $0.app },
-            ListColumn(.fixed("ENDS")) { $0.expires.map(time) },
+            ListColumn(.fixed("EXPIRES")) { $0.expires.map(time) },
             ListColumn(.fixed("LAST USED")) { ($0.lastUse?.time).map(time) },
             ListColumn(.elastic("FROM")) { $0.lastUse?.address },
         ]
@@ -70,13 +82,16 @@ enum Tokens {
         body.tenant = given.has(isForCluster) ? "*" : nil
         let token = try await session.api.change(Endpoints.createToken(body: body)).response
         if body.lifetime == nil, let end = token.expires {
-            session.printNote("It runs out with your own token, at \(session.times.absolute(end)).")
+            session.printNote(
+                "The new token expires with your own, at \(session.times.absolute(end))."
+            )
         }
         session.print(
             alone: token.text ?? "",
             of: token.value,
             as: token.title,
-            message: "✓ \(token.title) is \(token.role?.text ?? ""). It is shown only this once:"
+            message:
+                "✓ \(token.title) has the role \(token.role?.text ?? ""). It is shown only once:"
         )
         return .done
     }

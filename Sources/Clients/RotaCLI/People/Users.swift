@@ -26,7 +26,7 @@ enum Users {
             alone: response.link,
             of: response.value,
             as: response.link,
-            message: "This link signs in once, within an hour:"
+            message: "This sign-in link works once, and expires in an hour:"
         )
         return .done
     }
@@ -86,7 +86,7 @@ enum Users {
         let body = fields(session)
         guard body != UserChangeRequest() else {
             throw .usage(
-                "say what to change",
+                "give at least one option to change",
                 next: "rota user set \(name(session).sanitized) --role editor"
             )
         }
@@ -102,7 +102,9 @@ enum Users {
         let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
         session.printNote(
-            "Ended, since they may come from somebody with fewer rights: \(ended.sanitized)."
+            """
+            Revoked, because a user with fewer permissions may have set them up: \(ended.sanitized).
+            """
         )
         if let link = user.link, session.settings.format.isForPeople {
             session.print(alone: link, of: user.value, as: title, message: linkHint)
@@ -140,8 +142,8 @@ enum Users {
         let isRevoking = session.invocation.flag("revoke-tokens")
         let elsewhere = try await rightsElsewhere(session)
         let belongings: [String] = [
-            elsewhere.map { "the rights as \($0)" },
-            isRevoking ? "the tokens that this user has made" : nil,
+            elsewhere.map { "the user's access as \($0)" },
+            isRevoking ? "the tokens that this user created" : nil,
         ].compactMap { $0 }
         let query = UserRemovalQuery { $0.revokesTokens = isRevoking }
         let tokens = try await session.delete(
@@ -153,8 +155,8 @@ enum Users {
             session.printNote("\(name(session).sanitized) is no longer \(elsewhere) either.")
         }
         guard !tokens.isEmpty else { return .done }
-        let outcome = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
-        session.printNote("These tokens that \(name(session).sanitized) has made \(outcome):")
+        let outcome = isRevoking ? "are revoked" : "still work; revoke one with rota token rm ID"
+        session.printNote("These tokens created by \(name(session).sanitized) \(outcome):")
         for token in tokens {
             let scope = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
             let role = token.role?.text ?? ""
@@ -171,7 +173,7 @@ enum Users {
         return rights == RightsView() ? nil : rights.summary.sanitized
     }
 
-    private static let linkHint = "Send this link; it works once, within three days:"
+    private static let linkHint = "Send this link; it works once, and expires in three days:"
 
     private static func name(_ session: Session) -> String {
         session.invocation.argument("USER") ?? ""

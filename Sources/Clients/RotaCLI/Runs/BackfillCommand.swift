@@ -6,13 +6,16 @@ internal import Vocabulary
 
 /// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
 enum BackfillCommand {
-    static let start = TimeOption("from", looking: .back, "The first instant, or a day")
+    static let start = TimeOption("from", looking: .back, "The first scheduled time, or a day")
     static let end = TimeOption(
         "to",
         looking: .back,
-        "The last instant, or 00:00 of a day; now if not given"
+        "The last scheduled time, or a day (meaning 00:00); now if not given"
     )
-    static let parallel = Option.flag("parallel", "Let several instants be in its chain at once")
+    static let parallel = Option.flag(
+        "parallel",
+        "Let the job's chain run for several scheduled times at once"
+    )
 
     /// The number of scheduled times per request, limited so that progress can be reported.
     private static let batchSize = 500
@@ -23,7 +26,9 @@ enum BackfillCommand {
         var options = BackfillRequest()
         options.from = try session.time(start)
         guard options.from != nil else {
-            throw .usage("Say from when: --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00")
+            throw .usage(
+                "--from is missing. Use --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00"
+            )
         }
         options.to =
             try session.time(end, from: options.from) ?? session.world.clock.now
@@ -43,7 +48,9 @@ enum BackfillCommand {
         if !given.has(RotaTable.confirmed) {
             session.printNote(table(plan.content, session).trimmed)
         }
-        try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
+        try session.confirm(
+            "Run job/\(name) for \(plan.starts.counted("scheduled time")) in the past"
+        )
         options.isDryRun = false
         return try await submit(options, timeCount: plan.items.count, for: name, session)
     }
@@ -66,7 +73,7 @@ enum BackfillCommand {
                 total = try await send(options, for: name, session)
             } catch {
                 if let sum {
-                    session.printNote("\(sum.starts.counted("run")) had been asked for")
+                    session.printNote("\(sum.starts.counted("run")) had already been requested")
                     if let text = session.settings.format.text(of: sum.value, as: ["job/\(name)"]) {
                         session.print(text)
                     }
@@ -78,14 +85,15 @@ enum BackfillCommand {
             total = total.changed { $0.id = options.continued }
             sum = total
             let count = total.items.count
-            if all > batchSize { session.printNote("\(count) of \(all) instants") }
+            if all > batchSize { session.printNote("\(count) of \(all) scheduled times") }
             // Stop on a response with no scheduled times, to avoid an endless loop.
             if let next = total.next, count < all, count > done {
                 options.from = next
                 continue
             }
             let paused = total.pause == nil ? "" : " once it is resumed"
-            let message = "job/\(name) will run for \(total.starts.counted("instant"))\(paused)"
+            let message =
+                "job/\(name) will run for \(total.starts.counted("scheduled time"))\(paused)"
             if let id = total.id, session.invocation.has(Backfills.wait) {
                 session.printNote("\(message): backfill/\(id)".sanitized)
                 return try await Backfills.follow(id, session)
@@ -113,7 +121,7 @@ enum BackfillCommand {
     private static func table(_ plan: BackfillView, _ session: Session) -> String {
         guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime
         else {
-            return "job/\(plan.job.sanitized): nothing was due then\n"
+            return "job/\(plan.job.sanitized): nothing was due in that period\n"
         }
         let range = "\(session.times.iso(first)) … \(session.times.iso(last))"
         var text = "job/\(plan.job.sanitized)  \(plan.items.count) due in \(range)\n"
@@ -122,21 +130,23 @@ enum BackfillCommand {
             if count > 0 { text += "  \(count)".rightPadded(to: 8) + "\(outcome.meaning)\n" }
         }
         if let next = plan.next {
-            text += "  --limit ends it there; the next is \(session.times.iso(next))\n"
+            text += "  --limit reached; the next scheduled time is \(session.times.iso(next))\n"
         }
         if !plan.preconditions.isEmpty {
             let jobs = plan.preconditions.joined(separator: ", ").sanitized
             text += "  each runs only if its precondition was met: \(jobs)\n"
         }
         if let isSerial = plan.isSerial {
-            let order = isSerial ? "one backfilled instant at a time" : "several instants at once"
-            text += "  the jobs after it run too, \(order)\n"
+            let order =
+                isSerial ? "one scheduled time after another" : "several scheduled times at once"
+            text += "  downstream jobs run too, \(order)\n"
         }
         if !plan.pausedFollowers.isEmpty {
             let jobs = plan.pausedFollowers.joined(separator: ", ").sanitized
-            text += "  paused: each instant stops at \(jobs), and the next does not wait for it\n"
+            text +=
+                "  paused: each chain stops at \(jobs), and the next scheduled time starts anyway\n"
         }
-        if plan.pause != nil { text += "  paused: nothing starts before it resumes\n" }
+        if plan.pause != nil { text += "  paused: nothing starts until the job is resumed\n" }
         return text
     }
 }
@@ -146,10 +156,10 @@ extension BackfillView.Outcome {
     fileprivate var meaning: String {
         switch self {
         case .start: "will run"
-        case .startAgain: "will run, though they have run or may have"
-        case .hasRun: "left out: they have run; --again runs them once more"
-        case .underWay: "left out: under way, or waiting to start"
-        case .toCome: "left out: the nodes have not decided about them yet"
+        case .startAgain: "will run, although they already ran or may have"
+        case .hasRun: "left out: they already ran; --again reruns them"
+        case .underWay: "left out: running, or waiting to start"
+        case .toCome: "left out: the regular schedule has not processed them yet"
         case .unknown: "left out: no record of them is kept, so they may have run; see --again"
         }
     }

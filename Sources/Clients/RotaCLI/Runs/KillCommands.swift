@@ -10,7 +10,7 @@ enum KillCommands {
     static let grace = Option.duration(
         "grace",
         "DURATION",
-        "Between TERM and KILL, instead of the job's own"
+        "The time between TERM and KILL; overrides the job's setting"
     )
 
     /// Kills a run; with `--wait`, it returns ``ExitCode/done`` only if the end is confirmed.
@@ -32,12 +32,14 @@ enum KillCommands {
         let ordered = try await requestKill(of: run.content, session)
         if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
             session.printNote(
-                "That is one part; the others go on. For all: rota kill \(id) --graph"
+                """
+                This kills one shard; the others keep running. To kill all: rota kill \(id) --graph
+                """
             )
         }
         guard given.flag("wait") else {
             session.report(
-                "kill of run \(id) is ordered",
+                "kill requested for run \(id)",
                 revision: nil,
                 object: ordered.value,
                 as: ["run/\(id)"]
@@ -55,7 +57,7 @@ enum KillCommands {
             throw unconfirmed.failure()
         }
         session.report(
-            "run \(id) is over: \(ended.state.text), \(ended.exitText)",
+            "run \(id) has ended: \(ended.state.text), \(ended.exitText)",
             revision: nil,
             object: ended.value,
             as: ["run/\(id)"]
@@ -98,7 +100,7 @@ enum KillCommands {
         let isAwaited = session.invocation.flag("wait")
         guard let unconfirmed = UnconfirmedEndWarning(run.content) else { return }
         guard !isAwaited else { throw unconfirmed.failure() }
-        session.printNote("run \(unconfirmed.id) is \(unconfirmed.state), but may still be at work")
+        session.printNote("run \(unconfirmed.id) is \(unconfirmed.state), but may still be running")
         session.printNote(unconfirmed.warning)
     }
 
@@ -108,9 +110,9 @@ enum KillCommands {
     ) async throws(Failure) -> ExitCode {
         let given = session.invocation
         guard given.duration(grace) == nil else {
-            throw .usage("With --graph each job has its own grace. Leave --grace out")
+            throw .usage("--grace cannot be used with --graph: each job uses its own grace period")
         }
-        try session.confirm("Kill all of the chain of run \(id)")
+        try session.confirm("Kill the whole chain of run \(id)")
         let deadline = Deadline(given.duration(StartCommands.timeout), session.world.clock)
         _ = try await Chains.kill(session)
         guard given.flag("wait") else { return .done }
@@ -137,10 +139,10 @@ enum KillCommands {
         start id: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        try session.confirm("Take back start \(id)")
+        try session.confirm("Cancel pending start \(id)")
         let start = try await session.api.change(Endpoints.cancelTrigger(id)).response.items.first
         session.report(
-            "start \(id) of job/\(start?.job ?? "") is taken back",
+            "start \(id) of job/\(start?.job ?? "") is cancelled",
             revision: nil,
             object: start?.value ?? .null,
             as: ["start/\(id)"]
@@ -154,7 +156,7 @@ enum KillCommands {
         defer { report.finish() }
         for name in names {
             let response = try await cancelStarts(of: name, session)
-            let change = "job/\(name): \(response.items.count.counted("start")) taken back"
+            let change = "job/\(name): \(response.items.count.counted("start")) cancelled"
             report.add(change, revision: nil, object: response.value, as: "job/\(name)")
         }
         return .done
@@ -187,10 +189,14 @@ enum KillCommands {
             let left = response.left ?? 0
             total = total ?? cancelled.count + left
             guard left > 0, cancelled.count < total ?? 0 else {
-                if left > 0 { session.printNote("job/\(name): \(left) more have come, and wait") }
+                if left > 0 {
+                    session.printNote(
+                        "job/\(name): \(left) more arrived meanwhile and are still waiting"
+                    )
+                }
                 return response.changed { $0.items = cancelled }
             }
-            session.showProgress("job/\(name): \(cancelled.count) taken back, \(left) left")
+            session.showProgress("job/\(name): \(cancelled.count) cancelled, \(left) left")
             hasShownProgress = true
         }
     }

@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Commands that read runs.
 enum RunReading {
-    static let since = TimeOption.since("Only runs due since then, as in 1d")
+    static let since = TimeOption.since("Only runs due since this time, such as 1d")
     static let start = TimeOption("from", looking: .back, "The same as --since")
     static let end = TimeOption("to", looking: .back, "Only runs due up to this time")
     static let jobs = Option.repeated("job", "JOB", "Only this job's runs", from: Noun.job.source)
@@ -23,7 +23,10 @@ enum RunReading {
         "Only runs on this node",
         from: Noun.node.source
     )
-    static let eachShard = Option.flag("parts", "A line for each part, not one for its instant")
+    static let eachShard = Option.flag(
+        "parts",
+        "Show one line per shard instead of one per scheduled time"
+    )
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -97,7 +100,7 @@ enum RunReading {
     /// Returns the earliest scheduled time to include, from `--since` or `--from`.
     static func startTime(_ session: Session) throws(Failure) -> Instant? {
         guard !session.invocation.has(since.option) || !session.invocation.has(start.option) else {
-            throw .usage("--since and --from exclude each other. Give one of them")
+            throw .usage("--since and --from cannot be used together. Use one of them")
         }
         return try session.time(session.invocation.has(since.option) ? since : start)
     }
@@ -129,7 +132,7 @@ enum RunReading {
             ]
                 + (isWide
                     ? [.fixed("CAUSE"), .fixed("DUE"), .fixed("FENCE"), .elastic("REASON")] : [])
-                + (showsShards ? [.fixed("PART")] : [])
+                + (showsShards ? [.fixed("SHARD")] : [])
         )
         for run in runs {
             var row = [
@@ -191,12 +194,12 @@ enum RunReading {
         if run.shard != Shard.whole.description { lines.append(("shard", run.shard)) }
         if let shards = run.shards {
             let other = shards.failedRun.flatMap { $0 == run.id ? nil : ": rota run show \($0)" }
-            lines.append(("parts", shards.summary + (other ?? "")))
+            lines.append(("shards", shards.summary + (other ?? "")))
         }
-        lines += [("fence", "\(run.fence)"), ("revision", run.revision.description)]
+        lines += [("fencing token", "\(run.fence)"), ("revision", run.revision.description)]
         if let pod = run.pod { lines.append(("pod", pod)) }
         if let trace = run.traceID { lines.append(("trace id", trace)) }
-        if let kill = run.kill { lines.append(("kill", "ordered by \(kill.author)")) }
+        if let kill = run.kill { lines.append(("kill", "requested by \(kill.author)")) }
         if let doubt = UnconfirmedEndWarning(run) {
             lines += [("warning", doubt.detail), ("try", doubt.hint)]
         }

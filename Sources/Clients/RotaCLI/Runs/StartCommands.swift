@@ -7,19 +7,23 @@ internal import Vocabulary
 
 /// Commands that start runs.
 enum StartCommands {
-    static let follow = Option.flag("follow", short: "f", "Show its output until it ends")
+    static let follow = Option.flag("follow", short: "f", "Show the run's output until it ends")
     static let wait = Option.flag(
         "wait",
-        "Wait until it ends, retries too; exit 6 if it does not succeed"
+        "Wait for the run and any retries; exit 6 if it does not succeed"
     )
-    static let timeout = Option.duration("timeout", "DURATION", "Wait no longer than this; exit 7")
+    static let timeout = Option.duration(
+        "timeout",
+        "DURATION",
+        "Stop waiting after this long, and exit 7"
+    )
     static let parameter = Option.repeated(
         "parameter",
         short: "p",
         "KEY=VALUE",
-        "The value of one of its parameters"
+        "Set one of the job's parameters"
     )
-    static let graph = Option.flag("graph", "Wait for the jobs after it as well")
+    static let graph = Option.flag("graph", "Wait for downstream jobs as well")
 
     /// A start request that has not been sent yet.
     private struct Order {
@@ -69,7 +73,11 @@ enum StartCommands {
         }
         let given = session.invocation
         guard !given.has(graph) || !given.has(Repairs.again) else {
-            throw .usage("--again and --graph exclude each other. --again runs what follows too")
+            throw .usage(
+                """
+                --again and --graph cannot be used together; --again already reruns downstream jobs
+                """
+            )
         }
         if given.has(Repairs.plan) { return try await Repairs.plan(ids, session) }
         if given.has(graph) { return try await Chains.retry(session) }
@@ -89,7 +97,7 @@ enum StartCommands {
         guard count > 1, let option = [follow, graph].first(where: session.invocation.has) else {
             return
         }
-        throw .usage("--\(option.name) goes with one at a time; --wait takes several")
+        throw .usage("--\(option.name) works with only one job or run; use --wait for several")
     }
 
     /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
@@ -174,7 +182,7 @@ enum StartCommands {
             let isShard = run.origin.cause?.isShard == true
             if given.has(follow), isShard {
                 session.printNote(
-                    "that was one part; the others: rota run list --job \(name) --parts"
+                    "that was one shard; to see the others: rota run list --job \(name) --parts"
                 )
             }
             let isOfChain = given.has(graph) || given.has(Repairs.again)
@@ -204,7 +212,7 @@ enum StartCommands {
     ) async throws(Failure) -> ClaimResult {
         if let id = start.run { return .run(id) }
         guard let time = start.scheduledTime else {
-            throw Failure(.failed, "The master did not say which run it will be")
+            throw Failure(.failed, "The master's response does not identify the run")
         }
         let search = AttemptSearch(job: job, scheduledTime: time, attempt: start.attempt)
         var poller = RetryingPoller(session, deadline)
@@ -233,7 +241,7 @@ enum StartCommands {
                 }
             case .start(let start) where start.waits != lastReason:
                 lastReason = start.waits
-                session.printNote("it waits \(start.waits.sanitized)")
+                session.printNote("it is waiting \(start.waits.sanitized)")
             case .start, .unknown: break
             }
             if polls == 1 { session.printNote("waiting for it to start") }
@@ -293,7 +301,7 @@ enum StartCommands {
                 if hasVerdict || polls >= lostPollLimit { return run }
                 polls += 1
             }
-            try await poller.pause(pollInterval, while: "run \(id) is still under way")
+            try await poller.pause(pollInterval, while: "run \(id) is still running")
         }
     }
 }

@@ -31,7 +31,7 @@ struct UnconfirmedEndWarning {
     func failure(andOthers others: Int = 0) -> Failure {
         Failure(
             .unconfirmed,
-            "Run \(id) is \(state), but may still be at work"
+            "Run \(id) is \(state), but may still be running"
                 + (others > 0 ? "; so may \(others) more" : ""),
             why: detail,
             next: hint

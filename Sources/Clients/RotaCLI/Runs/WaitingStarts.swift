@@ -15,8 +15,8 @@ enum WaitingStarts {
             given.texts(RunReading.nodes).isEmpty, !given.has(RunReading.failed)
         else {
             throw .usage(
-                "--state waiting lists starts, which have neither another state nor a node. "
-                    + "Ask for it alone or with --job"
+                "--state waiting lists pending starts, so it cannot be combined with another state "
+                    + "or --node. Use it alone or with --job"
             )
         }
         let limit = given.number(RotaTable.limit) ?? 50
@@ -39,7 +39,7 @@ enum WaitingStarts {
         session.print(
             Array(found.prefix(limit)),
             as: { "\(word)/\($0.id)" },
-            ifEmpty: "Nothing waits to be started.",
+            ifEmpty: "Nothing is waiting to start.",
             table: { table($0, session) }
         )
         return .done

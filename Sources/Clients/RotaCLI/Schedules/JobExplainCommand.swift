@@ -67,7 +67,7 @@ enum JobExplainCommand {
         var view = ScheduleView(schedule, at: now)
         view.items = Array(schedule.fires(after: now).prefix(count))
         if schedule.delay != .zero {
-            view.notes.append("The delay is an example: every job has its own")
+            view.notes.append("The jitter delay shown is an example: each job gets its own")
         }
         return Explanation(Encoded(view))
     }
@@ -75,13 +75,15 @@ enum JobExplainCommand {
     private static func job(_ name: String, _ session: Session) async throws(Failure) -> Explanation
     {
         if let option = JobNextCommand.ruleOptions.first(where: session.invocation.has) {
-            throw .usage("--\(option.name) goes with an expression. A job has its own")
+            throw .usage(
+                "--\(option.name) applies only to an expression. A job takes it from its spec"
+            )
         }
         let job = try await session.job(name)
         let spec = job.spec.read()
         guard spec.schedule != nil else {
             return Explanation(
-                Encoded(reading: ["sentence": "only by hand", "items": [], "notes": []])
+                Encoded(reading: ["sentence": "manual only", "items": [], "notes": []])
             )
         }
         var body = ScheduleRequest()

@@ -10,46 +10,54 @@ internal import Vocabulary
 
 /// The command `job next`.
 enum JobNextCommand {
-    static let start = TimeOption("from", looking: .forward, "After this time instead of now")
-    static let end = TimeOption("to", looking: .forward, "Not after this time")
+    static let start = TimeOption("from", looking: .forward, "Start from this time instead of now")
+    static let end = TimeOption("to", looking: .forward, "Stop at this time")
     static let expressionOption = Option.text(
         "expr",
         short: "e",
         "CRON",
-        "This expression instead of a job's"
+        "Evaluate this expression instead of a job's schedule"
     )
     static let zoneOption = Option.text("tz", "ZONE", "The time zone of the expression")
     static let count = Option.number(
         "count",
         short: "n",
         "N",
-        "How many, 10 if not given",
+        "The number of times to show; 10 if not given",
         in: 1...100_000
     )
     static let batchFile = Option.text(
         "batch",
         "FILE",
-        "Answer JSON lines; - for standard input",
+        "Evaluate a file of JSON queries, one per line; - for standard input",
         from: .files
     )
     static let jobName = Argument("JOB", "The job's name", count: .optional, from: Noun.job.source)
     static let jitterOption = Option.duration(
         "jitter",
         "DURATION",
-        "Delay the job by a fixed time, shorter than this"
+        "Delay every run by a fixed per-job offset, less than this"
     )
-    static let firstDayOption = Option.text("first-day", "DATE", "It is not due before this day")
-    static let lastDayOption = Option.text("last-day", "DATE", "It is not due after this day")
+    static let firstDayOption = Option.text(
+        "first-day",
+        "DATE",
+        "The first day on which the schedule applies"
+    )
+    static let lastDayOption = Option.text(
+        "last-day",
+        "DATE",
+        "The last day on which the schedule applies"
+    )
     static let gapOption = Option.text(
         "dst-gap",
         "POLICY",
-        "If clocks skip a time: run at the next minute, or not at all",
+        "When DST skips a scheduled time: run at the next minute, or skip it",
         from: .choices(ClockChangePolicy.allowedValues(of: \.gap))
     )
     static let overlapOption = Option.text(
         "dst-overlap",
         "POLICY",
-        "If clocks repeat a time: when to run",
+        "When DST repeats a scheduled time: which occurrence runs",
         from: .choices(ClockChangePolicy.allowedValues(of: \.overlap))
     )
 
@@ -70,7 +78,7 @@ enum JobNextCommand {
             let option = ruleOptions.first(where: given.has)
         {
             throw .usage(
-                "--\(option.name) goes with --expr. A job has its own",
+                "--\(option.name) requires --expr. A job takes it from its spec",
                 next: "rota job next --expr '30 2 * * *' --tz Europe/Berlin --dst-gap skip"
             )
         }
@@ -102,7 +110,7 @@ enum JobNextCommand {
         session.world.terminal.write(batch.finish(), to: .output)
         if !batch.ignoredFields.isEmpty {
             let names = batch.ignoredFields.sorted().map(\.quoted).listed(atMost: 10)
-            session.printNote("note: members without a meaning here were passed over: \(names)")
+            session.printNote("note: unknown fields were ignored: \(names)")
         }
     }
 
@@ -118,18 +126,18 @@ enum JobNextCommand {
             if let cron = ifValid({ try ScheduleSentence.cron(of: text, narrowsEveryDay: true) }) {
                 warn(
                     """
-                    \(text.quoted) has two readings. Its days are applied to all of its times: \
-                    \(cron). To be clear, name the days first, as in "mon-fri at 9 and 17".
+                    \(text.quoted) is ambiguous. Its days are applied to all of its times: \
+                    \(cron). To avoid this, name the days first, as in "mon-fri at 9 and 17".
                     """
                 )
                 return cron
             }
             let namesFields = error.reason.code == Reasons.sentences.wordsNotUnderstood("").code
             let options =
-                ". As options, these are --\(zoneOption.name) and --\(firstDayOption.name)"
+                ". On the command line, use --\(zoneOption.name) and --\(firstDayOption.name)"
             throw Failure(
                 .failed,
-                "\(text.quoted) is no schedule",
+                "\(text.quoted) is not a valid schedule",
                 why: error.reason.text.sanitized + (namesFields ? options : ""),
                 next: "rota help schedules"
             )
@@ -160,7 +168,7 @@ enum JobNextCommand {
         } catch {
             throw Failure(
                 .failed,
-                "\(text.quoted) is no schedule",
+                "\(text.quoted) is not a valid schedule",
                 why: error.description.sanitized,
                 next: "rota help schedules"
             )
@@ -207,7 +215,9 @@ enum JobNextCommand {
     ) throws(Failure) -> ScheduleBounds.Bound? {
         guard let text = session.day(option) else { return nil }
         guard let bound = ScheduleBounds.Bound(text) else {
-            throw .usage("--\(option.name) is \(text.quoted). Write \(ScheduleBounds.Bound.form)")
+            throw .usage(
+                "--\(option.name) cannot be \(text.quoted). Expected \(ScheduleBounds.Bound.form)"
+            )
         }
         return bound
     }
@@ -215,7 +225,7 @@ enum JobNextCommand {
     private static func jitter(_ given: Invocation) throws(Failure) -> Duration {
         let jitter = given.duration(jitterOption) ?? .zero
         guard jitter <= ScheduleRules.jitterLimit else {
-            throw .usage("--jitter is \(DurationText.format(jitter)). Write at most 1d")
+            throw .usage("--jitter cannot be \(DurationText.format(jitter)). The maximum is 1d")
         }
         return jitter
     }
@@ -233,19 +243,19 @@ enum JobNextCommand {
             let starts = Endpoints.triggers(query: TriggersQuery { $0.job = name })
             if try await !session.api.get(starts).items.isEmpty {
                 session.printNote(
-                    "Earlier starts still wait: rota run list --state waiting --job \(name)"
+                    "Earlier starts are still waiting: rota run list --state waiting --job \(name)"
                 )
             }
         }
         let job = try await session.job(name)
         let spec = job.spec.read()
         if found.count < query.count ?? 0, let last = spec.rules.bounds.last {
-            session.printNote("Its last day is \(last).")
+            session.printNote("The schedule's last day is \(last).")
         }
         if let pause = job.status.pause {
             let end =
                 pause.until.map { "until \(session.times.absolute($0))" } ?? "until it is resumed"
-            session.warn("It is paused, and skips these times \(end).")
+            session.warn("The job is paused, and skips these times \(end).")
         }
         if let cooldown = spec.flow.cooldown.map(DurationText.format) {
             session.printNote("Each start waits until \(cooldown) after the last run's end.")

@@ -75,13 +75,16 @@ struct ScheduleBatch {
             let anchor = parseTime(query.anchor, ifAbsent: .epoch)
         else {
             return Self.refuse(
-                "after, before and anchor are times such as 2026-11-21T03:00:00Z",
+                "after, before and anchor must be times such as 2026-11-21T03:00:00Z",
                 into: &output
             )
         }
         let count = query.n ?? 1
         guard (1...Self.countLimit).contains(count) else {
-            return Self.refuse("n is \(count); write 1 to \(Self.countLimit)", into: &output)
+            return Self.refuse(
+                "n cannot be \(count); expected 1 to \(Self.countLimit)",
+                into: &output
+            )
         }
         let key = CacheKey(
             expr: query.expr,

@@ -47,7 +47,7 @@ struct ScheduleBatchQuery {
             throw ValidationError("the line is blank")
         }
         guard let members = Wire.value(Array(line))?.object else {
-            throw ValidationError("the line is no JSON object")
+            throw ValidationError("the line is not a JSON object")
         }
         ignoredFields = try Self.unknown(in: members)
         func text(_ name: String) throws(ValidationError) -> String? {
@@ -75,7 +75,7 @@ struct ScheduleBatchQuery {
             let like = names.first { $0.count > 3 && plain.editDistance(to: $0) == 1 }
             if let meant = synonyms[plain] ?? (names.contains(plain) ? plain : like) {
                 throw ValidationError(
-                    "there is no \(name.escapingInvisibles): did you mean \(meant)?"
+                    "there is no field \(name.escapingInvisibles): did you mean \(meant)?"
                 )
             }
         }
@@ -83,7 +83,11 @@ struct ScheduleBatchQuery {
     }
 
     private static func wrongType(_ name: String) -> ValidationError {
-        ValidationError("\(name) is of the wrong kind: n is a number, all else is text")
+        ValidationError(
+            """
+            \(name) has the wrong type: n must be a number, dst an object, and other fields strings
+            """
+        )
     }
 
     private static func count(_ value: Value?) throws(ValidationError) -> Int? {
@@ -104,7 +108,7 @@ struct ScheduleBatchQuery {
         var rules = ScheduleRules.standard
         if let text = jitter {
             guard let jitter = DurationText.parse(text), jitter <= ScheduleRules.jitterLimit else {
-                throw ValidationError("jitter is a duration such as 5m, at most 1d")
+                throw ValidationError("jitter must be a duration such as 5m, at most 1d")
             }
             rules.jitter = jitter
         }
@@ -113,14 +117,14 @@ struct ScheduleBatchQuery {
         if let word = members["gap"], word != .null {
             rules.clockChanges.gap = word.string.flatMap(ClockChangePolicy.Gap.init(rawValue:))
             guard rules.clockChanges.gap != nil else {
-                throw ValidationError("dst.gap is next or skip")
+                throw ValidationError("dst.gap must be next or skip")
             }
         }
         if let word = members["overlap"], word != .null {
             rules.clockChanges.overlap =
                 word.string.flatMap(ClockChangePolicy.Overlap.init(rawValue:))
             guard rules.clockChanges.overlap != nil else {
-                throw ValidationError("dst.overlap is first, last or both")
+                throw ValidationError("dst.overlap must be first, last or both")
             }
         }
         return rules

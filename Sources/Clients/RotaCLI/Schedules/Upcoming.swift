@@ -7,17 +7,29 @@ internal import Vocabulary
 
 /// The commands `next` and `why`.
 enum Upcoming {
-    static let end = TimeOption("until", looking: .forward, "Nothing later than this, as in 06:00")
-    static let dueTime = TimeOption("at", looking: .back, "The due time in question, as in 06:00")
-    static let matching = Option.repeated("match", "TEXT", "Only jobs whose name has this in it")
+    static let end = TimeOption(
+        "until",
+        looking: .forward,
+        "Only starts up to this time, such as 06:00"
+    )
+    static let dueTime = TimeOption(
+        "at",
+        looking: .back,
+        "The scheduled time to explain, such as 06:00"
+    )
+    static let matching = Option.repeated(
+        "match",
+        "TEXT",
+        "Only jobs whose name contains this text"
+    )
     static let labelled = Option.repeated("label", "TEXT", "Only jobs with this label")
     static let onNode = Option.repeated(
         "node",
         "NODE",
-        "Only starts expected on it",
+        "Only starts expected on this node",
         from: Noun.node.source
     )
-    static let isEach = Option.flag("each", "Every start of a job, not only its next")
+    static let isEach = Option.flag("each", "List every start of each job, not only the next one")
 
     private typealias Start = UpcomingView.Start
 
@@ -36,7 +48,9 @@ enum Upcoming {
             return .done
         }
         if !isComplete {
-            session.printNote("Not all jobs have been looked at: there may be others before these.")
+            session.printNote(
+                "Not all jobs have been scanned yet, so others may start before these."
+            )
         }
         guard !starts.isEmpty else {
             session.printNote("Nothing is due.")
@@ -124,7 +138,7 @@ enum Upcoming {
             response = try await session.api.get(Endpoints.upcoming(query: query)).content
             guard !response.isComplete, response.jobs != scanned else { break }
             scanned = response.jobs
-            session.printNote("\(response.jobs.counted("job")) looked at so far")
+            session.printNote("\(response.jobs.counted("job")) scanned so far")
         }
         return response
     }
@@ -133,7 +147,7 @@ enum Upcoming {
         let isWide = session.settings.format == .wide
         var table = TextTable(
             [.fixed("NEXT"), .fixed("LEFT"), .fixed("NODE")] + (isWide ? [.fixed("THEN")] : [])
-                + [.elastic("JOB"), .elastic("WORDS")]
+                + [.elastic("JOB"), .elastic("WHEN")]
         )
         for start in starts {
             let others = start.nodes.dropFirst().map(\.text).joined(separator: ",")

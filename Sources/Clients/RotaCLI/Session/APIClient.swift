@@ -102,7 +102,7 @@ package final class APIClient: Sendable {
         }
         if let tenant = response.header(Self.newTenantHeader), settings.verbosity != .quiet {
             let isDryRun = question.query.contains { $0.name == TrialQuery.name }
-            let verb = isDryRun ? "This would make" : "Made"
+            let verb = isDryRun ? "This would create" : "Created"
             world.terminal.write(
                 Array("\(verb) the new tenant \(tenant.sanitized).\n".utf8),
                 to: .errors
@@ -127,7 +127,7 @@ package final class APIClient: Sendable {
             return try await send([(name: Self.newTenantHeader, value: "refuse")])
         } catch {
             guard let tenant = error.newTenant else { throw error }
-            try world.requireYes(to: "There is no tenant \(tenant). Make it")
+            try world.requireYes(to: "There is no tenant \(tenant). Create it")
             return try await send([])
         }
     }
@@ -192,9 +192,9 @@ package final class APIClient: Sendable {
                 if case .cut(let reason) = error, question.method != .get {
                     throw Failure(
                         .unreachable,
-                        "The connection to \(url.withoutCredentials) was lost before it answered",
-                        why: "\(reason). The change may have been made or not.",
-                        next: "look before you ask again"
+                        "The connection to \(url.withoutCredentials) was lost before it responded",
+                        why: "\(reason). The change may or may not have been applied.",
+                        next: "check whether it was applied before you retry"
                     )
                 }
                 if case .cut = error { isCut = true }
@@ -216,9 +216,9 @@ package final class APIClient: Sendable {
         guard isCut else { throw unreachable(reasons) }
         throw Failure(
             .unreachable,
-            "The answer was cut before it was whole",
+            "The response was cut off",
             why: reasons.joined(separator: "; ").sanitized,
-            next: "ask again"
+            next: "run the command again"
         )
     }
 
@@ -302,7 +302,8 @@ package final class APIClient: Sendable {
         else {
             throw Failure(
                 .failed,
-                value == nil ? "The master's answer is no JSON" : "The answer is not one of Rota's",
+                value == nil
+                    ? "The master's response is not JSON" : "The response did not come from Rota",
                 why: "Is \(settings.cluster.shownURLs.joined(separator: ", ")) a rota-master?",
                 next: "rota context show"
             )
@@ -316,7 +317,7 @@ package final class APIClient: Sendable {
             "No master can be reached",
             why: reasons.joined(separator: "; ").sanitized,
             next: "rota context show, or ROTA_URL=http://host:8470 rota …"
-                + (settings.cluster == .standard ? ". For a cluster to try: rota dev" : "")
+                + (settings.cluster == .standard ? ". To start a local test cluster: rota dev" : "")
         )
     }
 }

@@ -25,10 +25,10 @@ extension ClusterContext {
             || url.unicodeScalars.contains(where: \.isInvisible)
         {
             let shown = url.withoutCredentials.quoted
-            throw .usage("\(shown) is no URL of a master. Write http://host:8470")
+            throw .usage("\(shown) is not a valid master URL. Use the form http://host:8470")
         }
         guard !urls.isEmpty else {
-            throw .usage("there is no URL of a master. Write http://host:8470")
+            throw .usage("no master URL is given. Use the form http://host:8470")
         }
         return urls
     }
@@ -50,14 +50,14 @@ extension ContextFile {
             throw Failure(
                 .failed,
                 "\(path) cannot be read",
-                why: "It is not the JSON that rota wrote.",
+                why: "It is not a valid JSON context file.",
                 next: "mv \(path) \(path).old and rota context add"
             )
         }
         guard mode & 0o077 == 0 || file.contexts.values.allSatisfy({ $0.token == nil }) else {
             throw Failure(
                 .refused,
-                "\(path) holds tokens and others may read it",
+                "\(path) holds tokens and is accessible to other users",
                 why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
                 next: "chmod 600 \(path)"
             )

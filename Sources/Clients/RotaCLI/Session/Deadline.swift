@@ -22,7 +22,7 @@ package struct Deadline: Sendable {
 
     /// Sleeps for up to `duration`, or throws a timeout with `why` if the deadline has passed.
     package func pause(_ duration: Duration, while why: String) async throws(Failure) {
-        if isOver { throw Failure(.timedOut, "The time for waiting is over", why: why) }
+        if isOver { throw Failure(.timedOut, "Timed out while waiting", why: why) }
         await clock.wait(min(duration, remaining ?? duration))
     }
 }

@@ -30,20 +30,20 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
             [
                 "failed",
                 "for diff, apply --plan and calendar import --plan: something would change",
-                "for calendar test: a day is out",
+                "for calendar test: a day is not in the calendar",
                 "for cluster status: something is wrong with a member",
                 "for doctor: a check has failed",
             ].joined(separator: ";\n       ")
         case .usage:
-            "the command line cannot be followed;\n       for diff and apply --plan: any trouble"
-        case .notFound: "there is nothing of that name"
+            "the command line is not valid;\n       for diff and apply --plan: any error"
+        case .notFound: "the named object was not found"
         case .notAllowed: "not signed in, or not allowed"
-        case .conflict: "somebody else changed it meanwhile"
+        case .conflict: "conflict: somebody else changed the object meanwhile"
         case .runFailed: "the run that was waited for did not succeed"
-        case .timedOut: "the time for waiting is over"
+        case .timedOut: "timed out while waiting"
         case .unreachable: "no master can be reached"
         case .refused: "refused by a safety check: it needs --yes"
-        case .unconfirmed: "for kill --wait: nobody has confirmed that the run's work has ended"
+        case .unconfirmed: "for kill --wait: the run's task is not confirmed to have stopped"
         case .interrupted: "interrupted from the keyboard"
         }
     }
@@ -76,7 +76,7 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The maximum number of validation errors listed in a message.
     private static let shownErrorLimit = 5
-    private static let updateMasterHint = "update the master, whose release does not have this yet"
+    private static let updateMasterHint = "update the master; its release does not support this"
 
     package init(
         _ code: ExitCode,
@@ -115,7 +115,7 @@ package struct Failure: Error, Equatable, Sendable {
         let document = Wire.value(response.body)
         let problem = ProblemView(lenient: document ?? .null)
         let title =
-            problem.title.isEmpty ? "The master answered HTTP \(response.status)" : problem.title
+            problem.title.isEmpty ? "The master returned HTTP \(response.status)" : problem.title
         self.init(
             Self.code(ofStatus: response.status),
             title.sanitized,

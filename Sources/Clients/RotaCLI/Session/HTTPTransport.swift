@@ -94,7 +94,9 @@ package final class HTTPTransport: APITransport {
         let reason = text.hasPrefix(lead) ? String(text.dropFirst(lead.count)) : text
         switch error.kind {
         case .notTrusted:
-            return .unreachable(reason + "; name the cluster's authority by --authority-file")
+            return .unreachable(
+                reason + "; pass the cluster's CA certificate with --authority-file"
+            )
         case .broken where error.url.hasPrefix("http://"):
             return .cut(reason + "; if the master serves HTTPS, write https://")
         case .malformedURL, .unsupportedScheme, .unsendable, .cannotResolve, .cannotConnect,

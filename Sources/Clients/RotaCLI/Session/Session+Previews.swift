@@ -84,7 +84,7 @@ extension Session {
     }
 
     private func nextStarts(in preview: ScheduleView) -> String {
-        guard !preview.items.isEmpty else { return "no start is coming" }
+        guard !preview.items.isEmpty else { return "no upcoming runs" }
         let starts = preview.items.map(times(in: preview.timeZone).withWeekday)
         return "next: \(starts.joined(separator: ", ")) (\(preview.timeZone.sanitized))"
     }

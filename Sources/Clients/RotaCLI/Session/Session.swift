@@ -186,8 +186,8 @@ package struct Session: Sendable {
             throw Failure(
                 .refused,
                 "Not done: \(effect)",
-                why: "Nobody is at the terminal to confirm it.",
-                next: "the same with --yes"
+                why: "This needs confirmation, but there is no terminal to prompt on.",
+                next: "the same command with --yes"
             )
         }
         try world.requireYes(to: effect)

@@ -29,7 +29,10 @@ package struct Settings: Sendable {
         if let word = invocation.text(GlobalOption.output), ["dot", "svg"].contains(word),
             !["graph", "tree"].contains(invocation.path.last)
         {
-            throw .usage("Only graphs are drawn as \(word)", next: "rota job graph JOB -o \(word)")
+            throw .usage(
+                "Only graphs can be printed as \(word)",
+                next: "rota job graph JOB -o \(word)"
+            )
         }
         verbosity =
             invocation.has(GlobalOption.quiet)
@@ -134,7 +137,7 @@ package struct Settings: Sendable {
         else {
             throw Failure(
                 .failed,
-                "\(path.sanitized) is no file of certificates in PEM",
+                "\(path.sanitized) is not a PEM file containing only certificates",
                 next: "the file /etc/rota/authority.pem of any member"
             )
         }
@@ -160,7 +163,7 @@ package struct Settings: Sendable {
         if path != "-", let mode = world.files.mode(of: path), mode & 0o077 != 0 {
             throw Failure(
                 .refused,
-                "\(path) holds a token and others may read it",
+                "\(path) holds a token and is accessible to other users",
                 why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
                 next: "chmod 600 \(path)"
             )
@@ -172,7 +175,11 @@ package struct Settings: Sendable {
             throw Failure(.failed, "\(path) holds no token", why: error.sentence)
         }
         guard !token.isEmpty, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
-            throw Failure(.failed, "\(path) holds no token", why: "A token is one word of ASCII.")
+            throw Failure(
+                .failed,
+                "\(path) holds no token",
+                why: "A token is one line of ASCII characters without spaces."
+            )
         }
         return token
     }

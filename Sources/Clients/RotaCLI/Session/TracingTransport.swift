@@ -40,7 +40,7 @@ struct TracingTransport: APITransport {
             outcome = "HTTP \(response.status)\(revision)"
             return response
         } catch {
-            outcome = "no answer: \(error.reason)"
+            outcome = "no response: \(error.reason)"
             throw error
         }
     }

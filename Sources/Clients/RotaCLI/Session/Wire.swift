@@ -69,7 +69,7 @@ package enum Wire {
         guard let unknown = names.min() else { return }
         throw Failure(
             .failed,
-            "\(source) has \(unknown.quoted) beside its spec",
+            "\(source) has the unknown top-level field \(unknown.quoted)",
             why: "The fields of a spec are indented under \"spec:\".",
             next: next
         )

@@ -9,91 +9,92 @@ extension RotaTable {
     static let clusters = [
         Command(
             "cluster status",
-            "Every member, and what is wrong with it",
+            "Show every member and any problems it has",
             details: """
-                As seen by the master that answers: who is there, how far its list and its clock \
-                are off, how busy it is, and the key it seals with. Exits with 1 if something is \
-                wrong with a member. -o wide shows addresses, releases and time zone data.
+                Shows each member as the responding master sees it: its state, how far its job \
+                list lags, its clock offset, its load, and its encryption key. Exits with 1 if a \
+                member has a problem. -o wide shows addresses, releases and time zone data.
                 """,
             examples: [
-                Example("rota cluster status", "Is every member well?"),
-                Example("rota cluster status -o json", "For a monitor; the exit code says it too."),
+                Example("rota cluster status", "Check that every member is healthy."),
+                Example(
+                    "rota cluster status -o json",
+                    "For monitoring; the exit code also reports health."
+                ),
             ]
         ),
         Command(
             "cluster invite",
-            "Print the line that makes another host a member",
+            "Print the command that joins another host to the cluster",
             details: """
-                Any number of hosts can join by it until it runs out, or until the cluster's key \
-                is changed. The line for a client holds no secret: it only says where the \
-                master is, and by which authority it is recognised.
+                Any number of hosts can use the invitation until it expires, or until the \
+                cluster's key is changed. An invitation for a client contains no secret: it only \
+                identifies the master and its certificate authority.
                 """,
             options: [
                 .text(
                     "role",
                     "ROLE",
-                    "What the host becomes; a node unless told",
+                    "The new host's role; node by default",
                     from: .choices(InvitedRole.allCases.map(\.word))
                 ),
-                .duration("ttl", "DURATION", "How long it holds, 24h at most (15m)"),
+                .duration("ttl", "DURATION", "How long the invitation is valid, at most 24h (15m)"),
             ],
             examples: [
-                Example("rota cluster invite", "Paste the line on the new host."),
+                Example("rota cluster invite", "Run the printed command on the new host."),
                 Example(
                     "rota cluster invite | ssh web2 sudo rota-node join -",
-                    "Or send it there."
+                    "Or send the invitation over SSH."
                 ),
             ]
         ),
         Command(
             "cluster key list",
-            "List the keys, and who has them",
+            "List the keys, and which members have them",
             details: """
-                Every member that is there is asked. Keys are shown by number and fingerprint; the \
-                keys themselves are shown nowhere.
+                Queries every live member. Shows each key's number and fingerprint, never the key \
+                itself.
                 """,
             examples: [Example("rota cluster key list", "Has every member got the new key?")]
         ),
         Command(
             "cluster key add",
-            "Make a new key and give it to every member",
+            "Create a new key and distribute it to every member",
             details: """
-                It is sealed to each member's identity and travels by the store; nothing is sealed \
-                with it yet. A key that waits already is answered again instead of a second one. \
-                Members that are away find it when they come back.
+                The key is encrypted for each member and distributed through the store, but is not \
+                used yet. If a new key is already waiting, it is returned instead of a second one. \
+                Unreachable members get the key when they come back.
                 """,
             options: [
                 .repeated(
                     "forget",
                     "NAME",
-                    "A member that is gone for good, or was stolen: it is given no key from now on",
+                    "Stop giving keys to this member, because it is permanently gone or was stolen",
                     from: Noun.node.source
                 )
             ],
             examples: [
-                Example("rota cluster key add", "The first of three steps."),
+                Example("rota cluster key add", "Step 1 of 3 in a key rotation."),
                 Example("rota cluster key add --forget n3", "When n3 was stolen."),
             ]
         ),
         Command(
             "cluster key use",
-            "Seal with this key from now on",
-            details: """
-                Refused while a member that is there has not got the key, or does not say.
-                """,
+            "Encrypt with this key from now on",
+            details: "Fails unless every live member confirms that it has the key.",
             arguments: [keyID],
-            examples: [Example("rota cluster key use 2", "The second of three steps.")]
+            examples: [Example("rota cluster key use 2", "Step 2 of 3 in a key rotation.")]
         ),
         Command(
             "cluster key rm",
-            "Take a key away: what is sealed with it is refused from now on",
+            "Remove a key, and reject anything encrypted with it from now on",
             details: """
-                Refused for the key in use, and while a member that is there seals with it. \
-                Members that are away find the present keys in the store when they come back.
+                Fails for the key in use, and while a live member still encrypts with it. \
+                Unreachable members get the current keys from the store when they come back.
                 """,
             arguments: [keyID],
             options: [confirmed],
-            examples: [Example("rota cluster key rm 1 --yes", "The last of three steps.")]
+            examples: [Example("rota cluster key rm 1 --yes", "Step 3 of 3 in a key rotation.")]
         ),
     ]
 }

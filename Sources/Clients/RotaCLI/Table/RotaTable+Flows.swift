@@ -6,23 +6,25 @@ extension RotaTable {
     static let flows: [Command] = [
         Command(
             "job graph",
-            "Draw the jobs before and after one",
-            details: "Shows what became of the chain's newest instant. Besides the usual formats, "
-                + "-o takes text, dot and svg.",
+            "Draw a job's upstream and downstream jobs",
+            details:
+                "Shows each job's state for the chain's latest scheduled time. Besides the usual "
+                + "formats, -o takes text, dot and svg.",
             arguments: [Argument("JOB", "Any job of the graph", from: Noun.job.source)],
             options: [Chains.scheduledTime.option],
-            examples: [Example("rota job graph extract -o svg", "A picture.")]
+            examples: [Example("rota job graph extract -o svg", "Draw the graph as an SVG image.")]
         ),
         Command(
             "run tree",
-            "Show what became of a run's instant in its whole chain",
+            "Show the state of a run's whole chain, for the same scheduled time",
             arguments: [runID],
             examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A", "")]
         ),
         Command(
             "run mark",
-            "Record that a step was done by hand",
-            details: "The jobs after it go on. The audit log and the run say who did it.",
+            "Manually mark a run as succeeded or skipped",
+            details:
+                "Downstream jobs then continue. The audit log and the run record who marked it.",
             arguments: [runID, Repairs.outcome],
             options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
             examples: [Example("rota run mark etl/load succeeded --set rows=1200", "")]
@@ -30,21 +32,24 @@ extension RotaTable {
         .list("backfill", "List the backfills of the last 30 days", options: [Backfills.job]),
         Command(
             "backfill show",
-            "Show how far each instant of a backfill is",
+            "Show a backfill's progress for each scheduled time",
             arguments: [Backfills.id],
             options: [Backfills.wait, StartCommands.timeout],
             examples: [Example("rota backfill show 5f0c9a41d2 --wait", "")]
         ),
         Command(
             "backfill cancel",
-            "Take back the instants that have not begun",
-            details: "An instant that has begun goes through its whole chain.",
+            "Cancel the scheduled times that have not started",
+            details: "Scheduled times that have already started run through their whole chain.",
             arguments: [Backfills.id],
             options: [confirmed],
             examples: [Example("rota backfill cancel 5f0c9a41d2", "")]
         ),
-        approvalCommand("approve", "Let a run that waits for a person succeed"),
-        approvalCommand("refuse", "Let a run that waits for a person fail"),
+        approvalCommand(
+            "approve",
+            "Approve a run that is waiting for approval, so that it succeeds"
+        ),
+        approvalCommand("refuse", "Refuse a run that is waiting for approval, so that it fails"),
     ]
 
     private static func approvalCommand(_ verb: String, _ summary: String) -> Command {
@@ -54,7 +59,7 @@ extension RotaTable {
             arguments: [
                 Argument(
                     runID.name,
-                    "The run's id, or a job's name for the run that waits",
+                    "The run's id, or a job's name for its run awaiting approval",
                     from: Noun.runOrJob(.waiting).source
                 )
             ],

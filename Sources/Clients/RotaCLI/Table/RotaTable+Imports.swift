@@ -7,42 +7,46 @@ extension RotaTable {
         importCommand(
             "systemd",
             "systemd timers",
-            "A .timer beside its .service, a folder of them, or what systemctl cat prints",
+            "A .timer file next to its .service, a folder of them, or systemctl cat output",
             "systemctl cat backup.timer backup.service",
             more: [withoutImage]
         ),
         importCommand(
             "kubernetes",
             "Kubernetes CronJobs",
-            "Their YAML or JSON",
+            "The CronJobs as YAML or JSON",
             "kubectl get cronjobs -A -o yaml",
             more: [
-                .text("cluster", "NAME", "Make Pods in this cluster of the nodes' host rule"),
-                .flag("container", "Make containers on the nodes"), withoutImage,
+                .text(
+                    "cluster",
+                    "NAME",
+                    "Run as Pods in this Kubernetes cluster, as named in the nodes' host rule"
+                ),
+                .flag("container", "Run as containers on the nodes"), withoutImage,
             ]
         ),
         importCommand(
             "dkron",
-            "the jobs of Dkron",
-            "What GET /v1/jobs answers",
+            "Dkron jobs",
+            "The response of Dkron's GET /v1/jobs",
             "curl -s dkron:8080/v1/jobs"
         ),
         importCommand(
             "cronicle",
-            "the events of Cronicle",
-            "Its export, or what get_schedule answers",
+            "Cronicle events",
+            "A Cronicle export, or the response of get_schedule",
             "bin/control.sh export"
         ),
         importCommand(
             "xxl-job",
-            "the jobs of XXL-JOB",
-            "An SQL dump, or what the two pageList routes answer",
+            "XXL-JOB jobs",
+            "An SQL dump, or the responses of the two pageList endpoints",
             "mysqldump xxl_job",
             more: [
                 .repeated(
                     "app",
                     "[GROUP=]APP",
-                    "The app of a group's executors, or of all",
+                    "The app for one executor group, or for all groups",
                     from: Noun.app.source
                 )
             ]
@@ -63,18 +67,19 @@ extension RotaTable {
     ) -> Command {
         Command(
             "job import \(kind)",
-            "Take over \(what)",
-            details: "Says of each field where it goes, that it has no effect, or how it changes "
-                + "the job. A changed job arrives paused. If it cannot "
-                + "import a job, it imports the others and exits with 1.",
+            "Import \(what)",
+            details:
+                "Reports for each field what it maps to, that it has no effect, or how the job's "
+                + "behaviour changes. Jobs with changes are imported paused. If a job cannot "
+                + "be imported, the command imports the others and exits with 1.",
             arguments: [Argument("FILE", file, count: .optional, from: .files)],
             options: [
-                .flag("plan", "Only show what would be imported; asks no cluster"),
-                .text("tz", "ZONE", "The zone of schedules that name none"),
-                .text("prefix", "TEXT", "Begin all names with this, as in old/"), onNode, onTag,
+                .flag("plan", "Only show what would be imported; needs no cluster"),
+                .text("tz", "ZONE", "The time zone for schedules that do not specify one"),
+                .text("prefix", "TEXT", "A prefix for all job names, such as old/"), onNode, onTag,
                 ForeignImport.acceptOption,
             ] + more + [confirmed],
-            examples: [Example("\(source) | rota job import \(kind) --plan", "Look first.")]
+            examples: [Example("\(source) | rota job import \(kind) --plan", "Preview the import.")]
         )
     }
 }

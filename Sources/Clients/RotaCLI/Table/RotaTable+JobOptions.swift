@@ -22,16 +22,26 @@ extension RotaTable {
 
     private static let shellOptions: [Option] = [
         .text("shell", "COMMAND", "The command line to run").excluding("argv"),
-        .text("shell-program", "PATH", "The shell that runs it; \(ShellTask.ifNotGiven(\.shell))")
-            .only(with: "shell"),
-        .repeated("argv", "WORD", "A program and its arguments instead, without a shell"),
-        .text("script", "FILE", "Or a script with its #! line, to bring along", from: .files)
-            .excluding("shell", "argv", "image"),
-        .text("dir", "PATH", "Its working folder; '~' in quotes: the home of its user").ofProcess,
-        .repeated("env", "KEY=VALUE", "A variable of its environment").ofProcess,
+        .text(
+            "shell-program",
+            "PATH",
+            "The shell that runs the command; \(ShellTask.ifNotGiven(\.shell))"
+        )
+        .only(with: "shell"),
+        .repeated("argv", "WORD", "Run a program without a shell: its name, then each argument"),
+        .text(
+            "script",
+            "FILE",
+            "Store this script with the job and run it; needs a #! line",
+            from: .files
+        )
+        .excluding("shell", "argv", "image"),
+        .text("dir", "PATH", "The working directory; a quoted '~' means the job user's home")
+            .ofProcess,
+        .repeated("env", "KEY=VALUE", "Set an environment variable").ofProcess,
         .text("input", "TEXT", "The command's standard input").ofProcess,
         .text("user", "NAME", "The user to run as; the node's task-user if not given").ofProcess,
-        .text("umask", "MODE", "Octal bits that new files lack, such as 027").ofHostProcess,
+        .text("umask", "MODE", "The umask for new files, in octal, such as 027").ofHostProcess,
         .number(
             "nice",
             "N",
@@ -41,9 +51,10 @@ extension RotaTable {
         .repeated(
             "limit",
             "KEY=VALUE",
-            "At most: \(TaskLimits.table.names.joined(separator: ", "))"
+            "A resource limit: \(TaskLimits.table.names.joined(separator: ", "))"
         ).ofProcess,
-        .repeated("success", "CODE", "An exit code that is a success; 0 if not given").ofProcess,
+        .repeated("success", "CODE", "An exit code that counts as success; 0 if not given")
+            .ofProcess,
         .text(
             "leftovers",
             "POLICY",
@@ -54,94 +65,104 @@ extension RotaTable {
     ]
 
     private static let httpOptions: [Option] = [
-        .text("http", "URL", "The request to make instead").excluding(
-            "shell",
-            "argv",
-            "script",
-            "image"
-        ),
+        .text("http", "URL", "Send an HTTP request to this URL instead of running a command")
+            .excluding(
+                "shell",
+                "argv",
+                "script",
+                "image"
+            ),
         .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)).only(with: "http"),
         .repeated("header", "KEY=VALUE", "A header of the request").only(with: "http"),
-        .text("body", "TEXT", "Its body").only(with: "http"),
+        .text("body", "TEXT", "The body of the request").only(with: "http"),
         .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given").only(
             with: "http"
         ),
     ]
 
     private static let sqlOptions: [Option] = [
-        .text("sql", "STATEMENT", "The SQL statement to run instead").excluding(
+        .text("sql", "STATEMENT", "Run this SQL statement instead of a command").excluding(
             "shell",
             "argv",
             "script",
             "image",
             "http"
         ),
-        .text("connection", "TEXT", "ODBC's connection string, or a data source's name").only(
+        .text("connection", "TEXT", "An ODBC connection string or data source name").only(
             with: "sql"
         ),
         .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}").only(
             with: "sql"
         ),
         .repeated("parameter", "TEXT", "A value for the next ? of the statement").only(with: "sql"),
-        .flag("once", "A guard row makes the statement's effect happen exactly once").only(
+        .flag("once", "Apply the statement exactly once, using a guard row in the database").only(
             with: "sql"
         ),
-        .repeated("secret", "NAME=PLACE", "A secret's place: DB=secret:db, or DB=file:PATH"),
+        .repeated("secret", "NAME=PLACE", "Give the job a secret: DB=secret:db, or DB=file:PATH"),
     ]
 
     static let overlapOption = Option.text(
         "overlap",
         "POLICY",
-        "If a run is still under way: \(JobSpec.listedValues(of: \.overlap))"
+        "What to do if the previous run is still running: \(JobSpec.listedValues(of: \.overlap))"
     )
     static let misfireOption = Option.text(
         "misfire",
         "POLICY",
-        "Starts that were missed: \(JobSpec.listedValues(of: \.misfire))"
+        "What to do with missed runs: \(JobSpec.listedValues(of: \.misfire))"
     )
     static let onTag = Option.repeated(
         "on-tag",
         "KEY=VALUE",
-        "Only on nodes with this tag"
+        "Run only on nodes with this tag"
     )
     static let onNode = Option.repeated(
         "on-node",
         "NODE",
-        "Only on this node",
+        "Run only on this node",
         from: Noun.node.source
     )
 
     private static let policyOptions: [Option] = [
-        .duration("timeout", "DURATION", "End a run that takes longer"),
+        .duration("timeout", "DURATION", "Kill a run that takes longer than this"),
         .duration(
             "kill-grace",
             "DURATION",
-            "Between TERM and KILL; \(JobSpec.ifNotGiven(\.killGrace))"
+            "The time between TERM and KILL; \(JobSpec.ifNotGiven(\.killGrace))"
         ),
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
         .duration("backoff", "DURATION", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
-        .text("node-loss", "POLICY", "When its node dies: \(JobSpec.listedValues(of: \.nodeLoss))"),
+        .text(
+            "node-loss",
+            "POLICY",
+            "What to do when a run's node dies: \(JobSpec.listedValues(of: \.nodeLoss))"
+        ),
         .text(
             "store-loss",
             "POLICY",
-            "What to do with starts that are due while the store is away",
+            "What to do with runs that are due while the store is unavailable",
             from: .choices(JobSpec.allowedValues(of: \.storeLoss))
         ),
         .duration("start-deadline", "DURATION", "A start later than this counts as missed"),
-        .duration("catch-up", "DURATION", "Missed starts older than this are never made up"),
+        .duration("catch-up", "DURATION", "Do not catch up missed runs older than this"),
         onTag, onNode,
         .text(
             "route",
             "POLICY",
-            "Which node goes first: \(JobSpec.listedValues(of: \.route))"
+            "How to choose the node for a run: \(JobSpec.listedValues(of: \.route))"
         ),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run when this job has succeeded", from: Noun.job.source),
-        .text("shards", "N", "Divide each instant into N parts, or by nodes"),
-        .text("pool", "NAME", "Count its runs against this pool", from: Noun.object(.pool).source),
+        .text("shards", "N", "Split each run into N shards; the value nodes means one per node"),
+        .text(
+            "pool",
+            "NAME",
+            "Count the job's runs against this pool",
+            from: Noun.object(.pool).source
+        ),
         .text("owner", "TEXT", "Whom to ask about the job"),
-        .repeated("label", "TEXT", "A word to find the job by"),
+        .repeated("label", "TEXT", "A label for finding and selecting the job"),
     ]
 }
 

@@ -13,64 +13,77 @@ extension RotaTable {
         ),
         Command(
             "job stats",
-            "Show how long a job takes, how often it fails, and who is told",
-            details: "The picture has one column for each day in UTC.",
+            "Show how long a job takes, how often it fails, and who is notified",
+            details: "The charts have one column per day, in UTC.",
             arguments: [jobName],
             options: [JobStats.days],
             examples: [Example("rota job stats etl/orders --days 90", "Has it become slower?")]
         ),
         Command(
             "job rename",
-            "Give a job another name",
-            details: "It keeps its runs, logs and timers. Its followers are changed with it.",
+            "Rename a job",
+            details: "The job keeps its runs, logs and timers. Jobs that depend on it are updated.",
             arguments: [jobName, JobRenaming.newName],
             examples: [Example("rota job rename orders etl/orders", "")]
         ),
         Command(
             "job rollback",
-            "Make a job what it was in a former version",
-            details: "That is a new version. A deleted job can be brought back for seven days.",
-            arguments: [jobName, Argument("VERSION", "Its number in job history")],
+            "Roll a job back to an earlier version",
+            details:
+                "The rollback creates a new version. A deleted job can be restored for seven days.",
+            arguments: [
+                jobName, Argument("VERSION", "The version number, as shown by job history"),
+            ],
             examples: [Example("rota job rollback etl/orders 3", "")]
         ),
         Command(
             "job run",
             "Run jobs now",
-            details: "All of them are started before any is waited for.",
+            details: "With several jobs, starts them all before waiting for any.",
             arguments: [someJobs],
             options: jobSelectors + waitOptions + [StartCommands.parameter, StartCommands.graph],
             examples: [
-                Example("rota job run hello --follow", "And watch it."),
+                Example("rota job run hello --follow", "Run a job and watch its output."),
                 Example("rota job run backup --wait --timeout 1h", "For scripts."),
             ]
         ),
         Command(
             "job backfill",
-            "Run a job for instants of the past",
-            details: "Starts one run for each instant between --from and --to, the oldest first. "
-                + "The job's overlap policy applies. An instant that has run, is under way or "
-                + "may have run is left out. A chain takes one backfilled instant at a time.",
+            "Run a job for scheduled times in the past",
+            details:
+                "Starts one run for each scheduled time between --from and --to, oldest first. The "
+                + "job's overlap policy applies. Times that already ran, are running or may "
+                + "have run are skipped. A chain backfills one scheduled time after another.",
             arguments: [jobName],
             options: [
                 BackfillCommand.start.option,
                 BackfillCommand.end.option,
-                .number("limit", short: "n", "N", "The oldest N only", in: 1...10_000),
-                .flag("again", "Include instants that have run, or may have run"),
+                .number(
+                    "limit",
+                    short: "n",
+                    "N",
+                    "Backfill only the oldest N scheduled times",
+                    in: 1...10_000
+                ),
+                .flag("again", "Include scheduled times that already ran, or may have"),
                 BackfillCommand.parallel, .flag("plan", "Only show what would be run"),
                 Backfills.wait,
                 StartCommands.timeout, confirmed,
             ],
             examples: [
-                Example("rota job backfill etl/orders --from 2026-11-20 --plan", "Look first."),
+                Example(
+                    "rota job backfill etl/orders --from 2026-11-20 --plan",
+                    "Preview the backfill."
+                ),
                 Example(
                     "rota job backfill etl/orders --from 2026-11-01 --to 2026-11-20 --yes",
-                    "All that were missed until 00:00 on the 20th."
+                    "Run everything that was missed, up to 00:00 on the 20th."
                 ),
             ]
         ),
         Command(
             "job next",
-            "When a job or an expression is due",
+            "Show when a job or an expression is next due",
             details: "With --expr the command needs no cluster. With --batch, each input line is "
                 + "a JSON object with the field expr. Optional fields are tz, jitter, dst, "
                 + "after or before, n, seed and anchor. The command answers each line with one "
@@ -83,29 +96,32 @@ extension RotaTable {
                 ],
             examples: [
                 Example("rota job next --expr '30 2 * * *' --tz Europe/Berlin -n 3", "Offline."),
-                Example("rota job next etl/orders", "As the cluster has it."),
-                Example("rota job next --batch questions.jsonl", "Many at once."),
+                Example("rota job next etl/orders", "Use the schedule of an existing job."),
+                Example(
+                    "rota job next --batch questions.jsonl",
+                    "Evaluate many expressions at once."
+                ),
             ]
         ),
         Command(
             "job explain",
-            "Say in words what a schedule does",
+            "Explain a schedule in plain words",
             details: "Describes the schedule in a sentence and shows its next five starts. Points "
                 + "out days that do not exist, and the clock changes of the coming year. For "
                 + "an expression the command needs no cluster.",
             arguments: [
                 Argument("EXPR|JOB", "An expression, or a job's name", from: Noun.job.source)
             ],
-            options: [.text("tz", "ZONE", "The zone an expression is in")]
+            options: [.text("tz", "ZONE", "The time zone of the expression")]
                 + JobNextCommand.ruleOptions,
             examples: [
                 Example("rota job explain '30 2 * * *' --tz Europe/Berlin", "Offline."),
-                Example("rota job explain etl/orders", "As the cluster has it."),
+                Example("rota job explain etl/orders", "Use the schedule of an existing job."),
             ]
         ),
         Command(
             "job pause",
-            "Start no more runs of jobs",
+            "Pause jobs, so that no new runs start",
             details:
                 "A job that is paused twice, for two reasons, runs when both pauses have ended.",
             arguments: [someJobs],
@@ -113,14 +129,17 @@ extension RotaTable {
             examples: [
                 Example("rota job pause etl/orders --reason 'schema change'", ""),
                 Example("rota job pause '*' --reason maintenance", "All jobs."),
-                Example("rota job pause --filter state:failed --until 06:00", "For the night."),
+                Example(
+                    "rota job pause --filter state:failed --until 06:00",
+                    "Pause failed jobs overnight."
+                ),
                 Example("rota job pause 'db/*' --from 22:00 --for 2h", "Planned."),
             ]
         ),
         Command(
             "job resume",
-            "End pauses",
-            details: "Names the instants of a chain that have stopped at the paused job.",
+            "Resume paused jobs",
+            details: "Also lists the scheduled times whose chain stopped at the paused job.",
             arguments: [someJobs],
             options: jobSelectors + [
                 PauseCommands.onlyReason, PauseCommands.continuing, PauseCommands.planned,
@@ -129,15 +148,16 @@ extension RotaTable {
                 Example("rota job resume etl/orders", ""),
                 Example(
                     "rota job resume '*' --reason maintenance",
-                    "Jobs that were paused before stay paused."
+                    "Jobs paused for another reason stay paused."
                 ),
             ]
         ),
         Command(
             "job cancel",
-            "Take back starts that wait",
-            details: "Cancels the starts that no node has begun: starts queued behind a run, "
-                + "retries, and starts by hand. rota run kill cancels a single start.",
+            "Cancel pending starts",
+            details:
+                "Cancels the starts that no node has begun: starts queued behind a run, retries, "
+                + "and manual starts. rota run kill cancels a single start.",
             arguments: [someJobs],
             options: jobSelectors,
             examples: [Example("rota job cancel etl/orders", "")]
@@ -147,7 +167,7 @@ extension RotaTable {
 
     private static let importCrontab = Command(
         "job import crontab",
-        "Take over a crontab",
+        "Import a crontab",
         details: "Imports each line as a job. If it cannot import a line, the command says why "
             + "and exits with 1 at the end. The jobs run as under cron: as the user, in the "
             + "home folder. Importing again applies only the changes in the crontab. All "
@@ -161,19 +181,28 @@ extension RotaTable {
             )
         ],
         options: [
-            .flag("plan", "Only show what would be imported; asks no cluster"),
-            .text("user", "NAME", "Whose crontab it is; yours if not given, unless you are root"),
-            .flag("user-field", "The lines have a user before the command: /etc/crontab"),
-            .text("tz", "ZONE", "The zone of the old machine, unless the crontab says"),
-            .text("prefix", "TEXT", "Begin all names with this, as in web1/"), onNode, onTag,
+            .flag("plan", "Only show what would be imported; needs no cluster"),
+            .text(
+                "user",
+                "NAME",
+                "The user to run the jobs as; by default you, unless you are root"
+            ),
+            .flag("user-field", "Each line has a user before the command, as in /etc/crontab"),
+            .text(
+                "tz",
+                "ZONE",
+                "The original machine's time zone, used unless the crontab sets one"
+            ),
+            .text("prefix", "TEXT", "A prefix for all job names, such as web1/"), onNode, onTag,
             overlapOption, misfireOption,
-            .flag("prune", "Delete jobs of an earlier import whose lines are gone"), confirmed,
+            .flag("prune", "Delete previously imported jobs that are no longer in the crontab"),
+            confirmed,
         ],
         examples: [
-            Example("crontab -l | rota job import crontab --plan", "Look first."),
+            Example("crontab -l | rota job import crontab --plan", "Preview the import."),
             Example(
                 "crontab -l | rota job import crontab --prefix web1/ --on-node web1",
-                "Its scripts are on one machine."
+                "Run the jobs on the machine that has their scripts."
             ),
             Example("rota job import crontab --user-field /etc/crontab --prefix web1/", ""),
         ]
@@ -191,10 +220,13 @@ extension RotaTable {
             examples: [
                 Example(
                     "rota run list --failed --since 1d",
-                    "What has gone wrong since yesterday."
+                    "List the failures of the last day."
                 ),
-                Example("rota run list --state failed,lost --job etl", "Filters add up."),
-                Example("rota run list --state waiting", "Starts that nobody has begun yet."),
+                Example("rota run list --state failed,lost --job etl", "Combine several filters."),
+                Example(
+                    "rota run list --state waiting",
+                    "List starts that no node has claimed yet."
+                ),
             ]
         ),
         Command(
@@ -210,7 +242,7 @@ extension RotaTable {
                 "If the connection breaks, the command reconnects and resumes where it stopped.",
             arguments: [runID],
             options: [
-                .flag("follow", short: "f", "Go on until the run ends"),
+                .flag("follow", short: "f", "Keep printing output until the run ends"),
                 .number("lines", short: "n", "N", "Only the last N lines", in: 0...10_000_000),
                 .flag("stdout", "Only standard output"),
                 .flag("stderr", "Only standard error"),
@@ -223,15 +255,18 @@ extension RotaTable {
             examples: [
                 Example("rota run logs etl/orders -f", "Follow the newest run of a job."),
                 Example("rota run logs 01JD8ZQ4V0000000000000000A -n 20", "The end of a log."),
-                Example("rota run logs etl/orders --grep ERROR", "What went wrong."),
+                Example(
+                    "rota run logs etl/orders --grep ERROR",
+                    "Show only the lines that contain ERROR."
+                ),
             ]
         ),
         Command(
             "run search",
-            "Find a text in the logs of many runs",
+            "Search the logs of many runs",
             details:
-                "Searches the newest runs first, and shows up to three lines of each. It stops "
-                + "after 20 runs with the text, and says how far it got.",
+                "Searches the newest runs first, and shows up to three lines of each. Stops after "
+                + "20 matching runs, and reports how far back it searched.",
             arguments: [RunSearchCommand.text],
             options: [
                 RunSearchCommand.job, RunSearchCommand.terms, RunSearchCommand.states,
@@ -246,7 +281,7 @@ extension RotaTable {
         ),
         Command(
             "run diff",
-            "Show what differs from the last good run",
+            "Compare a run with the last successful one",
             details: "Compares version, node, parameters and results, and shows the lines that the "
                 + "other log lacks. Lines that differ only in numbers or times count as equal.",
             arguments: [runID, RunDiffCommand.other],
@@ -255,9 +290,10 @@ extension RotaTable {
         killCommand("run kill"),
         Command(
             "run retry",
-            "Give a run's instant its next attempt",
-            details: "The attempt has the same due time and parameters, and the jobs after it "
-                + "wait for it. Of parts, only those run that have not gone well.",
+            "Retry a run, as a new attempt for the same scheduled time",
+            details:
+                "The attempt has the same scheduled time and parameters, and downstream jobs wait "
+                + "for it. For a sharded job, only the shards that did not succeed run again.",
             arguments: [
                 Argument(
                     runID.name,
@@ -267,12 +303,18 @@ extension RotaTable {
                 )
             ],
             options: waitOptions + [
-                .flag("graph", "All that has failed in its chain, and what follows"),
+                .flag(
+                    "graph",
+                    "Retry every failed job in the run's chain, and their downstream jobs"
+                ),
                 Repairs.again, Repairs.plan,
             ],
             examples: [
                 Example("rota run retry 01JD8ZQ4V0000000000000000A", ""),
-                Example("rota run retry etl/load --again --plan", "After wrong data: look first."),
+                Example(
+                    "rota run retry etl/load --again --plan",
+                    "Preview a rerun, for example after bad input data."
+                ),
             ]
         ),
         killCommand("kill"),
@@ -285,20 +327,24 @@ extension RotaTable {
     private static func killCommand(_ path: String) -> Command {
         Command(
             path,
-            "End a run: TERM, and KILL after a grace",
-            details: "The cluster keeps the order and carries it out even if the node cannot be "
-                + "reached now. If you name a waiting start, the command cancels it.",
+            "Kill a run: send TERM, then KILL after a grace period",
+            details:
+                "If the node is unreachable, the cluster stores the request and applies it later. "
+                + "If you name a waiting start, the command cancels it.",
             arguments: [
                 Argument(
                     runID.name,
-                    "The id of a run or of a start, or a job's name for its newest run under way",
+                    "The id of a run or a pending start, or a job's name for its newest active run",
                     from: Noun.runOrJob(.underWay).source
                 )
             ],
             options: [
                 KillCommands.grace,
-                .flag("graph", "Its instant in the whole chain, with all parts"),
-                .flag("wait", "Wait until it is over; exit 10 if nobody can confirm that"),
+                .flag(
+                    "graph",
+                    "Kill the whole chain for the run's scheduled time, including all shards"
+                ),
+                .flag("wait", "Wait until the run ends; exit 10 if that cannot be confirmed"),
                 StartCommands.timeout, confirmed,
             ],
             examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes", "")]

@@ -3,15 +3,19 @@
 internal import CommandTable
 
 extension RotaTable {
-    static let recipients = Option.repeated("to", "WHO", "An address, a number or a chat")
-    static let language = Option.text("language", "CODE", "en or zh")
+    static let recipients = Option.repeated(
+        "to",
+        "WHO",
+        "A recipient: an address, a phone number or a chat"
+    )
+    static let language = Option.text("language", "CODE", "The language of messages: en or zh")
     static let timeout = Option.duration("timeout", "DURATION", "Wait no longer than this (90s)")
 
     static let messages: [Command] =
         [
             Command(
                 "message send",
-                "Write to people",
+                "Send a message through a channel",
                 arguments: [MessageCommands.channel, MessageCommands.messageText],
                 options: [
                     MessageCommands.title, recipients, MessageCommands.key, MessageCommands.wait,
@@ -21,7 +25,7 @@ extension RotaTable {
             ),
             .list(
                 "message",
-                "List who was written to, the newest 50 unless told",
+                "List messages; the newest 50 by default",
                 options: [
                     MessageCommands.search, MessageCommands.channelFilter,
                     MessageCommands.jobFilter, MessageCommands.stateFilter,
@@ -31,7 +35,7 @@ extension RotaTable {
             ),
             Command(
                 "message show",
-                "Show a message with every try",
+                "Show a message and its delivery attempts",
                 arguments: [MessageCommands.id],
                 examples: [Example("rota message show 3f9c0a7be1d24c5580aa", "")]
             ),
@@ -42,10 +46,10 @@ extension RotaTable {
                 options: [MessageCommands.wait, timeout],
                 examples: [Example("rota message resend 3f9c0a7be1d24c5580aa --wait", "")]
             ),
-            .list("incident", "List what is wrong now", options: [Incidents.start.option]),
+            .list("incident", "List open incidents", options: [Incidents.start.option]),
             Command(
                 "incident show",
-                "Show an incident, and who was told",
+                "Show an incident, and who was notified",
                 arguments: [Incidents.incident],
                 examples: [Example("rota incident show etl/orders", "")]
             ),
@@ -56,7 +60,10 @@ extension RotaTable {
                 options: Incidents.term.options + [Silences.reason],
                 examples: [
                     Example("rota incident ack 3f9c0a7be1d24c", ""),
-                    Example("rota incident ack etl/orders --until 09:00", "All that the job has."),
+                    Example(
+                        "rota incident ack etl/orders --until 09:00",
+                        "Acknowledge all of a job's incidents."
+                    ),
                 ]
             ),
             .list("silence", "List silences and acknowledgements"),
@@ -68,7 +75,7 @@ extension RotaTable {
             ),
             Command(
                 "silence add",
-                "Tell nothing new of some jobs for a time",
+                "Silence new alerts for jobs or nodes for a period",
                 arguments: [Silences.subject],
                 options: Silences.term.options + [Silences.reason],
                 examples: [
@@ -85,9 +92,9 @@ extension RotaTable {
             ),
             Command(
                 "watchdog",
-                "Ping an outside watcher for as long as jobs run",
-                arguments: [Argument("URL", "The watcher's address for pings")],
-                options: [.duration("every", "DURATION", "How often (1m)")],
+                "Ping an external monitor for as long as jobs can run",
+                arguments: [Argument("URL", "The monitor's ping URL")],
+                options: [.duration("every", "DURATION", "The interval between pings (1m)")],
                 examples: [Example("rota watchdog https://watcher.example/ping/rota", "")]
             ),
         ]

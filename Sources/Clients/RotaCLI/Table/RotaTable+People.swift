@@ -14,24 +14,27 @@ extension RotaTable {
             Command(
                 "console",
                 "Print a link that signs your browser in",
-                examples: [Example("rota console", "With the rights of your token.")]
+                examples: [Example("rota console", "Sign in with your token's permissions.")]
             ),
             Command(
                 "whoami",
-                "Who you are to the cluster, and what you may do",
+                "Show who you are signed in as, and your roles",
                 examples: [Example("rota whoami", "")]
             ),
             Command(
                 "audit list",
                 "List who did what",
                 details:
-                    "The last 50 entries unless told; an admin of the cluster sees all tenants'.",
+                    """
+                    Lists the last 50 entries by default. A cluster admin sees the entries of all \
+                    tenants.
+                    """,
                 options: [
                     Audit.follow, Audit.actors, Audit.actions, Audit.subjects, Audit.start.option,
                     limit,
                 ],
                 examples: [
-                    Example("rota audit list --subject etl/orders", "Who has touched it?"),
+                    Example("rota audit list --subject etl/orders", "See who changed a job."),
                     Example("rota audit list -f -o jsonl", "For a log collector."),
                 ]
             ),
@@ -65,7 +68,7 @@ extension RotaTable {
             arguments: [
                 Argument(
                     "TENANT",
-                    "Its name; your own unless told",
+                    "The tenant's name; your own by default",
                     count: .optional,
                     from: Noun.tenant.source
                 )
@@ -74,7 +77,7 @@ extension RotaTable {
         ),
         Command(
             "tenant set",
-            "Make a tenant, or change its quotas and defaults",
+            "Create a tenant, or change its quotas and defaults",
             details: """
                 The quotas are jobs, running (runs at once), starts and messages (in an hour), \
                 log_bytes, \(objectQuotas), users and timers. \
@@ -85,14 +88,17 @@ extension RotaTable {
                 tenant,
                 Argument(
                     "KEY=VALUE",
-                    "What to set",
+                    "A quota or setting, and its value",
                     count: .any,
                     from: .names(of: CompletionResponder.tenantKeys)
                 ),
             ],
             examples: [
                 Example("rota tenant set shop jobs=100 running=50", "Two quotas."),
-                Example("rota tenant set shop time_zone=Asia/Shanghai", "For its new jobs."),
+                Example(
+                    "rota tenant set shop time_zone=Asia/Shanghai",
+                    "Set the default time zone for new jobs."
+                ),
             ]
         ),
         Command(
@@ -100,8 +106,8 @@ extension RotaTable {
             "Remove a tenant that has no "
                 + "\(Tenants.plurals(of: .tenantPrimary, .namedInBody)) or users",
             details: """
-                Its \(Tenants.plurals(of: .tenantSupporting)), messages and settings go with it. A new \
-                tenant of the same name sees nothing of the old one.
+                Also deletes the tenant's \(Tenants.plurals(of: .tenantSupporting)), messages and \
+                settings. A new tenant with the same name sees none of the old one's data.
                 """,
             arguments: [tenant],
             options: [confirmed],
@@ -119,11 +125,14 @@ extension RotaTable {
         ),
         Command(
             "user add",
-            "Add a user, and print the link that invites",
+            "Add a user, and print an invitation link",
             arguments: [Argument(user.name, "The new user's name")],
             options: userOptions,
             examples: [
-                Example("rota user add ada --role operator", "She may start, kill and pause.")
+                Example(
+                    "rota user add ada --role operator",
+                    "An operator may start, kill and pause jobs."
+                )
             ]
         ),
         Command(
@@ -134,15 +143,15 @@ extension RotaTable {
             examples: [
                 Example(
                     "rota user set ada --tenant shop --role editor",
-                    "A role in a further tenant."
+                    "Grant a role in another tenant."
                 )
             ]
         ),
         Command(
             "user link",
-            "Print a link by which a user chooses a new password",
+            "Print a password reset link for a user",
             arguments: [user],
-            examples: [Example("rota user link ada", "She has forgotten hers.")]
+            examples: [Example("rota user link ada", "Reset a forgotten password.")]
         ),
         Command(
             "user sessions",
@@ -154,18 +163,21 @@ extension RotaTable {
             "user sign-out",
             "End all sessions of a user",
             arguments: [user],
-            examples: [Example("rota user sign-out ada", "Her notebook is lost.")]
+            examples: [Example("rota user sign-out ada", "For example, after a laptop is lost.")]
         ),
         Command(
             "user rm",
             "Remove a user",
             arguments: [user],
             options: [
-                .flag("revoke-tokens", "Take back the tokens that the user has made"), confirmed,
+                .flag("revoke-tokens", "Revoke the tokens that the user created"), confirmed,
             ],
             examples: [
-                Example("rota user rm ada --yes", "Tokens that she has made stay, and are listed."),
-                Example("rota user rm ada --revoke-tokens", "They end too."),
+                Example(
+                    "rota user rm ada --yes",
+                    "The user's tokens keep working, and are listed."
+                ),
+                Example("rota user rm ada --revoke-tokens", "Also revoke the user's tokens."),
             ]
         ),
     ]
@@ -178,11 +190,11 @@ extension RotaTable {
             arguments: [Tokens.id],
             examples: [Example("rota token show 5f0c0f1e9a3b", "")]
         ),
-        tokenCreateCommand("create", "Make a token, and print it this once"),
+        tokenCreateCommand("create", "Create a token, and print it only once"),
         tokenCreateCommand("add", "The same as token create"),
         Command(
             "token rm",
-            "Take a token back",
+            "Revoke a token",
             arguments: [Tokens.id],
             options: [confirmed],
             examples: [Example("rota token rm 5f0c0f1e9a3b --yes", "")]

@@ -6,10 +6,10 @@ extension RotaTable {
     static let timers: [Command] = [
         Command(
             "timer set",
-            "Have a job start once, at a time and with data of its own",
+            "Schedule one run of a job, with its own time and payload",
             details:
-                "The job needs timers in its spec. A key that is there already stays as it "
-                + "is, also if it has run or was cancelled.",
+                "The job's spec must have the timers field. An existing timer with the same key is "
+                + "left unchanged, even if it has run or was cancelled.",
             arguments: [Timers.job, Timers.key],
             options: [
                 Timers.delay, Timers.time.option, Timers.payload, StartCommands.parameter,
@@ -20,7 +20,7 @@ extension RotaTable {
         ),
         Command(
             "timer show",
-            "Show what has become of a timer",
+            "Show a timer's state and runs",
             arguments: [Timers.job, Timers.key],
             examples: [Example("rota timer show cancel-order 4711", "")]
         ),
@@ -33,18 +33,22 @@ extension RotaTable {
         ),
         Command(
             "timer cancel",
-            "Keep timers from starting",
+            "Cancel timers",
             details:
-                "Exits with 5 if one has started. Its run goes on, and no further attempt "
-                + "follows. Cancelling a failed timer takes it off the list of what is "
-                + "wrong.",
+                "Exits with 5 if a timer has already started. Its run continues, but is not "
+                + "retried. Cancelling a failed timer stops it being reported as a problem.",
             arguments: [Timers.job, Timers.keys],
             options: [Timers.cancelState, confirmed],
-            examples: [Example("rota timer cancel cancel-order 4711", "The order is paid.")]
+            examples: [
+                Example(
+                    "rota timer cancel cancel-order 4711",
+                    "Cancel the timer once the order is paid."
+                )
+            ]
         ),
         Command(
             "timer retry",
-            "Try timers again that have failed or expired",
+            "Retry timers that have failed or expired",
             arguments: [Timers.job, Timers.keys],
             options: [Timers.retryState],
             examples: [Example("rota timer retry cancel-order --state failed", "")]

@@ -6,7 +6,7 @@ extension RotaTable {
     private static let app = Argument("APP", "The application's name", from: Noun.app.source)
     private static let workerHost = Argument(
         "HOST",
-        "A host, or the whole name of one worker",
+        "A host, or the full name of one worker",
         from: Noun.host.source
     )
 
@@ -14,7 +14,14 @@ extension RotaTable {
         .list(
             "worker",
             "List workers and executors, by app",
-            arguments: [Argument("APP", "Only this app's", count: .optional, from: Noun.app.source)]
+            arguments: [
+                Argument(
+                    "APP",
+                    "List only this app's workers",
+                    count: .optional,
+                    from: Noun.app.source
+                )
+            ]
         ),
         Command(
             "worker show",
@@ -26,23 +33,25 @@ extension RotaTable {
             "worker pause",
             "Pause all jobs of an app",
             arguments: [app],
-            examples: [Example("rota worker pause billing", "Runs under way go on.")]
+            examples: [Example("rota worker pause billing", "Runs in progress continue.")]
         ),
         Command(
             "worker resume",
-            "Take back the pause of an app",
+            "Resume a paused app",
             arguments: [app],
-            examples: [Example("rota worker resume billing", "Other pauses of its jobs stay.")]
+            examples: [
+                Example("rota worker resume billing", "Jobs paused for another reason stay paused.")
+            ]
         ),
         Command(
             "worker drain",
             "Offer no more runs to the workers of a host",
             arguments: [workerHost],
-            examples: [Example("rota worker drain web3", "They finish what they have.")]
+            examples: [Example("rota worker drain web3", "The workers finish their current runs.")]
         ),
         Command(
             "worker undrain",
-            "Offer them runs again",
+            "Offer runs to a drained host's workers again",
             arguments: [workerHost],
             examples: [Example("rota worker undrain web3", "")]
         ),

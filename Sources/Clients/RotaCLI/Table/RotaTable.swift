@@ -14,23 +14,23 @@ package enum RotaTable {
         version: rotaVersion,
         summary: "cron for a fleet",
         groups: ObjectNoun.all.map(\.group) + [
-            CommandGroup("job import", "Take jobs over from elsewhere"),
-            CommandGroup("run", "What ran or is running, and its output"),
-            CommandGroup("timer", "Single starts that applications set and cancel"),
-            CommandGroup("backfill", "Runs for instants of the past"),
-            CommandGroup("window", "Maintenance: times in which jobs do not start"),
+            CommandGroup("job import", "Import jobs from other schedulers"),
+            CommandGroup("run", "Past and current runs, and their output"),
+            CommandGroup("timer", "One-off runs that applications schedule and cancel"),
+            CommandGroup("backfill", "Runs for scheduled times in the past"),
+            CommandGroup("window", "Maintenance windows, during which jobs do not start"),
             CommandGroup("node", "The machines that run jobs"),
-            CommandGroup("cluster", "The members, and what they trust one another by"),
-            CommandGroup("cluster key", "The keys that gossip is sealed with"),
+            CommandGroup("cluster", "The cluster's members, keys and backups"),
+            CommandGroup("cluster key", "The keys that encrypt gossip"),
             CommandGroup("worker", "Applications that run jobs"),
-            CommandGroup("message", "Who was written to"),
-            CommandGroup("incident", "What is wrong now"),
-            CommandGroup("silence", "Times without alerts"),
+            CommandGroup("message", "Messages sent through channels"),
+            CommandGroup("incident", "Open problems that need attention"),
+            CommandGroup("silence", "Periods in which alerts are muted"),
             CommandGroup("tenant", "The teams that share the cluster"),
             CommandGroup("user", "The people who sign in"),
-            CommandGroup("token", "What programs sign in with"),
-            CommandGroup("audit", "Who did what"),
-            CommandGroup("context", "The clusters you talk to"),
+            CommandGroup("token", "API tokens for programs"),
+            CommandGroup("audit", "The audit log"),
+            CommandGroup("context", "Saved cluster connections"),
         ],
         commands: commands,
         globalOptions: GlobalOption.all,
@@ -74,7 +74,7 @@ package enum RotaTable {
         "The run's id, or a job's name for its newest run",
         from: Noun.run.source
     )
-    static let confirmed = Option.flag("yes", short: "y", "Do not ask")
+    static let confirmed = Option.flag("yes", short: "y", "Do not ask for confirmation")
     static let manifest = Option.repeated(
         "file",
         short: "f",
@@ -86,7 +86,7 @@ package enum RotaTable {
         "limit",
         short: "n",
         "N",
-        "At most this many",
+        "The maximum number of results",
         in: 1...1_000_000
     )
 
@@ -94,15 +94,18 @@ package enum RotaTable {
         Dev.command,
         Command(
             "status",
-            "The cluster on one screen",
-            details: "How many nodes are alive, what needs you, what runs and what starts next.",
+            "Show an overview of the cluster",
+            details: """
+                Shows how many nodes are alive, what needs attention, what is running and what \
+                starts next.
+                """,
             examples: [Example("rota status", "Is everything all right?")]
         ),
         Command(
             "doctor",
             "Check clocks, store, certificates, ports and disks",
             details: """
-                Every check ends in OK, WARN or FAIL, and names the command that mends it. Each \
+                Each check reports OK, WARN or FAIL, with the command that fixes any problem. Each \
                 member checks its own host. Exits with 1 if a check fails.
                 """,
             options: [
@@ -110,7 +113,7 @@ package enum RotaTable {
                 .text(
                     "config-folder",
                     "FOLDER",
-                    "The same, with settings in this folder",
+                    "Like --local, but read the settings from this folder",
                     from: .files
                 ),
             ],
@@ -121,7 +124,7 @@ package enum RotaTable {
         ),
         Command(
             "next",
-            "What starts next, and on which node",
+            "Show what starts next, and on which node",
             arguments: [
                 Argument("JOB", "Only this job", count: .optional, from: Noun.job.source)
             ],
@@ -131,18 +134,21 @@ package enum RotaTable {
             ],
             examples: [
                 Example("rota next -n 5", "The five jobs that start soonest, and where."),
-                Example("rota next --node n2 --each", "All that is expected on one node."),
+                Example("rota next --node n2 --each", "Every start expected on one node."),
                 Example("rota next etl/orders", "The next starts of one job."),
             ]
         ),
         Command(
             "why",
-            "Why a job did, did not or will not start",
+            "Explain why a job did, did not or will not start",
             arguments: [jobName],
             options: [Upcoming.dueTime.option, Timers.whyOption],
             examples: [
-                Example("rota why etl/orders", "What about its next start?"),
-                Example("rota why etl/orders --at 2026-11-21T03:00:00Z", "What about that one?"),
+                Example("rota why etl/orders", "Explain the job's next start."),
+                Example(
+                    "rota why etl/orders --at 2026-11-21T03:00:00Z",
+                    "Explain one specific scheduled time."
+                ),
             ]
         ),
     ]
@@ -161,27 +167,29 @@ package enum RotaTable {
         ),
         Command(
             "node drain",
-            "Let a node's runs end and start no more on it",
+            "Start no new runs on a node, and let its current runs finish",
             arguments: [Nodes.node],
             options: [Nodes.deadline.option, confirmed],
-            examples: [Example("rota node drain n2 --yes", "Before its kernel is updated.")]
+            examples: [Example("rota node drain n2 --yes", "For example, before a kernel update.")]
         ),
         Command(
             "node undrain",
             "Let a drained node run jobs again",
             arguments: [Nodes.node],
-            examples: [Example("rota node undrain n2", "After it.")]
+            examples: [
+                Example("rota node undrain n2", "Return the node to service after maintenance.")
+            ]
         ),
         Command(
             "node rm",
-            "Remove a node or master that has gone for good",
+            "Permanently remove a node or master",
             details: """
-                Closes its open runs as lost, changes the keys that it knew, and takes it off \
-                every list. Stop it first. Its host can come back only by a new invitation.
+                Closes the member's open runs as lost, rotates the keys that it held, and removes \
+                it from all lists. Stop it first. Its host needs a new invitation to rejoin.
                 """,
             arguments: [Argument("NODE", "The member's name", from: Noun.node.source)],
             options: [confirmed],
-            examples: [Example("rota node rm n2 --yes", "Its machine was given back.")]
+            examples: [Example("rota node rm n2 --yes", "Remove a decommissioned machine.")]
         ),
     ]
 
@@ -194,34 +202,43 @@ package enum RotaTable {
 
     private static let applySetOptions: [Option] = [
         .text("set", "NAME", "Put the objects into this set, and prune only within it"),
-        .flag("take-over", "Take the objects out of the sets that they are in"),
+        .flag("take-over", "Take over objects that belong to another set"),
     ]
 
     private static let manifests = [
         Command(
             "apply",
-            "Make jobs and all they use what manifests say",
-            details: "Shows what would change, asks, and changes it. What no manifest names "
-                + "stays as it is, unless it is pruned. A manifest is YAML or JSON: kind, name, "
-                + "spec. Give each repository that shares a tenant its own --set.",
+            "Create or update jobs and other objects from manifests",
+            details:
+                "Shows what would change, asks for confirmation, and applies it. Objects without a "
+                + "manifest are left alone unless pruned. A manifest is YAML or JSON: kind, "
+                + "name, spec. Give each repository that shares a tenant its own --set.",
             options: [
                 manifest,
-                .flag("plan", "Only show it; exit 1 if something would change"),
-                .flag("check", "Only check the files, without a cluster; exit 1 for a fault"),
-                .flag("prune", "Delete jobs that no manifest names; with --set, all kinds"),
+                .flag("plan", "Only show the changes; exit 1 if there are any"),
+                .flag("check", "Only check the files, without a cluster; exit 1 on errors"),
+                .flag(
+                    "prune",
+                    "Delete jobs that have no manifest; with --set, objects of all kinds"
+                ),
                 prunedKinds,
             ] + applySetOptions + [confirmed],
             examples: [
                 Example("rota apply -f jobs/", "Apply all manifests in a folder."),
-                Example("rota apply --set shop --prune -f .", "Make a set what a repository has."),
-                Example("rota apply --check -f jobs/", "Find faults before a commit."),
-                Example("rota export | rota apply -f - --plan", "What differs? Nothing."),
+                Example("rota apply --set shop --prune -f .", "Sync a set with a repository."),
+                Example("rota apply --check -f jobs/", "Find errors before a commit."),
+                Example(
+                    "rota export | rota apply -f - --plan",
+                    "Confirm that an export matches the cluster."
+                ),
             ]
         ),
         Command(
             "diff",
             "Show what apply would change",
-            details: "Exits with 0 if nothing, 1 if something would change, and more for trouble.",
+            details: """
+                Exits with 0 if nothing would change, 1 if something would, and 2 or more on errors.
+                """,
             options: [
                 manifest, .flag("prune", "Show what --prune would delete, too"), prunedKinds,
             ] + applySetOptions,
@@ -229,13 +246,14 @@ package enum RotaTable {
         ),
         Command(
             "export",
-            "Print all that makes a tenant as manifests",
-            details: "YAML unless -o json; kind by kind and in the order of names, so that it can "
-                + "be kept in git. Quotas, people and the values of sealed secrets are left out.",
+            "Export a tenant's objects as manifests",
+            details:
+                "Prints YAML, or JSON with -o json, sorted by kind and name so that it can be kept "
+                + "in git. Quotas, users and the values of encrypted secrets are left out.",
             arguments: [
                 Argument(
                     "KIND",
-                    "What to export; everything unless told",
+                    "The kinds to export; all by default",
                     count: .any,
                     from: .choices(Manifest.Subject.allCases.map(\.kindName))
                 )
@@ -244,10 +262,10 @@ package enum RotaTable {
                 .text(
                     "split",
                     "FOLDER",
-                    "Write YAML files there that are small enough to apply one by one",
+                    "Write YAML files to this folder, each small enough for one apply",
                     from: .files
                 ),
-                .text("set", "NAME", "Only what is in this set"),
+                .text("set", "NAME", "Export only the objects in this set"),
             ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
         ),
@@ -256,18 +274,18 @@ package enum RotaTable {
     private static let localCommands = [
         .list(
             "context",
-            "List the clusters you know",
+            "List saved cluster connections",
             examples: [Example("rota context list", "The current one has a star.")]
         ),
         Command(
             "context use",
-            "Talk to this cluster from now on",
+            "Switch to another context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
             examples: [Example("rota context use acme", "For all later commands.")]
         ),
         Command(
             "context add",
-            "Get to know a cluster",
+            "Save a cluster connection as a context",
             details: "The masters are given by --url and the token by --token-file, which is read "
                 + "once and kept in a file that only you can read.",
             arguments: [Argument("NAME", "A name of your choice")],
@@ -281,17 +299,17 @@ package enum RotaTable {
         ),
         Command(
             "context rm",
-            "Forget a cluster",
+            "Remove a saved context",
             arguments: [Argument("NAME", "The context's name", from: Noun.context.source)],
-            examples: [Example("rota context rm acme", "Its token is forgotten, too.")]
+            examples: [Example("rota context rm acme", "Also removes the saved token.")]
         ),
         Command(
             "context show",
-            "Show where commands go and why",
+            "Show which cluster and tenant commands use",
             arguments: [
                 Argument(
                     "NAME",
-                    "Another context, as it is kept",
+                    "A saved context to show instead of the current one",
                     count: .optional,
                     from: Noun.context.source
                 )
@@ -323,7 +341,7 @@ package enum RotaTable {
             examples: [
                 Example(
                     "rota schema > jobs/.rota-schema.json",
-                    "Beside the manifests; apply passes over a name that begins with a dot."
+                    "Save it next to the manifests; apply skips names that begin with a dot."
                 )
             ]
         ),
@@ -332,7 +350,7 @@ package enum RotaTable {
             "help",
             "Explain a command or a topic",
             details: "Topics: \(HelpTopic.allCases.map(\.rawValue).joined(separator: ", ")).",
-            arguments: [Argument("WORD", "A command's words, or a topic", count: .any)],
+            arguments: [Argument("WORD", "A command or a topic", count: .any)],
             examples: [
                 Example("rota help job add", "The same as rota job add --help."),
                 Example("rota help exit-codes", "What each exit code means."),
@@ -340,8 +358,8 @@ package enum RotaTable {
         ),
         Command(
             "__complete",
-            "Answer a shell's completion",
-            arguments: [Argument("WORD", "The words so far", count: .any)],
+            "Print completions for a shell",
+            arguments: [Argument("WORD", "The arguments typed so far", count: .any)],
             visibility: .hidden
         ),
     ]

@@ -10,37 +10,46 @@ internal import Vocabulary
 enum Timers {
     static let job = Argument("JOB", "The job that the timer starts", from: Noun.job.source)
     static let key = Argument("KEY", "Your name for the timer, such as an order's number")
-    static let keys = Argument("KEY", "The timers; without any, give --state", count: .any)
-    static let time = TimeOption("at", looking: .forward, "When it is due, as in 18:00")
-    static let delay = Option.duration("in", "DURATION", "Or in how long")
-    static let payload = Option.text("payload", "JSON", "What the task gets")
-    static let replace = Option.flag("replace", "Take the place of a timer with this key")
+    static let keys = Argument(
+        "KEY",
+        "The timers' keys; or select timers with --state",
+        count: .any
+    )
+    static let time = TimeOption("at", looking: .forward, "When the timer is due, such as 18:00")
+    static let delay = Option.duration(
+        "in",
+        "DURATION",
+        "The delay until the timer is due, instead of --at"
+    )
+    static let payload = Option.text("payload", "JSON", "JSON data to pass to the task")
+    static let replace = Option.flag("replace", "Replace an existing timer with this key")
     static let latest = TimeOption(
         "not-after",
         looking: .forward,
-        "With --replace: the latest time, which further ones do not move"
+        "With --replace: the latest due time, which later replacements cannot extend"
     )
     static let state = Option.text(
         "state",
         "STATE",
-        "Only those in this state",
+        "Only timers in this state",
         from: .choices(TimerState.words)
     )
     static let cancelState = Option.text(
         "state",
         "STATE",
-        "All in this state",
+        "Cancel all timers in this state",
         from: .choices([TimerState.waiting, .failed, .expired].map(\.word))
     )
     static let retryState = Option.text(
         "state",
         "STATE",
-        "All in this state",
+        "Retry all timers in this state",
         from: .choices([TimerState.failed, .expired].map(\.word))
     )
-    static let whyOption = Option.text("timer", "KEY", "What has become of this timer").excluding(
-        "at"
-    )
+    static let whyOption = Option.text("timer", "KEY", "Explain what happened to this timer")
+        .excluding(
+            "at"
+        )
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -54,10 +63,12 @@ enum Timers {
             guard JSON.portable(text) != nil else {
                 do throws(DocumentError) { _ = try JSON.parse(rounding: Array(text.utf8)) } catch {
                     if case .duplicateKey(let name, _) = error.kind {
-                        throw .usage("--payload has the member \(name.quoted) twice. Remove one")
+                        throw .usage("--payload has the field \(name.quoted) twice. Remove one")
                     }
                 }
-                throw .usage("--payload is \(text.quoted). Write JSON, as in '{\"order\": 4711}'")
+                throw .usage(
+                    "--payload cannot be \(text.quoted). Expected JSON, such as '{\"order\": 4711}'"
+                )
             }
             body.payload = .verbatim(String(text.trimmingPrefix("\u{FEFF}")))
         }
@@ -75,7 +86,7 @@ enum Timers {
         let due = view.due.map(session.times.withWeekday) ?? ""
         let summary =
             view.result.known == .kept
-            ? "was there already, and stays \(view.state?.text ?? ""); --replace sets it anew"
+            ? "already exists and is still \(view.state?.text ?? ""); use --replace to replace it"
             : "is due \(due)"
         session.report(
             "timer \(view.key.sanitized) \(summary)",
@@ -105,7 +116,7 @@ enum Timers {
         facts.add("parameters", parameters.isEmpty ? nil : parameters.joined(separator: " "))
         facts.add("verdict", times.localized(timer.verdict))
         if [.failed, .expired].contains(timer.state.known) {
-            facts.add("mend", "rota timer retry \(job) \(key.shellQuoted)")
+            facts.add("fix", "rota timer retry \(job) \(key.shellQuoted)")
         }
         session.print(timer.value, as: timer.key, facts: facts)
         guard session.settings.format.isForPeople, let runs = timer.runs, !runs.isEmpty else {
@@ -141,7 +152,7 @@ enum Timers {
         let summary = TimerState.words.compactMap { word in
             counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
         }
-        session.printNote("In all: " + summary.joined(separator: ", "))
+        session.printNote("Total: " + summary.joined(separator: ", "))
         return .done
     }
 
@@ -166,7 +177,10 @@ enum Timers {
     private static func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
         guard TimerKey(checking: key) != nil else {
             throw .usage(
-                "A key has 1 to \(TimerKey.byteLimit) bytes of text, and not only dots"
+                """
+                A timer key must be 1 to \(TimerKey.byteLimit) bytes of text, and cannot be only \
+                dots
+                """
             )
         }
         return TimerPath(key, of: job)
@@ -248,7 +262,7 @@ enum Timers {
         }
         session.showProgress("")
         let late = results[TimerChangeView.Result.started.word].map {
-            "; \($0) had started, and get no further attempt"
+            "; \($0) had already started and will not be retried"
         }
         let done = operation == .cancel ? "cancelled" : "will be tried again"
         let summary = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"

@@ -46,8 +46,8 @@ extension Session {
             !text.hasPrefix(Self.oneOffPrefix) || TimeReader.dependsOnZone(text)
         else { return }
         warn(
-            "--zone only says how times are shown; the job runs in \(jobZone.sanitized). "
-                + "To change that: rota job set \(name) \(Self.zoneField)=\(zone.sanitized)"
+            "--zone only sets how times are shown; the job runs in \(jobZone.sanitized). To change "
+                + "that: rota job set \(name) \(Self.zoneField)=\(zone.sanitized)"
         )
     }
 }

@@ -34,13 +34,13 @@ struct PeriodOptions: Sendable {
     init(defaultValue: String? = nil, allowsLaterStart: Bool = false) {
         start =
             allowsLaterStart
-            ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
+            ? TimeOption("from", looking: .forward, "Start at a later time, such as 22:00") : nil
         length = .duration(
             "for",
             "DURATION",
-            "For how long" + (defaultValue.map { " (\($0))" } ?? "")
+            "The duration" + (defaultValue.map { " (\($0))" } ?? "")
         )
-        end = TimeOption("until", looking: .forward, "Or until when, as in 06:00")
+        end = TimeOption("until", looking: .forward, "The end time, such as 06:00")
     }
 
     var options: [Option] {
@@ -62,7 +62,10 @@ extension Session {
         if let instant = reader.parse(text, looking: option.direction, from: start) {
             if zone == nil, let setting = invalidZoneSetting, TimeReader.dependsOnZone(text) {
                 warn(
-                    "\(setting.quoted) is no zone, so \(text.quoted) is read in UTC. Give --zone."
+                    """
+                    \(setting.quoted) is not a time zone, so \(text.quoted) is read as UTC. Use \
+                    --zone.
+                    """
                 )
             }
             return instant
@@ -97,7 +100,7 @@ extension Session {
             "Africa", "America", "Asia", "Atlantic", "Australia", "Europe", "Indian", "Pacific",
         ].map { "\($0)/\(name)" }
         guard let zone = candidates.first(where: { zones.rules(named: $0) != nil }) else { return }
-        throw Failure(.failed, "No time zone is called \(city.quoted)", next: "--tz \(zone)")
+        throw Failure(.failed, "Unknown time zone \(city.quoted)", next: "--tz \(zone)")
     }
 
     /// Warns about `--zone` without `--tz`, since it is easily mistaken for the schedule's zone.
@@ -106,7 +109,10 @@ extension Session {
             !invocation.has(SpecDocument.zoneOption)
         else { return }
         warn(
-            "--zone only says how times are shown. For the schedule's zone, give --tz \(zone.sanitized)"
+            """
+            --zone only sets how times are shown. For the schedule's zone, use --tz \
+            \(zone.sanitized)
+            """
         )
     }
 
@@ -126,7 +132,7 @@ extension Session {
             let start = try time(option), start != times.now
         else { return nil }
         guard start > times.now else {
-            throw .usage("--from is \(text.quoted), which is over. Leave it out to begin now")
+            throw .usage("--from is \(text.quoted), which is in the past. Omit it to start now")
         }
         return start
     }
@@ -142,7 +148,7 @@ extension Session {
             guard end > start ?? times.now else {
                 let mistake = start == nil ? "over" : "not after --from"
                 throw .usage(
-                    "--until is \(text.quoted), which is \(mistake). Write a time that is to come"
+                    "--until is \(text.quoted), which is \(mistake). Use a later time"
                 )
             }
             return end

@@ -10,27 +10,27 @@ extension Reasons {
 package final class CheckReasons: Catalogue {
     package let noSelfCheck = Sentence<Int>(
         "check-no-self-check",
-        "it does not check itself (HTTP {status})"
+        "it returned no self-check results (HTTP {status})"
     )
     package let policyOutdated = Sentence<String>(
         "check-policy-outdated",
-        "tenant {tenant}: no policy tells of the store, or of starts that wait"
+        "tenant {tenant}: no policy alerts on store problems or on delayed starts"
     )
     package let ofTenant = Sentence<String, Reason>("check-of-tenant", "tenant {tenant}: {what}")
     package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
     package let spansNotSent = Sentence<String>(
         "check-spans-not-sent",
-        "its last spans have not arrived: {why}"
+        "its latest spans could not be exported: {why}"
     )
     package let checkCollector = PlainSentence(
         "check-collector",
-        "look at the collector, and at otlp-endpoint and otlp-headers-file"
+        "check the collector, and the settings otlp-endpoint and otlp-headers-file"
     )
     package let runnerLags = Sentence<String?, Bool>(
         "check-runner-lags",
         """
-        its runner [[still goes by {path}||is of an older release]] until nothing runs\
-        [[{refuses}; it takes no new runs, since it would not keep tenants apart]]
+        its runner [[still uses {path}||stays on an older release]] until it is idle[[{refuses}; \
+        it accepts no new runs, since it would not isolate tenants]]
         """
     )
     package let toFix = Sentence<Reason>("check-to-fix", "try: {advice}")
@@ -40,11 +40,11 @@ package final class CheckReasons: Catalogue {
     )
     package let storeCallFails = Sentence<String, String?>(
         "check-store-call-fails",
-        "its \"{name}\" calls to the store [[keep failing: {error}||get no answer]]"
+        "its \"{name}\" calls to the store [[keep failing: {error}||get no response]]"
     )
     package let entriesUnreadable = Sentence<Int>(
         "check-entries-unreadable",
-        "it cannot decode {count} of the entries in the store, and takes them for absent"
+        "it cannot decode {count} of the entries in the store, and treats them as missing"
     )
     package let replaceEntries = PlainSentence(
         "check-replace-entries",
@@ -52,7 +52,7 @@ package final class CheckReasons: Catalogue {
     )
     package let logLimitReached = Sentence<Instant>(
         "check-log-limit-reached",
-        "log-limit has removed logs that their jobs would have kept, last at {at}"
+        "log-limit was reached, so logs were deleted early, most recently at {at}"
     )
     package let raiseLogLimit = PlainSentence(
         "check-raise-log-limit",
@@ -74,14 +74,14 @@ package final class CheckReasons: Catalogue {
         "check-update",
         "apt install the newest packages, one host at a time"
     )
-    package let noNode = PlainSentence("check-no-node", "there is no node: no job starts")
+    package let noNode = PlainSentence("check-no-node", "there are no nodes, so no job can start")
     package let addNode = PlainSentence(
         "check-add-node",
         "systemctl start rota-node, or rota cluster invite"
     )
     package let gossipUnreachable = Sentence<NodeName>(
         "check-gossip-unheard",
-        "{node} reaches the store, but its gossip is not heard"
+        "{node} reaches the store, but is unreachable by gossip"
     )
     package let openGossip = PlainSentence(
         "check-open-gossip",
@@ -91,17 +91,23 @@ package final class CheckReasons: Catalogue {
         "check-start-or-remove",
         "systemctl start rota-{role}, or rota node rm {member}"
     )
-    package let silent = PlainSentence("check-silent", "it does not answer")
+    package let silent = PlainSentence("check-silent", "it does not respond")
     package let stopped = PlainSentence("check-stopped", "it was stopped")
-    package let listStale = PlainSentence("check-list-stale", "its list is too old to decide by")
-    package let listDiverged = PlainSentence("check-list-foreign", "its list is of another history")
+    package let listStale = PlainSentence(
+        "check-list-stale",
+        "its job list is too far out of date to use"
+    )
+    package let listDiverged = PlainSentence(
+        "check-list-foreign",
+        "its job list has diverged from the cluster's"
+    )
     package let listBehind = Sentence<Int>(
         "check-list-behind",
-        "its list is {count} revisions behind"
+        "its job list is {count} revisions behind"
     )
     package let noSession = PlainSentence(
         "check-no-session",
-        "it has no session, and starts nothing"
+        "it has no store session, so it starts no runs"
     )
     package let ruleBroken = Sentence<String>("check-rule-broken", "every run fails here: {error}")
     package let editFile = Sentence<String>("check-edit-file", "edit {path}")
@@ -111,7 +117,7 @@ package final class CheckReasons: Catalogue {
     )
     package let containersAsRoot = PlainSentence(
         "check-containers-as-root",
-        "its tasks run as root, and containers do not"
+        "its tasks run as root, which is not allowed for containers"
     )
     package let noPodman = PlainSentence(
         "check-no-podman",
@@ -127,11 +133,13 @@ package final class CheckReasons: Catalogue {
     )
     package let keyFileOutdated = Sentence<String>(
         "check-key-file-outdated",
-        "{path} does not name the key in use, which is lost if all members are replaced"
+        "{path} does not contain the current key, which would be lost if all members were replaced"
     )
     package let saveKeys = PlainSentence(
         "check-save-keys",
-        "save the file keys of a master's data folder in its place: see Rota on Kubernetes, Keys"
+        """
+        replace it with the file named keys in a master's data folder: see Rota on Kubernetes, Keys
+        """
     )
     package let newerImage = PlainSentence(
         "check-newer-image",
@@ -139,16 +147,16 @@ package final class CheckReasons: Catalogue {
     )
     package let clockOfMachine = PlainSentence(
         "check-clock-of-machine",
-        "run a time service on the machine of its container"
+        "run a time service on the container's host"
     )
     package let seeContainer = PlainSentence(
         "check-see-container",
-        "see whether all containers run, and read their logs"
+        "check that all containers are running, and read their logs"
     )
-    package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not answer")
+    package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not respond")
     package let runnerOutdated = PlainSentence(
         "check-runner-outdated",
-        "its runner keeps the former program or settings until nothing runs"
+        "its runner keeps the old binary or settings until it is idle"
     )
     package let drain = Sentence<NodeName>(
         "check-drain",
@@ -156,11 +164,11 @@ package final class CheckReasons: Catalogue {
     )
     package let useUnits = PlainSentence(
         "check-use-units",
-        "run it by the units of the package rota-node"
+        "run it with the systemd units of the rota-node package"
     )
     package let noCgroups = PlainSentence(
         "check-no-cgroups",
-        "runs have no cgroups: limits hold for each process"
+        "runs have no cgroups, so limits apply per process"
     )
     package let noMemoryController = PlainSentence(
         "check-no-memory-controller",
@@ -168,7 +176,7 @@ package final class CheckReasons: Catalogue {
     )
     package let noTimeService = PlainSentence(
         "check-no-time-service",
-        "no time service keeps its clock"
+        "no time service synchronizes its clock"
     )
     package let zoneMissing = Sentence<String>(
         "check-zone-missing",
@@ -176,11 +184,11 @@ package final class CheckReasons: Catalogue {
     )
     package let zonesOld = Sentence<String>(
         "check-zones-old",
-        "time zone data {release} may lack changes of the law"
+        "time zone data {release} may be out of date"
     )
     package let freeDiskSpace = Sentence<String>(
         "check-make-room",
-        "df -h {folder}, and make room there"
+        "df -h {folder}, and free some space there"
     )
     package let diskLow = Sentence<String, String>(
         "check-disk-scarce",
@@ -193,31 +201,31 @@ package final class CheckReasons: Catalogue {
     )
     package let replaceCertificate = Sentence<String>(
         "check-replace-certificate",
-        "put a new one into {path}"
+        "install a new certificate at {path}"
     )
     package let startIssuer = PlainSentence(
         "check-start-issuer",
         "systemctl start rota-master, on a host that has authority.key"
     )
     package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
-    package let expired = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
+    package let expired = Sentence<String, Instant>("check-ran-out", "{what} expired at {end}")
     package let expiresSoon = Sentence<String, Instant>(
         "check-runs-out",
-        "{what} runs out at {end}"
+        "{what} expires at {end}"
     )
     package let storeFailed = Sentence<String>("check-store-failed", "{error}")
     package let seeStore = PlainSentence(
         "check-see-store",
-        "look at the store's server, and at /etc/rota/store.url"
+        "check the store's server, and /etc/rota/store.url"
     )
     package let gossipSlow = Sentence<NodeName>(
         "check-gossip-slow",
-        "the gossip of {member} has not answered lately"
+        "{member} has not responded to gossip recently"
     )
     package let openAddress = Sentence<String>("check-open-address", "open {address}, UDP and TCP")
     package let unreachable = Sentence<NodeName, String>(
         "check-unreached",
-        "{member} does not answer: {error}"
+        "{member} does not respond: {error}"
     )
     package let openPort = Sentence<NodeName>(
         "check-open-port",
@@ -225,7 +233,7 @@ package final class CheckReasons: Catalogue {
     )
     package let refused = Sentence<NodeName, String>(
         "check-refused",
-        "{member} is refused: {error}"
+        "{member} is not trusted: {error}"
     )
     package let shareAuthority = PlainSentence(
         "check-share-authority",
@@ -238,6 +246,6 @@ package final class CheckReasons: Catalogue {
     )
     package let logStoreFails = Sentence<String>(
         "check-log-store-fails",
-        "its log store fails, so the output of runs may be lost: {error}"
+        "its log store is failing, so the output of runs may be lost: {error}"
     )
 }

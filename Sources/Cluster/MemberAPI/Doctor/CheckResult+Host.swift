@@ -23,7 +23,7 @@ extension CheckResult {
 
     private static func clock(isSynchronized: Bool) -> Self {
         isSynchronized
-            ? .ok(.clock, "a time service keeps its clock")
+            ? .ok(.clock, "its clock is synchronized")
             : .warn(
                 .clock,
                 Reasons.checks.noTimeService(),
@@ -77,7 +77,7 @@ extension CheckResult {
         let authorities = manager.trusted.filter(own.isIssued).map {
             validity(
                 of: $0,
-                called: "its authority",
+                called: "its certificate authority",
                 margin: day * 180,
                 at: now,
                 fix: "rota-master authority generate FOLDER"
@@ -101,7 +101,7 @@ extension CheckResult {
         guard now.duration(to: end) >= margin else {
             return .warn(.certificate, Reasons.checks.expiresSoon(name, end), fix: fix)
         }
-        return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
+        return .ok(.certificate, "\(name) is valid until \(end.description.prefix(10))")
     }
 
     /// Checks that this host can reach the store that `open` returns.

@@ -11,12 +11,12 @@ package final class FeedProblems: Catalogue {
     package let sinceInvalid = ProblemType<String>(
         "since-invalid",
         .badRequest,
-        "since={value} is no revision; write it as in 1.4172."
+        "since={value} is not a revision; use one such as 1.4172."
     )
     package let modeInvalid = ProblemType<String>(
         "mode-invalid",
         .badRequest,
-        "mode={value} is no way to watch; write mode=every or mode=latest."
+        "mode={value} is not a watch mode; use mode=every or mode=latest."
     )
     package let feedExpired = ProblemType<String>(
         "feed-expired",
@@ -27,25 +27,25 @@ package final class FeedProblems: Catalogue {
     package let noSuchTopic = ProblemType<String, String?, [String]>(
         "no-such-topic",
         .badRequest,
-        "topics={topic} is no topic.",
-        hint: "[[Did you mean {near}?||Write some of {topics}]]"
+        "topics={topic} is not a known topic.",
+        hint: "[[Did you mean {near}?||Use any of {topics}]]"
     )
     package let releaseLacksRunEvents = ProblemType<[NodeName], String>(
         "release-lacks-run-events",
         .conflict,
-        "{members}: release {release} does not tell what becomes of its runs.",
+        "{members}: release {release} does not publish run events.",
         hint: "Update {members} first"
     )
     package let runEventsExpired = ProblemType<String>(
         "run-events-expired",
         .revisionExpired,
-        "What became of runs behind {position} is no longer known.",
+        "The run events after {position} are no longer available.",
         hint: "GET /v1/runs, and follow the events without since"
     )
     package let revisionBeforeTenant = ProblemType<String, String>(
         "revision-before-tenant",
         .revisionExpired,
-        "{revision} is from before tenant {tenant} was made.",
+        "{revision} is from before tenant {tenant} was created.",
         hint: "GET the list, then watch from its rev"
     )
 }

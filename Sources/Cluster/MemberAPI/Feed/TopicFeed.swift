@@ -129,7 +129,7 @@ package struct TopicFeed: Sendable {
                 guard let batches = found else {
                     return .end(
                         reason: .compacted,
-                        detail: "what became of runs behind \(behind.commit) is no longer known"
+                        detail: "the run events after \(behind.commit) are no longer available"
                     )
                 }
                 guard let last = batches.last else { continue }

@@ -31,8 +31,8 @@ package struct LogBackup: Sendable {
         self.rest = rest ?? 0..<page.end
         if remote.location != .own, !page.isComplete {
             truncationReason = """
-                The log of run \(run.id) is on \(run.node), which does not answer; \
-                \(remote.node) has a copy up to byte \(page.end).
+                The log of run \(run.id) is on \(run.node), which does not respond; \(remote.node) \
+                has a copy up to byte \(page.end).
                 """
         }
     }

@@ -81,7 +81,9 @@ package actor LogBytes: HTTPBodyStream {
         let page = try await reader.read(run, from: offset, limit: LogPage.readingBytes)
         guard let bytes = consume(page), !bytes.isEmpty else {
             // The bytes were dropped meanwhile, so the body is shorter than its headers promise.
-            throw LogError.unavailable("what is at \(offset) has been dropped by the limit")
+            throw LogError.unavailable(
+                "the output at offset \(offset) was dropped because of the log size limit"
+            )
         }
         return bytes
     }

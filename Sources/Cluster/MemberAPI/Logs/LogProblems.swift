@@ -22,7 +22,7 @@ package final class LogProblems: Catalogue {
     package let logOfMark = ProblemType<RunID, String>(
         "log-of-mark",
         .notFound,
-        "Run {run} has no log: nothing ran, and {author} has said how it ended.",
+        "Run {run} has no log: nothing ran, and {author} set its result manually.",
         hint: "rota run show {run}"
     )
     package let logOfLateSuccess = ProblemType<RunID, RunID>(
@@ -39,31 +39,31 @@ package final class LogProblems: Catalogue {
     package let logNodeSilent = ProblemType<RunID, NodeName, String>(
         "log-node-silent",
         .nodeDown,
-        "The log of run {run} is on {node}, which does not answer: {why}",
+        "The log of run {run} is on {node}, which does not respond: {why}",
         hint: "rota node list"
     )
     package let noNodeForLogs = PlainProblemType(
         "no-node-for-logs",
         .nodeDown,
-        "No node is alive to keep the logs of the backup.",
-        hint: "start a rota-node, and look for it in rota node list"
+        "No node is alive to store the logs from the backup.",
+        hint: "start a rota-node, and check that it appears in rota node list"
     )
     package let logsNotTaken = ProblemType<NodeName, String>(
         "logs-not-taken",
         .nodeDown,
-        "{node} did not take the logs of the backup: {why}",
+        "{node} did not accept the logs from the backup: {why}",
         hint: "rota cluster status"
     )
     package let rangeBeyondLog = ProblemType<Int>(
         "range-beyond-log",
         .range,
-        "The log has {bytes} bytes, and none of those that Range asks for.",
-        hint: "Range: bytes=-4096 asks for the last 4096"
+        "The log has {bytes} bytes; the requested Range is outside it.",
+        hint: "Range: bytes=-4096 requests the last 4096 bytes"
     )
     package let logSearchInvalid = ProblemType<Int>(
         "log-search-invalid",
         .badRequest,
-        "q is to say what to look for, in 1 to {limit} bytes."
+        "q must be the text to search for, 1 to {limit} bytes long."
     )
     package let logOfUnfinishedTimer = ProblemType<RunID, NodeName>(
         "log-of-unfinished-timer",

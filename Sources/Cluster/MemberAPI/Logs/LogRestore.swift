@@ -56,7 +56,9 @@ package struct LogRestore: Sendable {
                 timeout: Self.timeout
             )
             if response.status == 200 { return nil }
-            if response.status == 404 { return "release \(node.release) cannot. Update it first" }
+            if response.status == 404 {
+                return "release \(node.release) cannot restore logs. Update it first"
+            }
             return JSON.parseIfValid(response.body)?["detail"]?.string ?? "HTTP \(response.status)"
         } catch {
             return "\(error)"

@@ -78,7 +78,7 @@ struct RemoteLog: LogReader {
             ? LogPage(packed: response.body)
             : JSON.parseIfValid(response.body).flatMap(LogPage.init)
         guard let page, Self.isValidPage(page, from: offset) else {
-            throw .unavailable("\(address) answered no page of a log")
+            throw .unavailable("\(address) returned an invalid log page")
         }
         return page
     }
@@ -99,7 +99,7 @@ struct RemoteLog: LogReader {
     ) -> LogPage {
         guard page.next >= page.end, !page.isComplete else { return page }
         let text = """
-            \(holder), which holds this log, does not answer; \(node) has a copy up to byte \
+            \(holder), which holds this log, does not respond; \(node) has a copy up to byte \
             \(page.end)
             """
         // Do not repeat the note to a reader that has already reached the end.
@@ -120,7 +120,7 @@ struct RemoteLog: LogReader {
 
     func facts(of run: RunID, timeout: Duration) async throws(LogError) -> RunFacts {
         guard let facts = RunFacts(try await value(of: run, "facts", timeout)) else {
-            throw .unavailable("\(address) answered no facts of a run")
+            throw .unavailable("\(address) returned invalid run details")
         }
         return facts
     }
@@ -156,7 +156,7 @@ struct RemoteLog: LogReader {
     ) async throws(LogError) -> Value {
         let body = try await response(of: run, query, timeout).body
         guard let value = JSON.parseIfValid(body) else {
-            throw .unavailable("\(address) answered no JSON")
+            throw .unavailable("\(address) returned invalid JSON")
         }
         return value
     }
@@ -172,7 +172,7 @@ struct RemoteLog: LogReader {
             let cause = JSON.parseIfValid(response.body)?["detail"]?.string.map {
                 ": \($0.truncated(to: 500))"
             }
-            throw .unavailable("\(address) answered HTTP \(response.status)\(cause ?? "")")
+            throw .unavailable("\(address) returned HTTP \(response.status)\(cause ?? "")")
         }
         return response
     }

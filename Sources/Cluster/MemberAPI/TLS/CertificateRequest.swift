@@ -21,7 +21,7 @@ package struct CertificateRequest: Sendable {
             "name": .string(name), "hosts": .array(hosts.map { .string($0) }),
             "public_key": .string(publicKey),
         ]
-        var reason = "no master is there. Start one"
+        var reason = "no master is running. Start one"
         for master in members.shuffled() where master.role == .master && master.isPresent {
             do {
                 let response = try await client.send(

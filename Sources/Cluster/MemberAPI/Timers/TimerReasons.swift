@@ -18,15 +18,15 @@ package final class TimerReasons: Catalogue {
     )
     package let timerDue = Sentence<Instant, Reason?>(
         "timer-due",
-        "it is due since {since}[[, and waits {wait}]]"
+        "it has been due since {since}[[, and waits {wait}]]"
     )
     package let timerRunning = Sentence<Int, NodeName>(
         "timer-running",
-        "attempt {attempt} runs on {node}"
+        "attempt {attempt} is running on {node}"
     )
     package let timerAttemptEnded = Sentence<Int, String, String?>(
         "timer-attempt-ended",
-        "attempt {attempt} has ended as {state}[[: {why}]]"
+        "attempt {attempt} ended as {state}[[: {why}]]"
     )
     package let timerCancelled = Sentence<Instant>(
         "timer-cancelled",
@@ -46,7 +46,7 @@ package final class TimerReasons: Catalogue {
     )
     package let timerInDoubt = PlainSentence(
         "timer-in-doubt",
-        "it came due in the time that a restore has lost, and may have run"
+        "it was due during the period lost in a restore, so it may have run"
     )
     package let timerFollowed = Sentence<Instant>(
         "timer-followed",

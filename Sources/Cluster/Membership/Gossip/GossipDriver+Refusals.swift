@@ -16,7 +16,10 @@ extension GossipDriver {
                 "gossip.refused",
                 [
                     "from": address.description,
-                    "why": "no packet of this cluster, or another key of the same number",
+                    "why": """
+                    the packet is not from this cluster, or uses a different key with the same \
+                    number
+                    """,
                     "cluster": keys.ring.clusterFingerprint,
                 ]
             )
@@ -50,7 +53,7 @@ extension GossipDriver {
                 "gossip.other-cluster",
                 [
                     "peer": peer, "theirs": theirs, "ours": keys.ring.clusterFingerprint,
-                    "mend": "give both the same --cluster-key-file, or take the address out of "
+                    "fix": "give both the same --cluster-key-file, or take the address out of "
                         + "--join",
                 ]
             )
@@ -62,7 +65,7 @@ extension GossipDriver {
                 "gossip.key-refused",
                 [
                     "peer": peer, "ours": "\(ours)", "theirs": "\(theirs)",
-                    "mend": "the peer has not got our key yet; it fetches it from the store",
+                    "fix": "the peer does not have our key yet; it will fetch it from the store",
                 ]
             )
         case .foreign, .malformed, .closed, .timedOut, .system: break
@@ -76,8 +79,9 @@ extension GossipDriver {
             "gossip.key-unknown",
             [
                 "peer": peer, "key": "\(id)", "have": have,
-                "mend": "one of the two missed a change of keys. It fetches the ring from the "
-                    + "store; if it cannot, give it the file `keys` of a member that is well as "
+                "fix":
+                    "one of the two members missed a key change, and will fetch the keys from the "
+                    + "store; if it cannot, give it the file `keys` of a healthy member as "
                     + "--cluster-key-file",
             ]
         )
@@ -91,8 +95,8 @@ extension GossipDriver {
             [
                 "member": member.name.text, "advertised": member.address.text,
                 "heard-from": sender,
-                "mend": "that address means another machine to everybody: start the member with "
-                    + "--gossip or --advertise and an address that others can dial",
+                "fix": "that address is local to its host: start the member with --gossip or "
+                    + "--advertise set to an address that others can reach",
             ]
         )
     }

@@ -224,7 +224,7 @@ extension GossipDriver {
     ) async -> Int? {
         let stored: [(key: ObjectKey, record: ObjectRecord?)]
         do throws(StoreError) {
-            guard let store else { throw .unavailable("there is none here") }
+            guard let store else { throw .unavailable("this member has no store connection") }
             stored = try await store.fetchRecords(of: keys)
         } catch {
             log.error("gossip.store-asked-in-vain", ["why": "\(error)"])

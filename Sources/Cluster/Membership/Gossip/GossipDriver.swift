@@ -365,8 +365,8 @@ package actor GossipDriver {
                 "gossip.name-taken",
                 [
                     "by": address.text,
-                    "mend": "two processes have one --name, perhaps by a copied data folder: give "
-                        + "one of them another name and an empty folder",
+                    "fix": "two processes have the same --name, perhaps because a data folder was "
+                        + "copied: give one of them another name and an empty folder",
                 ]
             )
         case .stalled(let delay):

@@ -54,19 +54,19 @@ package struct GossipSettings: Sendable {
     package var errors: [String] {
         var errors: [String] = []
         if name.text.isEmpty || name.text.utf8.count > 127 {
-            errors.append("name: '\(name)' is not of 1 to 127 bytes")
+            errors.append("name: '\(name)' must be 1 to 127 bytes long")
         }
-        if clusterID.isEmpty { errors.append("cluster: it has no name. Write one") }
+        if clusterID.isEmpty { errors.append("cluster: the name is missing. Specify one") }
         if !Self.canCarry(tags) {
             errors.append(
-                "tags: \(tags.count) of \(Self.size(of: tags)) bytes; "
-                    + "at most \(Self.tagLimit) of \(Self.tagByteLimit) bytes"
+                "tags: there are \(tags.count), totalling \(Self.size(of: tags)) bytes; the limit "
+                    + "is \(Self.tagLimit) tags and \(Self.tagByteLimit) bytes"
             )
         }
         guard let bind = SocketAddress(bindAddress) else {
             return errors + [
-                "gossip address: '\(bindAddress)' is no address in numbers. "
-                    + "Write one such as 127.0.0.1:7946"
+                "gossip address: '\(bindAddress)' is not an IP address and port. Use one such as "
+                    + "127.0.0.1:7946"
             ]
         }
         if key == nil, keys?.isSecret != true, !bind.isLoopback {
@@ -79,7 +79,9 @@ package struct GossipSettings: Sendable {
             errors += Self.errors(ofAdvertised: advertise, bound: bind)
         } else if bind.isWildcard {
             errors.append(
-                "advertised address: others cannot dial \(bindAddress). Say where they find us"
+                """
+                advertised address: other members cannot connect to \(bindAddress). Set --advertise
+                """
             )
         }
         for seed in seeds where SocketAddress.split(seed) == nil {
@@ -89,8 +91,8 @@ package struct GossipSettings: Sendable {
         let far = seeds.first { SocketAddress($0)?.isLoopback == false }
         if isHidden, let far {
             errors.append(
-                "gossip address: only this machine can reach \(advertise ?? bindAddress), and "
-                    + "\(far) is elsewhere. Listen at an address that it can dial"
+                "gossip address: only this machine can reach \(advertise ?? bindAddress), but "
+                    + "\(far) is another machine. Listen on an address that it can reach"
             )
         }
         return errors
@@ -101,14 +103,16 @@ package struct GossipSettings: Sendable {
         bound bind: SocketAddress
     ) -> [String] {
         guard let address = SocketAddress(text), !address.isWildcard else {
-            return ["advertised address: '\(text)' is none that others could dial"]
+            return [
+                "advertised address: '\(text)' is not an address that other members can connect to"
+            ]
         }
         guard address.isLoopback || address.isLinkLocal, !bind.isLoopback, !bind.isLinkLocal else {
             return []
         }
         return [
-            "advertised address: '\(text)' means another machine to everybody else. "
-                + "Write one that they can dial"
+            "advertised address: '\(text)' is a loopback or link-local address. Use one that other "
+                + "members can reach"
         ]
     }
 }

@@ -67,7 +67,7 @@ extension StreamService {
         try await Self.send(.snapshot(after: key, base: base), over: &pipe)
         var chunk = try Self.chunk(in: try await Self.receive(over: &pipe))
         guard base != nil || chunk.position.revision > above else {
-            throw .gone("it stands at \(chunk.position)")
+            throw .gone("it is only at \(chunk.position)")
         }
         while true {
             resetTimeout(of: &pipe, ticket)

@@ -137,7 +137,7 @@ actor StreamService {
                 return .refused("\(error)")
             }
         // Snapshots take many responses, and are handled by `sendSnapshot`.
-        case .snapshot: return .refused("this is no single answer")
+        case .snapshot: return .refused("a snapshot cannot be sent as a single response")
         }
     }
 
@@ -172,7 +172,7 @@ actor StreamService {
         _ query: ReplicaAuditRequest
     ) async throws(ReplicaError) -> ReplicaAuditResponse {
         guard let list = list as? any AuditedList else {
-            throw .unavailable("this copy keeps no sums")
+            throw .unavailable("this replica has no checksums")
         }
         switch query {
         case .root(let root, let position):

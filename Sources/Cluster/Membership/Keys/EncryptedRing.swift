@@ -85,10 +85,10 @@ package struct EncryptedRing: Equatable, Sendable {
                 additional: Self.binding(version, cluster),
                 key: oneTimeKey
             )
-        else { throw .unreadable("the store's ring is damaged") }
+        else { throw .unreadable("the key ring in the store is damaged") }
         let ring = try KeyRing(text: String(decoding: plain, as: UTF8.self))
         guard ring.version == version, ring.clusterFingerprint == cluster else {
-            throw .unreadable("the store's ring is not what it says it is")
+            throw .unreadable("the key ring in the store does not match its metadata")
         }
         return ring
     }
@@ -118,7 +118,11 @@ package struct EncryptedRing: Equatable, Sendable {
             let used = body[.use]?.integer.flatMap(UInt8.init(exactly:)),
             let cluster = body[.cluster]?.string,
             let encrypted = body[.sealed]?.string.flatMap(Base64.bytes)
-        else { throw .unreadable("the store's ring is of another form; run one release") }
+        else {
+            throw .unreadable(
+                "the key ring in the store has an unknown format; run the same release on all members"
+            )
+        }
         self.version = version
         self.used = KeyID(used)
         self.cluster = cluster

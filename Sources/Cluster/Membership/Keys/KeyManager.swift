@@ -176,9 +176,10 @@ package final class KeyManager: Sendable {
             [
                 "lacks": lacking.map(\.description).joined(separator: ","),
                 "use": "\(encrypted.used)",
-                "mend": "a running master seals the ring to this member within seconds. If there "
-                    + "is none, start one, or start this member with the file `keys` of another "
-                    + "as --cluster-key-file",
+                "fix":
+                    "a running master shares the keys with this member within seconds. If none is "
+                    + "running, start one, or start this member with another member's file "
+                    + "`keys` as --cluster-key-file",
             ]
         )
     }
@@ -264,7 +265,8 @@ package final class KeyManager: Sendable {
                 [
                     "peer": record.key.name, "theirs": document.cluster,
                     "ours": keys.ring.clusterFingerprint,
-                    "mend": "both use one store and two keys: give both the same "
+                    "fix":
+                        "the two members share a store but have different keys: give both the same "
                         + "--cluster-key-file",
                 ]
             )

@@ -52,7 +52,10 @@ extension KeyRing {
             case "version" where line.count == 2: version = Int64(line[1])
             case "use" where line.count == 2: used = UInt8(line[1]).map { KeyID($0) }
             case "key" where (3...5).contains(line.count): entries.append(try Self.entry(line))
-            default: throw .unreadable("entry \(number + 1) is no cluster, version, use or key")
+            default:
+                throw .unreadable(
+                    "entry \(number + 1) is not a valid cluster, version, use or key line"
+                )
             }
         }
         guard let cluster, let version, let used,
@@ -63,7 +66,9 @@ extension KeyRing {
                 used: used
             )
         else {
-            throw .unreadable("it wants cluster, version, use, and 1 to \(Self.limit) keys")
+            throw .unreadable(
+                "it requires cluster, version and use lines, and 1 to \(Self.limit) keys"
+            )
         }
         self = ring
     }
@@ -79,7 +84,11 @@ extension KeyRing {
     private static func entry(_ line: [Substring]) throws(KeyRingError) -> Entry {
         guard let id = UInt8(line[1]), id > 0,
             let key = ifValid({ try SecretKey(base64: String(line[2])) })
-        else { throw .unreadable("a key wants a number from 1 to 255 and 44 characters") }
+        else {
+            throw .unreadable(
+                "a key line requires a number from 1 to 255 and a key of 44 characters"
+            )
+        }
         let added = line.count > 3 ? Int64(line[3]) ?? 0 : 0
         return Entry(
             id: KeyID(id),

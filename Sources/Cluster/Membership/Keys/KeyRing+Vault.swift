@@ -26,7 +26,7 @@ extension KeyManager {
         guard !ring.entries.allSatisfy(next.entries.contains) else { return }
         // Values missing from this member's replica would be lost with the old key.
         guard case .current = await StoreTailer(store: store, list: replica).catchUp() else {
-            throw .unavailable("this master's list is behind the store's")
+            throw .unavailable("this master's job list is behind the store's")
         }
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var last: ObjectKey?

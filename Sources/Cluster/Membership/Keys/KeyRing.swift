@@ -198,13 +198,16 @@ extension KeyRingError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .noSuchKey(let id, let have):
-            "there is no key \(id); there are \(have.map(\.description).joined(separator: ", "))"
-        case .inUse(let id): "key \(id) is in use: packets are sealed with it"
+            "there is no key \(id); the keys are \(have.map(\.description).joined(separator: ", "))"
+        case .inUse(let id): "key \(id) is in use: packets are encrypted with it"
         case .full(let oldest):
-            "the ring has \(KeyRing.limit) keys, which is the most; remove one, such as \(oldest)"
-        case .unreadable(let why): "no key ring: \(why)"
+            """
+            the key ring already has the maximum of \(KeyRing.limit) keys; remove one, such as \
+            \(oldest)
+            """
+        case .unreadable(let why): "cannot read the key ring: \(why)"
         case .otherCluster(let theirs, let ours):
-            "the keys are those of cluster \(theirs), and this member belongs to cluster \(ours)"
+            "the keys are for cluster \(theirs), but this member belongs to cluster \(ours)"
         }
     }
 }

@@ -19,8 +19,8 @@ package struct MemberRemoval: Equatable, Sendable {
 
     static func removedError(of name: NodeName) -> MemberError {
         MemberError(
-            "\(name) was removed from the cluster. To come back it needs today's keys: "
-                + "rota cluster invite"
+            "\(name) was removed from the cluster. To rejoin, it needs the current keys: rota "
+                + "cluster invite"
         )
     }
 }

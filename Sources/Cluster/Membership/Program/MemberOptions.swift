@@ -17,25 +17,35 @@ package struct MemberOptions: Sendable {
             .text(
                 "data",
                 "FOLDER",
-                "Where everything it keeps lies; made if missing",
+                "The folder for this member's data; created if missing",
                 from: .files
             ),
-            .text("listen", "HOST:PORT", "Where HTTP is served (127.0.0.1:0, any free port)"),
-            .text("gossip", "HOST:PORT", "Where gossip is spoken, UDP and TCP (127.0.0.1:0)"),
+            .text(
+                "listen",
+                "HOST:PORT",
+                "The address to serve HTTP on (127.0.0.1:0, any free port)"
+            ),
+            .text(
+                "gossip",
+                "HOST:PORT",
+                "The address to listen on for gossip, UDP and TCP (127.0.0.1:0)"
+            ),
             .text(
                 "advertise",
                 "HOST:PORT",
-                "Where others find this member's gossip, in numbers; auto takes the host's address"
+                """
+                The gossip IP address and port that others connect to; auto uses the host's address
+                """
             ),
             .repeated(
                 "join",
                 "HOST:PORT",
-                "Gossip address of another member, or a name that stands for several"
+                "Gossip address of another member, or a DNS name for several"
             ),
             .text(
                 "cluster-key-file",
                 "FILE",
-                "The key all members share (rota-master key generate), or another's file keys",
+                "The cluster key (rota-master key generate), or another member's keys file",
                 from: .files
             ),
             .repeated(
@@ -55,13 +65,18 @@ package struct MemberOptions: Sendable {
     package static let storeOptions: [Option] = [
         configOption,
         .text("store", "URL", "The shared store, as in sqlite:///var/lib/rota/store.db"),
-        .text("store-file", "FILE", "A file with that URL, for one with a password", from: .files),
+        .text(
+            "store-file",
+            "FILE",
+            "A file with the store's URL, if that contains a password",
+            from: .files
+        ),
     ]
 
     package static let configOption = Option.text(
         "config",
         "FILE",
-        "A file of settings, NAME = VALUE; this host's own unless a store is named",
+        "A settings file, NAME = VALUE; defaults to this host's unless a store is given",
         from: .files
     )
 
@@ -81,7 +96,7 @@ package struct MemberOptions: Sendable {
         let gossip = try Self.address("gossip", invocation)
         let keyFile = try Self.required(
             "cluster-key-file",
-            "made by: rota-master key generate > cluster.key",
+            "create one with rota-master key generate > cluster.key",
             invocation
         )
         var settings = MemberSettings(
@@ -95,7 +110,7 @@ package struct MemberOptions: Sendable {
         (settings.listen, settings.gossip) = (listen, gossip)
         guard SocketAddress(gossip) != nil else {
             throw MemberError(
-                "--gossip is \(gossip.quoted). Write it in numbers, as in 0.0.0.0:8473"
+                "--gossip is \(gossip.quoted). Use an IP address and port, as in 0.0.0.0:8473"
             )
         }
         settings.join = invocation.texts("join")
@@ -121,7 +136,10 @@ package struct MemberOptions: Sendable {
         let text = ProcessVariables.value(of: Timings.variable) ?? ""
         guard let timings = Timings(overriding: text) else {
             throw MemberError(
-                "\(Timings.variable) is \(text.quoted). Unset it, or write as in missing-worker=5s"
+                """
+                \(Timings.variable) is \(text.quoted). Unset it, or use a value such as \
+                missing-worker=5s
+                """
             )
         }
         return timings
@@ -142,12 +160,15 @@ package struct MemberOptions: Sendable {
         guard text == "auto" else {
             if SocketAddress(text) != nil { return text }
             throw MemberError(
-                "--advertise is \(text.quoted). Write auto, or numbers as in 192.0.2.7:8473"
+                """
+                --advertise is \(text.quoted). Use auto, or an IP address and port, as in \
+                192.0.2.7:8473
+                """
             )
         }
         guard let address = Machine.addresses.first else {
             throw MemberError(
-                "--advertise is auto, and this host has no address yet. See ip address"
+                "--advertise is auto, but this host has no address yet. Check with: ip address"
             )
         }
         return address.description
@@ -159,7 +180,7 @@ package struct MemberOptions: Sendable {
             return try required("store", "as in sqlite:///var/lib/rota/store.db", invocation)
         }
         guard invocation.text("store") == nil else {
-            throw MemberError("--store and --store-file are both there. Leave one out")
+            throw MemberError("--store and --store-file cannot be used together. Remove one")
         }
         return try setting("store-file", in: path)
     }
@@ -184,8 +205,9 @@ package struct MemberOptions: Sendable {
         let old = String(former.dropFirst(scheme.count))
         guard !FileStore.exists(String(location)), FileStore.exists(old) else { return text }
         throw MemberError(
-            "--\(option) \(path) says \(location), which is not there, but \(old) is: earlier "
-                + "releases left out the blanks. Write \(former), or stop all members and move it"
+            "--\(option) \(path) names \(location), which does not exist, but \(old) does: earlier "
+                + "releases removed spaces from the path. Write \(former), or stop all members "
+                + "and move the database"
         )
     }
 

@@ -10,20 +10,20 @@ package struct TLSSettings: Sendable {
         .text(
             "tls-authority",
             "FILE",
-            "Turns HTTPS on: the authorities by which members trust one another",
+            "Enable HTTPS, trusting the certificate authorities in this file",
             from: .files
         ),
         .text(
             "tls-certificate",
             "FILE",
-            "Turns HTTPS on with a certificate of yours, instead of one from a master",
+            "Enable HTTPS with your own certificate, instead of one from a master",
             from: .files
         ),
-        .text("tls-key", "FILE", "The key of that certificate", from: .files),
+        .text("tls-key", "FILE", "The private key for --tls-certificate", from: .files),
         .repeated(
             "tls-name",
             "HOST",
-            "A further name or address under which this member is called"
+            "An additional host name or address for this member's certificate"
         ),
     ]
 
@@ -32,13 +32,13 @@ package struct TLSSettings: Sendable {
         .text(
             "tls-authority-key",
             "FILE",
-            "The authority's key, with which this master issues certificates",
+            "The certificate authority's key, used to issue certificates",
             from: .files
         ),
         .duration(
             "tls-lifetime",
             "DURATION",
-            "How long they hold; each is renewed after a third of it (90d)"
+            "The lifetime of issued certificates; renewed after a third of it (90d)"
         ),
     ]
 
@@ -69,11 +69,13 @@ package struct TLSSettings: Sendable {
         switch (invocation.text("tls-certificate"), invocation.text("tls-key")) {
         case (let certificate?, let key): ownFiles = (certificate, key ?? certificate)
         case (nil, _?):
-            throw MemberError("--tls-key needs --tls-certificate. Name both, or neither")
+            throw MemberError("--tls-key needs --tls-certificate. Give both, or neither")
         case (nil, nil): break
         }
         guard authorityFile != nil || (ownFiles != nil && authorityKeyFile == nil) else {
-            throw MemberError("--\(given.name) needs --tls-authority. Name the authority's file")
+            throw MemberError(
+                "--\(given.name) needs --tls-authority. Give the certificate authority's file"
+            )
         }
         if let invalid = names.first(where: { !Self.isHost($0) }) {
             throw MemberError(
@@ -82,7 +84,7 @@ package struct TLSSettings: Sendable {
         }
         guard names.count <= Self.hostLimit / 2 else {
             throw MemberError(
-                "--tls-name is given \(names.count) times. Keep \(Self.hostLimit / 2)"
+                "--tls-name is given \(names.count) times. Give at most \(Self.hostLimit / 2)"
             )
         }
         guard (.seconds(5)...Duration.seconds(825 * 86_400)).contains(lifetime) else {

@@ -63,14 +63,14 @@ extension HostRule {
         guard images.contains(where: { $0.allows(task.image) }) else {
             throw refusal(
                 "the image \(task.image.reference)",
-                "let the host's owner write `image \(task.image.repository)` into it"
+                "ask the host's owner to add `image \(task.image.repository)` to it"
             )
         }
         for mount in task.mounts where !allows(mount) {
             let value = mount.source + (mount.isReadOnly ? ":ro" : "")
             throw refusal(
                 "a container to \(mount.isReadOnly ? "read" : "write") \(mount.source)",
-                "let the host's owner write `mount \(value)` into it"
+                "ask the host's owner to add `mount \(value)` to it"
             )
         }
         guard task.network != .host || allowsHostNetwork else {

@@ -44,7 +44,7 @@ extension HostRule {
         guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
             throw refusal(
                 "Pods in \(site)",
-                "let the host's owner write `tenant NAME namespace \(site)` into it"
+                "ask the host's owner to add `tenant NAME namespace \(site)` to it"
             )
         }
         return cluster

@@ -68,7 +68,7 @@ package struct HostRule: Equatable, Sendable {
         guard served.contains(tenant) else {
             throw refusal(
                 "tasks of the tenant \(tenant)",
-                "let the host's owner write `serve \(tenant)` into it"
+                "ask the host's owner to add `serve \(tenant)` to it"
             )
         }
         var rule = self
@@ -142,15 +142,15 @@ extension HostRule {
     func check(user: String, own: String) throws(HostRefusal) {
         guard !reservedUsers.contains(user) else {
             throw refusal(
-                "tasks as the user \(user), who is another tenant's",
-                "let the host's owner write `tenant NAME user USER` for this one"
+                "tasks as the user \(user), which belongs to another tenant",
+                "ask the host's owner to add `tenant NAME user USER` for this tenant"
             )
         }
         let allowed = (users ?? [own]).filter { !reservedUsers.contains($0) }
         guard !allowed.contains(user) else { return }
         let fix =
             users == nil || allowed.isEmpty
-            ? "leave user out, or let the host's owner write `user \(user)` into its rule"
+            ? "omit user, or ask the host's owner to add `user \(user)` to the host rule"
             : "write one of \(allowed.joined(separator: ", "))"
         throw refusal("tasks as the user \(user)", fix)
     }
@@ -167,7 +167,7 @@ extension HostRule {
         let all = programs.joined(separator: ", ")
         throw refusal(
             "the program \(program)",
-            fix ?? "write one of \(all), as argv if it is no shell"
+            fix ?? "use one of \(all), in argv unless it is a shell"
         )
     }
 
@@ -178,8 +178,8 @@ extension HostRule {
         let isAllowed = allowsJobFiles ?? (programs == nil)
         guard !isAllowed, !files.isEmpty else { return }
         throw refusal(
-            "a job's own files, which can bring code into a program",
-            "leave files out, or let the host's owner write `job-files yes` into it"
+            "a job's own files, which could inject code into a program",
+            "omit files, or ask the host's owner to add `job-files yes` to it"
         )
     }
 
@@ -188,7 +188,10 @@ extension HostRule {
         guard programs != nil else { return }
         let forbidden = variables.first(where: UnsafeVariables.loadsCode)
         guard let forbidden else { return }
-        throw refusal("the variable \(forbidden), which brings code into a program", "leave it out")
+        throw refusal(
+            "the variable \(forbidden), which could inject code into a program",
+            "leave it out"
+        )
     }
 
     /// Why SQL tasks may not use the fully expanded connection string `text`; `nil` if they may.
@@ -210,7 +213,7 @@ extension HostRule {
                 return "\(refusal("this database", "write one of \(all), and a Uid at most"))"
             }
         } else if programs != nil || directories != nil, !connection.isDataSourceOnly {
-            let fix = "write a data source of /etc/odbc.ini, DSN=NAME, and a Uid at most"
+            let fix = "use a data source from /etc/odbc.ini, as DSN=NAME with an optional Uid"
             return "\(refusal("a connection that names more than a data source", fix))"
         }
         return nil
@@ -220,7 +223,7 @@ extension HostRule {
         guard let directories else { return }
         let all = directories.joined(separator: ", ")
         guard let directory else {
-            throw refusal("a task without a directory", "write one in \(all)")
+            throw refusal("a task without a directory", "use a directory under \(all)")
         }
         let isAllowed =
             Self.isNormalized(directory)
@@ -228,7 +231,7 @@ extension HostRule {
                 directory == allowed || directory.hasPrefix(allowed == "/" ? "/" : allowed + "/")
             }
         guard !isAllowed else { return }
-        throw refusal("the directory \(directory)", "write one in \(all)")
+        throw refusal("the directory \(directory)", "use a directory under \(all)")
     }
 
     func check(_ requested: TaskLimits) throws(HostRefusal) {

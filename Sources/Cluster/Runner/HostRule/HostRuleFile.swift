@@ -23,11 +23,13 @@ package enum HostRuleFile {
             throw error("\(failure)")
         }
         guard [0, HostUser.ownID].contains(file.owner) else {
-            throw error("this belongs to user \(file.owner); give it to root or to the node's user")
+            throw error(
+                "the file is owned by user \(file.owner); chown it to root or to the node's user"
+            )
         }
         guard file.mode & 0o022 == 0 else {
             let mode = String(file.mode, radix: 8)
-            throw error("others may write this, its mode is \(mode); run chmod 644 on it")
+            throw error("the file is writable by others (mode \(mode)); run chmod 644 on it")
         }
         let text: String
         do throws(TextFileError) {

@@ -38,22 +38,25 @@ package struct HostRuleReader {
             switch self {
             case .user: "write names of users, such as user backup www-data"
             case .program:
-                "write paths such as /usr/bin/rsync, or of folders, which end with /: /opt/jobs/"
+                """
+                write program paths such as /usr/bin/rsync, or folders ending in /, such as \
+                /opt/jobs/
+                """
             case .directory: "write paths of folders such as /srv"
             case .limit:
-                "write limit, then memory, cpu, processes, files or file_size, then the most of it"
+                "write limit, then memory, cpu, processes, files or file_size, then the maximum"
             case .database:
                 "write names of data sources in /etc/odbc.ini, such as database warehouse"
             case .nice: "write the lowest niceness a task may have, such as nice -5"
             case .newPrivileges: "write new-privileges no"
             case .jobFiles: "write job-files yes"
             case .image:
-                "write images such as alpine:3.20, or all below a name: registry.example/shop/"
-            case .mount: "write paths of the host such as /srv/out, or /srv/in:ro only to read"
+                "write images such as alpine:3.20, or a prefix such as registry.example/shop/"
+            case .mount: "write host paths such as /srv/out, or /srv/in:ro for read-only"
             case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
             case .namespace: "write namespaces with their clusters, such as prod/shop"
             case .hostNetwork: "write host-network no"
-            case .advice: "write what a refused run is to say, such as advice ask the platform team"
+            case .advice: "write the message for refused runs, such as advice ask the platform team"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -108,7 +111,10 @@ package struct HostRuleReader {
             ?? line[comment...].unicodeScalars.first(where: Self.lineEnds.contains)
         guard let invalid else { return }
         throw error(
-            "there is \(String(invalid).escapingInvisibles) in this line; type the line anew"
+            """
+            this line contains the invisible character \(String(invalid).escapingInvisibles); \
+            retype the line
+            """
         )
     }
 
@@ -121,13 +127,13 @@ package struct HostRuleReader {
                 meant.map { "did you mean \($0)?" } ?? "write \(words.joined(separator: ", "))"
             throw error("there is no rule \"\(first)\": \(advice)")
         }
-        guard !values.isEmpty else { throw error("\(first) says nothing; \(word.usage)") }
+        guard !values.isEmpty else { throw error("\(first) has no value; \(word.usage)") }
         if word != .serve, word != .tenant, word != .advice,
             let second = values.dropLast().first(where: {
                 Keyword(rawValue: $0)?.isUnambiguous == true
             })
         {
-            throw error("\(second) stands behind \(first); begin a new line with it")
+            throw error("\(second) is on the same line as \(first); move it to a new line")
         }
         switch word {
         case .advice: rule.advice = values.joined(separator: " ")
@@ -152,7 +158,7 @@ package struct HostRuleReader {
     private func users(_ values: [String]) throws(HostRuleError) -> [String] {
         let invalid = values.first { $0.contains { "/:,*!".contains($0) } }
         guard let invalid else { return values }
-        throw error("\"\(invalid)\" is no name of a user; \(Keyword.user.usage)")
+        throw error("\"\(invalid)\" is not a valid user name; \(Keyword.user.usage)")
     }
 
     private func images(_ values: [String]) throws(HostRuleError) -> [ImagePattern] {
@@ -166,7 +172,7 @@ package struct HostRuleReader {
 
     private mutating func parseCluster(_ values: [String]) throws(HostRuleError) {
         guard values.count == 4, PodSite.isName(values[0]), values[1].hasPrefix("https://") else {
-            throw error("this is no cluster; \(Keyword.cluster.usage)")
+            throw error("invalid cluster line; \(Keyword.cluster.usage)")
         }
         let files = try paths(.cluster, Array(values[2...]))
         rule.clusters[values[0]] = KubernetesCluster(
@@ -182,7 +188,11 @@ package struct HostRuleReader {
                 throw error("namespace is \"\(value)\"; \(Keyword.namespace.usage)")
             }
             guard rule.cluster(named: site.cluster) != nil else {
-                throw error("there is no cluster \(site.cluster) above; \(Keyword.cluster.usage)")
+                throw error(
+                    """
+                    cluster \(site.cluster) is not defined above this line; \(Keyword.cluster.usage)
+                    """
+                )
             }
             return site
         }
@@ -212,15 +222,15 @@ package struct HostRuleReader {
 
     private func check(tenant: String, after word: Keyword) throws(HostRuleError) {
         guard !ObjectKey.isValid(name: tenant) else { return }
-        throw error("\"\(tenant)\" is no name of a tenant; \(word.usage)")
+        throw error("\"\(tenant)\" is not a valid tenant name; \(word.usage)")
     }
 
     private mutating func parseServed(_ values: [String]) throws(HostRuleError) {
         for name in values { try check(tenant: name, after: .serve) }
         guard let served = ServedTenants(only: (rule.served.names ?? []).union(values)) else {
             throw error(
-                "the tenants behind serve have more than \(ServedTenants.byteLimit) bytes, which "
-                    + "is all that a node can tell the others; name fewer"
+                "the tenant names after serve exceed the \(ServedTenants.byteLimit) bytes that a "
+                    + "node can advertise; list fewer"
             )
         }
         rule.served = served
@@ -241,7 +251,9 @@ package struct HostRuleReader {
         case .namespace: own.sites += try sites(given)
         case .mount: own.mounts += try mounts(given)
         case .user where given.dropLast().contains(TenantKeyword.secrets.rawValue):
-            throw error("secrets stands behind user; begin a new line with tenant \(name) secrets")
+            throw error(
+                "secrets is on the same line as user; begin a new line with tenant \(name) secrets"
+            )
         case .user: own.users += try users(given)
         }
         rule.tenants[name] = own
@@ -249,7 +261,7 @@ package struct HostRuleReader {
 
     private mutating func parseLimit(_ values: [String]) throws(HostRuleError) {
         guard values.count == 2 else {
-            throw error("limit takes two words; \(Keyword.limit.usage)")
+            throw error("limit takes two values; \(Keyword.limit.usage)")
         }
         let name = values[0]
         let value = values[1]
@@ -273,7 +285,9 @@ package struct HostRuleReader {
     private func size(_ name: String, _ value: String) throws(HostRuleError) -> Int {
         guard let size = SizeText.parse(value), size >= Limits.taskMemory.lowerBound else {
             let least = SizeText.format(Limits.taskMemory.lowerBound)
-            throw error("limit \(name) is \"\(value)\"; write a size such as 2GB, from \(least)")
+            throw error(
+                "limit \(name) is \"\(value)\"; write a size such as 2GB, at least \(least)"
+            )
         }
         return size
     }

@@ -59,7 +59,7 @@ extension RunMachine.Ending {
         guard case .exit(let status) = self, status != .code(0), let memoryLimit, let cgroup,
             cgroup.memoryKills > 0
         else { return self }
-        let message = "killed at its limit of \(SizeText.format(memoryLimit)) of memory"
+        let message = "killed at its memory limit of \(SizeText.format(memoryLimit))"
         return .limited(status, .relaying(message))
     }
 }

@@ -81,7 +81,7 @@ package struct SecretResolver: Equatable, Sendable {
                 ? "this node has no folder of secrets for jobs"
                 : "\(subject) is not below \(allowed), where this node's owner keeps secrets for jobs"
         case .reserved: return "\(path) is in a folder that this host keeps for another tenant"
-        case .notAFile: return "\(path) is no file; write a file's path"
+        case .notAFile: return "\(path) is not a file; give the path of a file"
         case .openToAll(let mode):
             return "\(path) has the mode 0\(String(mode, radix: 8)), so anybody may use it; "
                 + "chmod o-rw it"

@@ -183,7 +183,7 @@ struct TenantHost: Sendable {
             throw .userRefused(name, error)
         }
         throw .forbidden(
-            "there is no user \(name) on this node. Make one, or name one that is there"
+            "there is no user \(name) on this node. Create it, or use an existing user"
         )
     }
 }

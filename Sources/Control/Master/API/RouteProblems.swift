@@ -10,46 +10,46 @@ extension Problems {
 package final class RouteProblems: Catalogue {
     package let rateExceeded = Sentence<Reason, Int>(
         "rate-exceeded",
-        "{who} may send {rate} requests a second."
+        "{who} is limited to {rate} requests per second."
     )
     package let wouldPruneAllJobs = ProblemType<String>(
         "would-prune-all-jobs",
         .fieldInvalid,
-        "items names no job, so that prune=1 would delete every job of {tenant}.",
-        hint: "Name the jobs that stay; to delete all the same: rota job rm"
+        "items contains no jobs, so prune=1 would delete every job in {tenant}.",
+        hint: "List the jobs to keep. To delete jobs anyway: rota job rm"
     )
     package let tenantDiffers = ProblemType<String, String>(
         "tenant-differs",
         .fieldInvalid,
-        "tenant is {named}, and the request is about {tenant}.",
-        hint: "Leave tenant out, or ask with --tenant {named}"
+        "The tenant field is {named}, but the request is for tenant {tenant}.",
+        hint: "Remove the tenant field, or use --tenant {named}"
     )
     package let requestTenant = Sentence<String>(
         "request-says-tenant",
-        "the request says {tenant}"
+        "the request is for tenant {tenant}"
     )
     package let idempotencyKeyInvalid = ProblemType<Int, Int>(
         "idempotency-key-invalid",
         .badRequest,
-        "Idempotency-Key has {bytes} bytes; it takes 1 to {limit}.",
-        hint: "Another one for every request, such as a UUID"
+        "Idempotency-Key is {bytes} bytes long; it must be 1 to {limit} bytes.",
+        hint: "Use a unique key for each request, such as a UUID"
     )
     package let idempotencyKeyReused = PlainProblemType(
         "idempotency-key-reused",
         .fieldInvalid,
-        "This Idempotency-Key was sent before with another body.",
-        hint: "Another key for every request, such as a UUID"
+        "This Idempotency-Key was already used with a different request body.",
+        hint: "Use a unique key for each request, such as a UUID"
     )
     package let responseNotSaved = PlainProblemType(
         "answer-not-kept",
         .conflict,
-        "The request with this Idempotency-Key has succeeded before, but its answer was not kept.",
-        hint: "Read the object to see its state. To send the request anew, use another key"
+        "The request with this Idempotency-Key already succeeded, but its response was not saved.",
+        hint: "Read the object to see its state. To repeat the request, use a new key"
     )
     package let minRevisionInvalid = ProblemType<String>(
         "min-revision-invalid",
         .badRequest,
-        "Rota-Min-Revision is {value}; write it as in 1.4172."
+        "Rota-Min-Revision is {value}; expected a revision such as 1.4172."
     )
     package let revisionNotSeen = ProblemType<String>(
         "revision-not-seen",
@@ -65,13 +65,13 @@ package final class RouteProblems: Catalogue {
     package let nothingToMatch = ProblemType<String, String>(
         "nothing-to-match",
         .changed,
-        "There is no {kind} {name}, and If-Match: * asks for one.",
-        hint: "If-None-Match: * makes it"
+        "There is no {kind} {name}, but If-Match: * requires it to exist.",
+        hint: "Use If-None-Match: * to create it"
     )
     package let timeOrRange = PlainProblemType(
         "instant-or-stretch",
         .badRequest,
-        "instant is one, from and to are a stretch; say either."
+        "Specify either a single time (instant) or a range (from and to), not both."
     )
     package let scheduleMissing = PlainProblemType(
         "schedule-missing",
@@ -84,7 +84,7 @@ package final class RouteProblems: Catalogue {
         "{why}",
         hint: "rota help schedules"
     )
-    package let notRfc3339 = PlainSentence("not-rfc3339", "no RFC 3339 instant")
+    package let notRfc3339 = PlainSentence("not-rfc3339", "not an RFC 3339 time")
     package let noSuchCalendar = Sentence<String>(
         "no-such-calendar",
         "there is no calendar {calendar}"
@@ -92,7 +92,7 @@ package final class RouteProblems: Catalogue {
     package let statsQueryInvalid = PlainProblemType(
         "stats-query-invalid",
         .badRequest,
-        "Ask for days and job, or for one day with limit and cursor."
+        "Specify either days and job, or a single day with limit and cursor."
     )
     package let noWorkerOnHost = ProblemType<String>(
         "no-worker-on-host",
@@ -103,20 +103,20 @@ package final class RouteProblems: Catalogue {
     package let backupCursorInvalid = PlainProblemType(
         "backup-cursor-invalid",
         .badRequest,
-        "That is no cursor of a backup.",
-        hint: "Leave it out to begin"
+        "The cursor is not a valid backup cursor.",
+        hint: "Omit the cursor to start from the beginning"
     )
     package let tooLargeToRestore = ProblemType<String, Int>(
         "too-large-to-restore",
         .tooLarge,
-        "{object} has {bytes} bytes, and could not be restored.",
+        "{object} is {bytes} bytes, which is too large to restore.",
         hint: "make it smaller than 2.9 MB"
     )
     package let backupPageUnreadable = ProblemType<String>(
         "backup-page-unreadable",
         .badRequest,
-        "That is no page of a backup which release {release} can read.",
-        hint: "restore into the release that made the backup, or a newer one"
+        "This is not a backup page that release {release} can read.",
+        hint: "restore into the release that created the backup, or a newer one"
     )
     package let noSuchConsoleFile = PlainProblemType(
         "no-such-console-file",
@@ -127,7 +127,7 @@ package final class RouteProblems: Catalogue {
     package let nameMissing = PlainProblemType(
         "name-missing",
         .fieldInvalid,
-        "The body has no name."
+        "The request body has no name field."
     )
     package let writeNameAndSpec = PlainSentence(
         "write-name-and-spec",
@@ -142,47 +142,53 @@ package final class RouteProblems: Catalogue {
     package let invalidWithWatch = ProblemType<String>(
         "watch-takes-no",
         .badRequest,
-        "A watch takes no {parameter}; leave one of the two out."
+        "watch cannot be combined with {parameter}; remove one of them."
     )
     package let noSuchReceipt = PlainProblemType(
         "no-such-receipt",
         .notFound,
-        "No message has this address for its receipt."
+        "No message matches this receipt URL."
     )
     package let diffOfMark = ProblemType<RunID, String>(
         "diff-of-mark",
         .conflict,
-        "{run} is a mark by hand, and nothing has run for it.",
-        hint: "Name a run of {job}: rota run list --job {job}"
+        "{run} only records a result that was set manually, so there is nothing to compare.",
+        hint: "Choose another run of {job}: rota run list --job {job}"
     )
     package let runsOfTwoJobs = ProblemType<String, String>(
         "runs-of-two-jobs",
         .badRequest,
-        "One run is of {job} and one of {other}; compare two runs of the same job.",
+        "One run belongs to {job} and the other to {other}; compare two runs of the same job.",
         hint: "rota run list --job {job}"
     )
     package let agendaTooLong = ProblemType<Int>(
         "agenda-too-long",
         .badRequest,
-        "from and to are more than {days} days apart; ask for a shorter time."
+        "from and to are more than {days} days apart; use a shorter range."
     )
     package let fromNeedsPlanned = PlainSentence(
         "from-needs-planned",
-        "it names a planned pause; send planned: true with it"
+        "this field selects a planned pause, so it requires planned: true"
     )
     package let textOrURL = PlainSentence("text-or-url", "send either text or url")
-    package let noWholeDayEvent = PlainSentence("no-whole-day-event", "no event lasts a whole day")
+    package let noWholeDayEvent = PlainSentence(
+        "no-whole-day-event",
+        "the calendar has no all-day events"
+    )
     package let downloadFailed = Sentence<String>(
         "download-failed",
-        "{why}. Download the file, and send that"
+        "{why}. Download the file and send its contents instead"
     )
-    package let urlReturnedStatus = Sentence<Int>("url-answers", "it answers HTTP {status}")
+    package let urlReturnedStatus = Sentence<Int>(
+        "url-answers",
+        "the server returned HTTP {status}"
+    )
     package let crontabMissing = PlainSentence(
         "crontab-missing",
         "send the crontab, as crontab -l prints it"
     )
     package let userInEachLine = PlainSentence(
         "user-in-each-line",
-        "each line names its own; leave this out"
+        "each crontab line already names its user; omit this field"
     )
 }

@@ -14,45 +14,47 @@ package final class HealthReasons: Catalogue {
     )
     package let jobBlocked = Sentence<Instant, NodeName>(
         "job-held-up",
-        """
-        running since {since} on {node}, and until it ends nothing else of the job starts \
-        (overlap=forbid)
-        """
+        "running since {since} on {node}, which blocks new runs of the job (overlap=forbid)"
     )
     package let jobUnschedulable = Sentence<Instant, Reason?>(
         "job-homeless",
-        "due since {since}, and no node may run it[[: {nodes}]]"
+        "due since {since}, but no node can run it[[: {nodes}]]"
     )
     package let jobsUnschedulable = Sentence<Int, Bool, Reason?>(
         "jobs-homeless",
-        "{count}[[{has_more} or more]] jobs are due, and no node may run them[[: {nodes}]]"
+        "{count}[[{has_more} or more]] jobs are due, but no node can run them[[: {nodes}]]"
     )
     package let valueMissing = Sentence<String, String>(
         "value-missing",
-        "the {kind} {name} lacks a sealed value, so what needs it fails or waits"
+        "the {kind} {name} is missing a secret value, so anything that uses it fails or waits"
     )
     package let allDrained = PlainSentence("all-drained", "every node is drained, so no job starts")
     package let noSessions = PlainSentence(
         "no-sessions",
-        "the store renews no node's session, so no job starts: it is full, read-only or cut off"
+        """
+        no node can renew its session, so no job starts: the store is full, read-only or unreachable
+        """
     )
     package let stillReading = PlainSentence(
         "still-reading",
-        "it is still reading the list; more may need you"
+        "it is still loading the job list, so there may be more incidents"
     )
     package let memberIncident = Sentence<NodeName, Reason>(
         "member-has-trouble",
         "{member}: {trouble}"
     )
-    package let memberSuspect = PlainSentence("member-suspect", "it did not answer lately")
+    package let memberSuspect = PlainSentence("member-suspect", "it has not responded recently")
     package let cannotReadList = Sentence<String>(
         "cannot-read-list",
-        "its release {release} cannot read a list with secrets: update it, and restore nothing"
+        """
+        its release {release} cannot read a job list with secrets: upgrade it; do not restore a \
+        backup
+        """
     )
-    package let listLags = Sentence<Int>("list-lags", "its list is {count} revisions behind")
+    package let listLags = Sentence<Int>("list-lags", "its job list is {count} revisions behind")
     package let otherKey = Sentence<String, String>(
         "other-key",
-        "it seals with key {key}, not {wanted}"
+        "it encrypts with key {key} instead of {wanted}"
     )
     package let memberLacks = Sentence<Reason>("member-lacks", "it {lack}")
     package let otherZoneData = Sentence<String, String>(
@@ -68,10 +70,10 @@ package final class HealthReasons: Catalogue {
     )
     package let clockStopsNewJobs = Sentence<Reason>(
         "clock-stops-new-jobs",
-        "{clock}: it makes no new jobs until that is right"
+        "{clock}: it cannot create jobs until its clock is corrected"
     )
     package let clockTooFarOff = Sentence<Reason>(
         "clock-too-far-off",
-        "{clock}: too far off for what is due to the second"
+        "{clock}: too far off to run jobs that must start to the second"
     )
 }

@@ -147,7 +147,7 @@ struct DoctorRoutes: Sendable {
                 )
             ]
         }
-        return (results.isEmpty ? [.ok(.store, "the store reports no trouble")] : results)
+        return (results.isEmpty ? [.ok(.store, "the store reports no problems")] : results)
             + (connections ?? [])
     }
 

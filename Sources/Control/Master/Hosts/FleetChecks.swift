@@ -82,7 +82,7 @@ enum FleetChecks {
                 fix: "apt update && apt install tzdata"
             )
         }
-        return [.ok(.members, "it runs"), replica(of: member, lag: lag)] + zones
+        return [.ok(.members, "it is running"), replica(of: member, lag: lag)] + zones
             + [clockOffset.map(clock)].compactMap(\.self)
     }
 
@@ -91,11 +91,13 @@ enum FleetChecks {
         if member.flags[.stale] {
             return .fail(.replica, Reasons.checks.listStale(), fix: fix)
         }
-        if member.isKnownIndirectly { return .ok(.replica, "it has not told of its list yet") }
+        if member.isKnownIndirectly {
+            return .ok(.replica, "it has not reported its job list revision yet")
+        }
         guard let lag else { return .warn(.replica, Reasons.checks.listDiverged(), fix: fix) }
         return lag > MemberSnapshot.lagLimit
             ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), fix: fix)
-            : .ok(.replica, "its list is up to date")
+            : .ok(.replica, "its job list is up to date")
     }
 
     private static func clock(_ offset: Duration) -> CheckResult {
@@ -116,7 +118,10 @@ extension FleetChecks {
         guard case .direct(let available, let perMember, let hasLogs) = budget else {
             return .ok(
                 .store,
-                "a pooler is in between, so members use gossip and polling instead of LISTEN"
+                """
+                the store is behind a connection pooler, so members use gossip and polling instead \
+                of LISTEN
+                """
             )
         }
         let needed = members * perMember + (hasLogs ? nodes : 0)

@@ -15,10 +15,10 @@ package final class DueReasons: Catalogue {
     )
     package let byTimers = PlainSentence("by-timers", "by timers")
     package let byWebhook = PlainSentence("by-webhook", "by its webhook")
-    package let manualOnly = PlainSentence("only-by-hand", "only by hand")
+    package let manualOnly = PlainSentence("only-by-hand", "manual only")
     package let dueUnknown = Sentence<Reason>(
         "due-unknown",
-        "nobody can tell here: this master {lack}"
+        "unknown: this master {lack}"
     )
     package let notDueWithoutCalendar = Sentence<[String]>(
         "not-due-without-calendar",

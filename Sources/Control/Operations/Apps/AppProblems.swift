@@ -11,51 +11,51 @@ package final class AppProblems: Catalogue {
     package let tooManyExecutors = ProblemType<String>(
         "too-many-executors",
         .quota,
-        "{app} has 1000 executors already."
+        "{app} already has the maximum of 1000 executors."
     )
     package let notOwnedByApp = ProblemType<String, String, String, String>(
         "not-of-app",
         .notAllowed,
-        "The {kind} {name} is not of the app {app}.",
-        hint: "Give yours a name that begins with {prefix}/"
+        "The {kind} {name} does not belong to the app {app}.",
+        hint: "Use a name that begins with {prefix}/"
     )
     package let outsideAppScope = ProblemType<String, Bool, String, Reason>(
         "beyond-app",
         .notAllowed,
         "{job}: [[{is_code}the code||a token]] of the app {app} {what}.",
-        hint: "An editor of the tenant may: rota apply, or rota job set {job} FIELD=VALUE"
+        hint: "Ask an editor of the tenant to run rota apply, or rota job set {job} FIELD=VALUE"
     )
-    package let mayNotWrite = Sentence<String>("may-not-write", "may not write {field}")
+    package let mayNotWrite = Sentence<String>("may-not-write", "may not set {field}")
     package let mayNotFollow = Sentence<String>(
         "may-not-follow",
-        "may not put it after {job}, which is no job of that app"
+        "may not make this job run after {job}, which does not belong to the app"
     )
     package let mayNotChangeWait = Sentence<String>(
         "may-not-change-wait",
-        "may not change how it waits for {job}"
+        "may not change how this job depends on {job}"
     )
     package let mayNotLeavePool = Sentence<String>(
         "may-not-leave-pool",
-        "may not take it out of the pool {pool}"
+        "may not remove this job from the pool {pool}"
     )
     package let mayNotJoinPool = Sentence<String, String>(
         "may-not-join-pool",
-        "may write {field} only for a pool of that app, not for {pool}"
+        "may set {field} only for the app's own pools, not for {pool}"
     )
     package let mayNotWriteTask = Sentence<String>(
         "may-not-write-task",
-        "may not write a task for the app {app}"
+        "may not define a task for the app {app}"
     )
     package let tooMuchDeclared = ProblemType<Int, Int>(
         "too-much-declared",
         .tooLarge,
-        "Code declares at most {limit} jobs in {kibibytes} KiB.",
-        hint: "rota apply takes more"
+        "An app's code can declare at most {limit} jobs, totalling {kibibytes} KiB.",
+        hint: "rota apply, which has higher limits"
     )
     package let codeDeclaresOnlyJobs = ProblemType<String>(
         "code-declares-only-jobs",
         .notAllowed,
-        "{name}: code declares only jobs.",
+        "{name}: an app's code can declare only jobs.",
         hint: "rota apply"
     )
     package let declaredTwice = ProblemType<String>(
@@ -67,8 +67,9 @@ package final class AppProblems: Catalogue {
         "job-contested",
         .conflict,
         """
-        Processes of one build declare the job {job} differently, so its earlier spec stays. Stop \
-        the wrong one (rota worker list), or raise the build of the right one.
+        Workers with the same build number declare the job {job} differently, so its earlier spec \
+        is kept. Stop the outdated worker (rota worker list), or raise the build number of the \
+        correct one.
         """
     )
     package let appContested = Sentence<String, Instant, Reason>(
@@ -78,37 +79,37 @@ package final class AppProblems: Catalogue {
     package let jobNotOwnedByApp = ProblemType<String, String>(
         "job-not-of-app",
         .notAllowed,
-        "The job {job} is not of the app {app}.",
-        hint: "Give yours another name"
+        "The job {job} does not belong to the app {app}.",
+        hint: "Give your job a different name"
     )
     package let unreadFieldsTooLarge = ProblemType<String, String>(
         "unread-fields-too-large",
         .tooLarge,
-        #"Fields that Rota does not read are kept up to {size}; the largest here is "{field}"."#,
-        hint: "Leave it out"
+        #"Fields that Rota ignores may total at most {size}; the largest here is "{field}"."#,
+        hint: "Remove that field"
     )
     package let uuidIsUID = ProblemType<String>(
         "uuid-is-uid",
         .fieldInvalid,
-        "The uuid of {job} is its uid, so every reader could ping it.",
-        hint: "Make a new one: uuidgen"
+        "The uuid of {job} is the same as its uid, so anyone with read access could ping it.",
+        hint: "Generate a new one: uuidgen"
     )
     package let uuidTaken = ProblemType<String>(
         "uuid-taken",
         .conflict,
-        "Another job has the uuid of {job}.",
-        hint: "Make a new one: uuidgen"
+        "The uuid of {job} is already used by another job.",
+        hint: "Generate a new one: uuidgen"
     )
     package let noSuchApp = ProblemType<String>(
         "no-such-app",
         .notFound,
-        "No job is of the app {app}.",
+        "The app {app} has no jobs.",
         hint: "rota worker list"
     )
     package let workerNameInvalid = PlainProblemType(
         "worker-name-invalid",
         .badRequest,
-        "That is no name of a host or worker.",
+        "That is not a valid host or worker name.",
         hint: "rota worker list"
     )
     package let notDrained = ProblemType<String>(
@@ -120,27 +121,27 @@ package final class AppProblems: Catalogue {
     package let jobsTooLarge = ProblemType<String>(
         "jobs-too-large",
         .tooLarge,
-        "These jobs have more than {size} together.",
+        "The total size of these jobs exceeds {size}.",
         hint: "GET /v1/jobs lists them in pages"
     )
     package let tokenNotForWorker = ProblemType<String, String>(
         "token-not-for-work",
         .notAllowed,
-        "The token of {caller} is not for the work of {app}.",
+        "The token of {caller} may not act as a worker for the app {app}.",
         hint: "rota token create NAME --role worker --app {app}"
     )
     package let chainOutsideApp = PlainProblemType(
         "chain-beyond-app",
         .notAllowed,
-        "This chain has jobs beyond the app of this token."
+        "This chain includes jobs that do not belong to this token's app."
     )
     package let tokenOnlyForApp = ProblemType<String>(
         "token-only-for-app",
         .notAllowed,
-        "The token of {caller} is only for one app's jobs."
+        "The token of {caller} is restricted to one app's jobs."
     )
     package let mayNotNameSecret = Sentence<String>(
         "may-not-name-secret",
-        "may not name the secret {secret}, which is not of that app"
+        "may not use the secret {secret}, which does not belong to the app"
     )
 }

@@ -18,9 +18,9 @@ struct DeclaredSets: Equatable {
 
         static let table = FieldTable<Self>(
             [
-                Field("names", \.names, sorted, help: "Those of its jobs."),
-                Field("build", \.build, .anyInteger, help: "Which has declared it."),
-                Field("seen", \.seen, .instant, help: "When that was last done."),
+                Field("names", \.names, sorted, help: "The names of the declared jobs."),
+                Field("build", \.build, .anyInteger, help: "The build that declared this set."),
+                Field("seen", \.seen, .instant, help: "When this set was last declared."),
             ].map(\.alwaysEncoded)
         )
 
@@ -140,12 +140,22 @@ extension DeclaredSets: Document {
     /// The fields as stored in the ledger.
     static let table = FieldTable<Self>(
         [
-            Field("sets", \.entries, sets, help: "One for each kind of process."),
-            Field("build", \.build, .anyInteger, help: "The one that counts."),
-            Field("since", \.since, .instant, help: "Since when it has declared."),
-            Field("heard", \.lastDeclared, .instant, help: "When it last did."),
+            Field(
+                "sets",
+                \.entries,
+                sets,
+                help: "The declared sets of jobs, one for each kind of process."
+            ),
+            Field(
+                "build",
+                \.build,
+                .anyInteger,
+                help: "The build whose declarations are in effect."
+            ),
+            Field("since", \.since, .instant, help: "When the build began declaring jobs."),
+            Field("heard", \.lastDeclared, .instant, help: "When the build last declared jobs."),
         ].map(\.alwaysEncoded),
-        [Field("contests", \.conflicts, byJob, help: "Jobs that are declared in several ways.")]
+        [Field("contests", \.conflicts, byJob, help: "Jobs with conflicting declarations.")]
     )
 
     private static let byJob = Format<[String: SpecConflict]>.map(

@@ -25,9 +25,14 @@ extension ExecutorGroup: Document {
 
     /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("name", \.name, .anyText, help: "As it was written."),
-        Field("title", \.title, .anyText, help: "For people."),
-        Field("addresses", \.addresses, .anyStrings, help: "Those that were entered by hand."),
+        Field("name", \.name, .anyText, help: "The app's name as it was entered."),
+        Field("title", \.title, .anyText, help: "The group's display name."),
+        Field(
+            "addresses",
+            \.addresses,
+            .anyStrings,
+            help: "The executor addresses that were entered manually."
+        ),
     ])
 }
 

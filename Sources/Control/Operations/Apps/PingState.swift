@@ -24,7 +24,7 @@ package struct PingState: Equatable, Sendable {
             switch self {
             case .start, .log, .success, .exit(0): nil
             case .failure(let why), .silence(let why): why
-            case .exit(let code): "it has told of exit code \(code)"
+            case .exit(let code): "the ping reported exit code \(code)"
             }
         }
     }
@@ -128,18 +128,18 @@ extension PingState: Document {
 
     /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("ended", \.ended, .instant, help: "When the last end was heard."),
-        Field("started", \.started, .instant, help: "When the open start was."),
+        Field("ended", \.ended, .instant, help: "When the last end ping arrived."),
+        Field("started", \.started, .instant, help: "When the pending start ping arrived."),
         Field(
             "measured",
             \.measuredFrom,
             .instant,
-            help: "When the last start without an end was."
+            help: "When the last start ping without an end ping arrived."
         ),
         Field("down", \.isDown, .flag, help: "Whether the last run has failed."),
-        Field("rid", \.startID, .anyText, help: "Of the open start."),
-        Field("last", \.lastEnd, .anyText, help: "That of the last end, and its outcome."),
-        Field("text", \.text, .anyText, help: "What was logged since."),
+        Field("rid", \.startID, .anyText, help: "The run id of the pending start ping."),
+        Field("last", \.lastEnd, .anyText, help: "The run id and outcome of the last end ping."),
+        Field("text", \.text, .anyText, help: "The text logged since the last end ping."),
     ])
 }
 

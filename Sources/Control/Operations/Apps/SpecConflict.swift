@@ -67,11 +67,36 @@ extension SpecConflict: Document {
 
     /// The fields as stored in the ledger.
     static let table = FieldTable<Self>([
-        Field("earlier", \.earlier, .anyText, help: "The spec that was there first."),
-        Field("rivals", \.rivals, .anyStrings, help: "Those that came later."),
-        Field("since", \.since, .instant, help: "When the first of those came."),
-        Field("earlier_seen", \.earlierSeen, .instant, help: "When that was last declared."),
-        Field("rival_seen", \.rivalSeen, .instant, help: "When another one was."),
-        Field("resumed", \.resumed, .instant, help: "When the last silence of all ended."),
+        Field(
+            "earlier",
+            \.earlier,
+            .anyText,
+            help: "The hash of the spec that was declared first."
+        ),
+        Field(
+            "rivals",
+            \.rivals,
+            .anyStrings,
+            help: "The hashes of the conflicting specs declared later."
+        ),
+        Field("since", \.since, .instant, help: "When the first conflicting spec was declared."),
+        Field(
+            "earlier_seen",
+            \.earlierSeen,
+            .instant,
+            help: "When the earlier spec was last declared."
+        ),
+        Field(
+            "rival_seen",
+            \.rivalSeen,
+            .instant,
+            help: "When a conflicting spec was last declared."
+        ),
+        Field(
+            "resumed",
+            \.resumed,
+            .instant,
+            help: "When declarations resumed after the last outage."
+        ),
     ])
 }

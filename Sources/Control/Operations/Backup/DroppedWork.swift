@@ -23,11 +23,27 @@ package struct DroppedWork: Document {
 
     package static let blank = Self()
     package static let table = FieldTable<Self>([
-        Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").markedRequired,
-        Field("kind", \.kind, .enumeration, help: "What they have lost.").markedRequired,
-        Field("since", \.since, .instant, help: "From when scheduled times were lost."),
-        Field("until", \.until, .instant, help: "Up to when no restored job has run."),
-        Field("jobs", \.jobs, .anyStrings, help: "The first by name; one more than are shown."),
+        Field("tenant", \.tenant, .anyText, help: "The tenant that owns the jobs.").markedRequired,
+        Field("kind", \.kind, .enumeration, help: "The kind of work that was dropped.")
+            .markedRequired,
+        Field(
+            "since",
+            \.since,
+            .instant,
+            help: "The start of the period whose scheduled times were dropped."
+        ),
+        Field(
+            "until",
+            \.until,
+            .instant,
+            help: "The end of the period in which no restored job ran."
+        ),
+        Field(
+            "jobs",
+            \.jobs,
+            .anyStrings,
+            help: "The first affected jobs by name, one more than are shown."
+        ),
     ])
 
     fileprivate var tenant = ""

@@ -11,28 +11,29 @@ package final class RestoreProblems: Catalogue {
     package let pageTooLargeForStore = ProblemType<String, Int>(
         "page-too-large-for-store",
         .tooLarge,
-        "The store does not take the page with {name} ({bytes} bytes).",
+        "The backup page that contains {name} ({bytes} bytes) is too large for the store.",
         hint: "start every etcd server with --max-request-bytes=8388608"
     )
     package let clusterNotEmpty = ProblemType<Bool, String, String, String>(
         "cluster-not-empty",
         .conflict,
         """
-        This cluster is not empty: it [[{is_deleted}remembers the deleted||has the]] {kind} \
-        {name} of tenant {tenant}. A backup is restored only into a new cluster.
+        This cluster is not empty: it [[{is_deleted}has a record of the deleted||has the]] {kind} \
+        {name} of tenant {tenant}. A backup can be restored only into a new cluster.
         """,
-        hint: "start a cluster on a new store; rota context show says which one this is"
+        hint:
+            "start a cluster on a new store; to see which cluster you are using: rota context show"
     )
     package let noRestoreInProgress = PlainProblemType(
         "no-restore-under-way",
         .conflict,
-        "No restore of this backup is under way.",
+        "No restore of this backup is in progress.",
         hint: "rota cluster restore FILE"
     )
     package let restoreUnfinished = ProblemType<String, Instant>(
         "restore-unfinished",
         .conflict,
-        "The restore of backup {backup}, made at {made_at}, is not finished.",
+        "The restore of backup {backup}, created at {made_at}, is not finished.",
         hint: "rota cluster restore FILE, with the file of that backup"
     )
 }

@@ -11,22 +11,22 @@ package final class EditProblems: Catalogue {
     package let objectGone = ProblemType<String, String>(
         "object-gone",
         .changed,
-        "There is no {kind} {name}, and the change is of one that is there."
+        "There is no {kind} {name} to change."
     )
     package let calendarNeedsWholeDays = ProblemType<String, Int?, String>(
         "calendar-needs-whole-days",
         .fieldInvalid,
         """
-        job {job}[[ and {more} more]] takes {calendar} as only, which needs whole days; write \
-        exclude, or put the periods into a calendar of their own
+        job {job}[[ and {more} more]] uses {calendar} in calendar.only, which requires whole days; \
+        use exclude, or move the periods to a separate calendar
         """
     )
     package let editTooLarge = ProblemType<String>(
         "edit-too-large",
         .tooLarge,
         """
-        Nothing was changed: with defaults and what it replaces, this edit comes to more than \
-        {size}.
+        Nothing was changed: this edit exceeds {size}, counting defaults and the versions it \
+        replaces.
         """,
         hint: "Change fewer objects at once"
     )
@@ -34,14 +34,14 @@ package final class EditProblems: Catalogue {
         "header-exposed",
         .fieldInvalid,
         """
-        job/{job}: everybody who sees the list would see the header {header}; write \
-        {{secret.NAME}} in it, and under secrets where nodes find it.
+        job/{job}: anyone who can read jobs would see the header {header}; use {{secret.NAME}} in \
+        its value, and define NAME under secrets.
         """
     )
     package let releaseLacksEdit = ProblemType<[NodeName]>(
         "release-lacks-edit",
         .conflict,
-        "The release of {members} does not know all that this edit says.",
+        "The release of {members} is too old to support this edit.",
         hint: "Update {members} first"
     )
     package let releaseLacksFeature = ProblemType<String, String, [NodeName], String>(
@@ -61,22 +61,23 @@ package final class EditProblems: Catalogue {
         "job-has-listeners",
         .conflict,
         """
-        {job} is a job of the app {app}, whose code would go on getting its results in \
-        {listeners}.
+        {job} belongs to the app {app}, whose code would keep receiving its results in {listeners}.
         """,
-        hint: "Give yours another name, or take it out of after: rota job edit {first}"
+        hint: """
+            Give your job a different name, or remove it from the after field: rota job edit {first}
+            """
     )
     package let listBehind = PlainProblemType(
         "list-behind",
         .unavailable,
-        "This master's list is behind the store's.",
+        "This master's job list is behind the store's.",
         hint: "rota doctor"
     )
     package let listUnavailable = ProblemType<String>("list-unavailable", .unavailable, "{why}")
     package let listUnreadable = ProblemType<String>(
         "list-unreadable",
         .unavailable,
-        "The list cannot be read: {why}"
+        "The job list cannot be read: {why}"
     )
     package let overQuota = ProblemType<String, String, String, String, String, String>(
         "over-quota",
@@ -93,7 +94,7 @@ package final class EditProblems: Catalogue {
     package let referenceMissing = ProblemType<String, String, String, Bool>(
         "reference-missing",
         .fieldInvalid,
-        "{object} names the {kind} {name}, which is not there.",
+        "{object} refers to the {kind} {name}, which does not exist.",
         hint: "[[{is_secret}rota secret set {name}||rota {kind} list]]"
     )
     package let objectInUse = ProblemType<String, String, String, String, Bool>(
@@ -106,34 +107,37 @@ package final class EditProblems: Catalogue {
         "ties-too-large",
         .tooLarge,
         """
-        Nothing was changed: the jobs that after ties to these would have more than {size} \
-        together.
+        Nothing was changed: the jobs linked to these by the after field would exceed {size} in \
+        total.
         """,
-        hint: "Tie fewer or shorter jobs together; for many of a kind, write shards"
+        hint: "Link fewer or smaller jobs; for many similar jobs, use shards"
     )
     package let commitEmpty = PlainProblemType(
         "commit-empty",
         .unavailable,
-        "The store answered an empty commit."
+        "The store returned an empty commit."
     )
     package let wouldBeUnreadable = ProblemType<String, Reason>(
         "would-be-unreadable",
         .fieldInvalid,
-        "With this, nobody could read {name} any more: {fault}"
+        "This change would make {name} unreadable: {fault}"
     )
     package let calendarsTooLarge = ProblemType<String>(
         "calendars-too-large",
         .tooLarge,
-        "Nothing was changed: the calendars that these jobs name have more than {size} together.",
+        "Nothing was changed: the calendars that these jobs use exceed {size} in total.",
         hint: "Change fewer objects at once"
     )
     package let nothingApplied = Sentence<Bool, Int>(
         "nothing-applied",
-        "Nothing was applied: [[{has_more}more than ]]{count} {count/fault/faults}."
+        "Nothing was applied: [[{has_more}more than ]]{count} {count/error/errors}."
     )
     package let versionChanged = Sentence<String, Int?, String?>(
         "not-as-seen",
-        "{name} is not as you saw it: [[it is at version {version}, by {author}||it was deleted]]"
+        """
+        {name} has changed since you read it: [[it is at version {version}, by {author}||it was \
+        deleted]]
+        """
     )
     package let calendarInUse = ProblemType<String, [String], Int?, String>(
         "calendar-in-use",
@@ -146,7 +150,7 @@ package final class EditProblems: Catalogue {
         .fieldInvalid,
         "items must be a list of at most {limit} manifests."
     )
-    package let noListOfManifests = PlainSentence("no-list-of-manifests", "no list of manifests")
+    package let noListOfManifests = PlainSentence("no-list-of-manifests", "not a list of manifests")
     package let noSuchNode = ProblemType<NodeName, String?>(
         "no-such-node",
         .notFound,
@@ -156,22 +160,22 @@ package final class EditProblems: Catalogue {
     package let nodeNeverDrained = ProblemType<NodeName>(
         "node-never-drained",
         .changed,
-        "Nobody has drained {node} yet, so that it has no version that it could be at.",
+        "{node} has never been drained, so it has no version to match.",
         hint: "rota node list, then repeat your change"
     )
     package let pauseInPast = ProblemType<Instant>(
         "pause-in-past",
         .fieldInvalid,
-        "until is {until}, which is past, so that nothing would be paused."
+        "until is {until}, which is in the past, so nothing would be paused."
     )
     package let futureTimeRequired = PlainSentence(
         "write-instant-to-come",
-        "write an instant to come"
+        "use a time in the future"
     )
     package let versionNotKept = ProblemType<String, String>(
         "version-not-kept",
         .notFound,
-        "No version {version} of {job} is kept.",
+        "Version {version} of {job} is not in its history.",
         hint: "rota job history {job}"
     )
     package let jitterEditedTooOften = ProblemType<String, Instant>(
@@ -183,7 +187,7 @@ package final class EditProblems: Catalogue {
     package let releaseLacksSecrets = ProblemType<[NodeName]>(
         "release-lacks-secrets",
         .conflict,
-        "The release of {members} could not read a list with secrets.",
+        "The release of {members} cannot read a job list with secrets.",
         hint: "Update {members} first"
     )
 }

@@ -87,7 +87,12 @@ extension Editor {
             in: steps,
             isUsed: \.flow.isSerial
         )
-        try requireSupport("the results of all parts", from: older, whoCannot: "fill", in: steps) {
+        try requireSupport(
+            "a reference to the results of all shards",
+            from: older,
+            whoCannot: "fill",
+            in: steps
+        ) {
             $0.hasShardResults
         }
         try requireSupport("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
@@ -190,7 +195,12 @@ extension Editor {
         where edit.body.flatMap(ObjectDocument.applySet) != nil
             && (former?.body).flatMap(ObjectDocument.applySet) == nil
         {
-            throw Problems.edits.releaseLacksFeature(edit.key.name, "a set", outdated, "read")
+            throw Problems.edits.releaseLacksFeature(
+                edit.key.name,
+                "an apply set",
+                outdated,
+                "read"
+            )
         }
     }
 

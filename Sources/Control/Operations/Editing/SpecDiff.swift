@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Compares two specs as documents.
 enum SpecDiff {
     /// The only line shown for a change to an encrypted value.
-    static let encryptedValueChanged = "a sealed value is new"
+    static let encryptedValueChanged = "an encrypted value changed"
     /// The longest list shown in full; longer ones show only their added and removed entries.
     private static let listedEntries = 8
 

@@ -11,8 +11,8 @@ package final class MessageProblems: Catalogue {
     package let encryptedValueNotKept = PlainSentence(
         "seal-not-kept",
         """
-        a sealed value stays only in its own cluster, with its own url, headers and body, and \
-        with no less TLS; write it again, or file:PATH
+        the encrypted value can be kept only in the same cluster, with the same url, headers and \
+        body, and without weakening TLS; enter the value again, or use file:PATH
         """
     )
     package let nothingSent = ProblemType<String>(
@@ -23,39 +23,39 @@ package final class MessageProblems: Catalogue {
     package let messageStillSending = ProblemType<String>(
         "message-on-its-way",
         .conflict,
-        "Message {id} is still on its way.",
+        "Message {id} is still being sent.",
         hint: "rota message show {id}"
     )
     package let messageTextNotKept = ProblemType<String>(
         "message-text-not-kept",
         .conflict,
-        "The text of message {id} is not kept, so it cannot be sent again."
+        "The text of message {id} was not stored, so it cannot be sent again."
     )
     package let alertNotRepeatable = ProblemType<String>(
         "alert-not-repeatable",
         .conflict,
-        "Sent again, this alert would open an incident at {channel} that nothing closes.",
+        "Resending this alert would open an incident in {channel} that would never be closed.",
         hint: "rota channel test {channel}"
     )
     package let noOpenIncident = ProblemType<String>(
         "no-open-incident",
         .notFound,
-        "No incident {id} is open.",
+        "There is no open incident {id}.",
         hint: "rota incident list"
     )
     package let silenceSubjectWrong = PlainSentence(
         "silence-subject-wrong",
-        "write a job or node, or how their names begin and then *"
+        "expected a job or node name, or a name prefix followed by *"
     )
     package let silenceDurationInvalid = PlainSentence(
         "silence-term-wrong",
-        "write a duration from 1s to 90d"
+        "expected a duration from 1s to 90d"
     )
     package let inlineSecretWithStoredURL = PlainSentence(
         "seal-beside-stored-url",
         """
-        whoever sets the secret in url could have this sent to themselves; store it as a secret \
-        too, and write secret:NAME
+        anyone who can change the secret in url could redirect this value to themselves; store it \
+        as a secret too, and use secret:NAME
         """
     )
 }

@@ -11,12 +11,12 @@ package final class NotifierReasons: Catalogue {
     package let eventsLost = Sentence<Instant>(
         "events-lost",
         """
-        the store removed events before the courier read them, so runs before {at} may have \
-        failed without an alert: look through them, and check the store's free space
+        the store removed events before the notifier read them, so runs before {at} may have \
+        failed without an alert: review those runs, and check the store's free space
         """
     )
     package let notifierStalled = Sentence<Instant>(
         "courier-stalled",
-        "no alert or message leaves: the courier has recorded nothing since {since}"
+        "no alerts or messages are being sent: the notifier has recorded nothing since {since}"
     )
 }

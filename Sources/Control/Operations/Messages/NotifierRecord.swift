@@ -162,24 +162,44 @@ extension NotifierRecord: Document {
     /// compacting.
     package static let table = FieldTable<Self>(
         [
-            Field("node", \.node, .anyText, help: "Where the courier works."),
-            Field("turn", \.nonce, .anyText, help: "What tells this commit from every other."),
+            Field("node", \.node, .anyText, help: "The node that runs the notifier."),
+            Field("turn", \.nonce, .anyText, help: "A random value that makes each commit unique."),
             Field(
                 "read",
                 \.checkpoint.readUntil,
                 .instant,
-                help: "Until when events were taken in."
+                help: "The time up to which events were processed."
             ),
-            Field("commit", \.commit, .anyInteger, help: "Of the last event."),
-            Field("epoch", \.epoch, .anyInteger, help: "Of that commit."),
-            Field("paces", \.sendRates, entries, help: "How fast each channel was written to."),
-            Field("worked", \.lastActive, .instant, help: "When it last read the store."),
-            Field("omissions", \.tenantFailures, entries, help: "What was left out, by tenant."),
+            Field("commit", \.commit, .anyInteger, help: "The commit of the last processed event."),
+            Field("epoch", \.epoch, .anyInteger, help: "The epoch of that commit."),
+            Field("paces", \.sendRates, entries, help: "The recent send rate of each channel."),
+            Field("worked", \.lastActive, .instant, help: "When the notifier last read the store."),
+            Field(
+                "omissions",
+                \.tenantFailures,
+                entries,
+                help: "The notifier's latest failure for each tenant."
+            ),
         ].map(\.alwaysEncoded),
         [
-            Field("left", \.handOvers, times, help: "Who has handed over."),
-            Field("faults", \.hostFailures, .map(of: times, count: .max), help: "Who fails where."),
-            Field("lost", \.lostEventsAt, .instant, help: "When unread events were gone."),
+            Field(
+                "left",
+                \.handOvers,
+                times,
+                help: "When each node handed over the notifier role."
+            ),
+            Field(
+                "faults",
+                \.hostFailures,
+                .map(of: times, count: .max),
+                help: "The nodes that failed to send, by channel."
+            ),
+            Field(
+                "lost",
+                \.lostEventsAt,
+                .instant,
+                help: "When unread events were found to be lost."
+            ),
         ]
     )
 
@@ -210,8 +230,8 @@ private struct NotifierFailure: Document {
     static let blank = Self()
 
     static let table = FieldTable<Self>([
-        Field("what", \.what, .anyText, help: "A sentence that says so.").alwaysEncoded,
-        Field("at", \.time, .instant, help: "When.").alwaysEncoded,
+        Field("what", \.what, .anyText, help: "A description of the failure.").alwaysEncoded,
+        Field("at", \.time, .instant, help: "When the failure occurred.").alwaysEncoded,
     ])
 }
 

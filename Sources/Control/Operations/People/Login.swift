@@ -124,10 +124,20 @@ extension Login: Document {
     /// The format stored in the ledger.
     package static let table = FieldTable<Self>(
         [
-            Field("password", \.password, .anyText, help: "Its hash."),
-            Field("password_issuer", \.passwordIssuer, Issuer.format, help: "Who has issued it."),
-            Field("link", \.link, .document, help: "What opens one session."),
-            Field("sessions", \.sessions, .list(of: .document, count: .max), help: "Oldest first."),
+            Field("password", \.password, .anyText, help: "The password's hash."),
+            Field(
+                "password_issuer",
+                \.passwordIssuer,
+                Issuer.format,
+                help: "The issuer of the password."
+            ),
+            Field("link", \.link, .document, help: "The one-time sign-in link."),
+            Field(
+                "sessions",
+                \.sessions,
+                .list(of: .document, count: .max),
+                help: "The open sessions, oldest first."
+            ),
         ].map(\.alwaysEncoded)
     )
 }
@@ -138,11 +148,13 @@ extension Login.Credential: Document {
     package static let table = FieldTable<Self>(
         [
             Field("id", \.id, .anyText, help: "The digest of its secret."),
-            Field("created", \.created, .instant, help: "When it began.").markedRequired,
-            Field("expires", \.expires, .instant, help: "When it ends by itself.").markedRequired,
-            Field("issuer", \.issuer, Issuer.format, help: "Who has issued it."),
-            Field("address", \.address, .anyText, help: "From where it was begun."),
-            Field("browser", \.browser, .anyText, help: "As that names itself."),
+            Field("created", \.created, .instant, help: "When the session or link was created.")
+                .markedRequired,
+            Field("expires", \.expires, .instant, help: "When the session or link expires.")
+                .markedRequired,
+            Field("issuer", \.issuer, Issuer.format, help: "The issuer of the session or link."),
+            Field("address", \.address, .anyText, help: "The IP address that signed in."),
+            Field("browser", \.browser, .anyText, help: "The browser's user agent string."),
         ].map(\.alwaysEncoded)
     )
 }

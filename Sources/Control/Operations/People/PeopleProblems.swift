@@ -11,31 +11,33 @@ package final class PeopleProblems: Catalogue {
     package let tokenOutlastsYours = ProblemType<Instant>(
         "token-outlasts-yours",
         .notAllowed,
-        "Your token runs out at {end}, and makes none that lasts longer.",
-        hint: "a shorter --ttl, or none; or ask as a user, or by a token without an end"
+        "Your token expires at {end}, and cannot create a token that expires later.",
+        hint: """
+            a shorter --ttl, or omit it; or sign in as a user, or with a token that does not expire
+            """
     )
     package let tokenNamedByName = ProblemType<String, String>(
         "token-named-by-name",
         .notFound,
-        "{name} is a token's name; use its id, since names may repeat.",
+        "{name} is a token's name; use its id, because names are not unique.",
         hint: "rota token list, then rota token rm {id}"
     )
     package let userExists = ProblemType<String>(
         "user-exists",
         .nameTaken,
-        "There is a user {user} already.",
+        "User {user} already exists.",
         hint: "as an admin of the cluster: rota user set {user} --role ROLE"
     )
     package let userBeyondTenant = ProblemType<String, String>(
         "user-beyond-tenant",
         .notAllowed,
-        "{user} has rights beyond tenant {tenant}, so this needs admin of the whole cluster.",
+        "{user} has roles outside tenant {tenant}, so this requires a cluster admin.",
         hint: "Ask an admin of the cluster to do it"
     )
     package let userNameTaken = ProblemType<String>(
         "user-name-taken",
         .nameTaken,
-        "Somebody else is called {user} here.",
+        "The user name {user} is already taken.",
         hint: "Try again"
     )
     package let passwordWrong = PlainProblemType(
@@ -47,7 +49,7 @@ package final class PeopleProblems: Catalogue {
     package let linkSpent = PlainProblemType(
         "link-spent",
         .notSignedIn,
-        "This link has been used, replaced, or has run out.",
+        "This link has expired, or was already used or replaced.",
         hint: "Ask an admin for a new one: rota user link NAME"
     )
     package let noSuchSession = ProblemType<String>(
@@ -59,20 +61,20 @@ package final class PeopleProblems: Catalogue {
     package let firstUserMade = PlainProblemType(
         "first-user-made",
         .nameTaken,
-        "Another master has made the first user."
+        "Another master has already created the first user."
     )
     package let userOfProvider = ProblemType<String>(
         "user-of-provider",
         .conflict,
-        "{user} uses single sign-on, whose provider has the password and the groups."
+        "{user} uses single sign-on; the identity provider manages their password and groups."
     )
     package let outOfMemory = PlainProblemType(
         "out-of-memory",
         .unavailable,
-        "This master has no memory to spare."
+        "This master is out of memory."
     )
     package let passwordLengthWrong = PlainSentence(
         "password-length-wrong",
-        "write 10 to 256 characters; a few words are best"
+        "use 10 to 256 characters; a passphrase of a few words is best"
     )
 }

@@ -11,19 +11,19 @@ package final class TenantProblems: Catalogue {
     package let releaseLacksQuota = ProblemType<[NodeName], String>(
         "release-lacks-quota",
         .conflict,
-        "The release of {members} knows no quota of {quota}.",
+        "The release of {members} does not support the {quota} quota.",
         hint: "Update {members} first"
     )
     package let overLimit = ProblemType<String, Int, String, String>(
         "over-limit",
         .quota,
-        "Tenant {tenant} has {limit} {what} already.",
+        "Tenant {tenant} already has the maximum of {limit} {what}.",
         hint: "{advice}"
     )
     package let wouldCreateTenant = ProblemType<String>(
         "would-make-tenant",
         .conflict,
-        "There is no tenant {tenant}, and this would make it.",
+        "There is no tenant {tenant}, and this request would create it.",
         hint: "rota tenant list, or rota tenant set {tenant}"
     )
     package let tenantNotEmpty = ProblemType<String, [String], String, [String]>(
@@ -36,8 +36,8 @@ package final class TenantProblems: Catalogue {
         "release-shows-removed-tenant",
         .conflict,
         """
-        A tenant {tenant} was removed, and the release of {members} would show its runs, logs and \
-        audit log to a new one of that name.
+        An earlier tenant {tenant} was removed, and the release of {members} would expose its \
+        runs, logs and audit log to a new tenant with that name.
         """,
         hint: "Update {members} first, or choose another name"
     )
@@ -50,6 +50,6 @@ package final class TenantProblems: Catalogue {
     package let finishedElsewhere = PlainProblemType(
         "finished-elsewhere",
         .conflict,
-        "Another master has finished this."
+        "Another master has already finished removing this tenant."
     )
 }

@@ -68,7 +68,7 @@ extension TenantService {
         }
         if try await editor.tenancy.hasUsers(name) { blockers.append(("users", "user list")) }
         if try await editor.use(of: .running, in: name) > 0 {
-            blockers.append(("runs under way", "run list --state running"))
+            blockers.append(("runs in progress", "run list --state running"))
         }
         guard let last = blockers.last else { return ownedObjects }
         let others = blockers.dropLast().map(\.words)

@@ -46,7 +46,7 @@ package struct TimerService: OperationService {
         }
         let outdated = fleet.lacking(.exactPayloads)
         if !outdated.isEmpty, items.contains(where: \.request.needsExactPayloads) {
-            let feature = "a payload with a number beyond 64 bits or half a character"
+            let feature = "a payload with a number beyond 64 bits or an unpaired Unicode surrogate"
             throw Problems.edits.releaseLacksFeature(name, feature, outdated, "read")
         }
         var writes = audit(.retry, among: items, from: 1, of: name, by: caller)

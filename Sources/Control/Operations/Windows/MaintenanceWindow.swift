@@ -95,14 +95,25 @@ extension MaintenanceWindow: Document {
 
     /// The format stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("id", \.id, .anyText, help: "By which it is taken back.").markedRequired,
-        Field("tenant", \.tenant, .anyText, help: "Whose it is.").markedRequired,
-        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.")
+        Field("id", \.id, .anyText, help: "The window's id.").markedRequired,
+        Field("tenant", \.tenant, .anyText, help: "The tenant that owns the window.")
             .markedRequired,
-        Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
-        Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
-        Field("silences", \.silences, .anyStrings, help: "Their ids."),
+        Field(
+            "plan",
+            \.plan,
+            .document(defaults: .blank),
+            help: "The request that created the window."
+        )
+        .markedRequired,
+        Field("by", \.author, .anyText, help: "The user who created the window.").markedRequired,
+        Field("starts", \.starts, .anyInteger, help: "The number of starts that the window skips."),
+        Field("silences", \.silences, .anyStrings, help: "The ids of the window's silences."),
         Field("behind", \.pendingJobs, .anyStrings, help: "The jobs still to be caught up."),
-        Field("obstacle", \.catchUpFailure, Reason.wireFormat, help: "The last refusal."),
+        Field(
+            "obstacle",
+            \.catchUpFailure,
+            Reason.wireFormat,
+            help: "The reason why the last catch-up failed."
+        ),
     ])
 }

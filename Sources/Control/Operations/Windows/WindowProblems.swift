@@ -10,13 +10,13 @@ extension Problems {
 package final class WindowProblems: Catalogue {
     package let namesWrong = Sentence<Int>(
         "window-names-wrong",
-        "write 1 to {limit} names of jobs; a last * stands for any rest"
+        "list 1 to {limit} job names; a trailing * matches any suffix"
     )
     package let nameUnmatched = ProblemType<String>(
         "window-name-idle",
         .notFound,
-        "No job is called {name}.",
-        hint: "A last * stands for any rest of a name. See them all: rota job list"
+        "No job matches {name}.",
+        hint: "A trailing * matches any suffix. To see all jobs: rota job list"
     )
     package let tooLong = Sentence<Int>(
         "window-too-long",
@@ -25,22 +25,27 @@ package final class WindowProblems: Catalogue {
     package let tooLarge = PlainProblemType(
         "window-too-large",
         .tooLarge,
-        "The store cannot change so many jobs at once, so nothing was planned.",
+        "The window covers more jobs than the store can change at once, so nothing was planned.",
         hint: "Plan several windows, each for some of the jobs"
     )
     package let tooManyInterruptions = ProblemType<String, Int, Int, String>(
         "window-too-many-cuts",
         .conflict,
-        "The chain would stop at {job} {count} times, and at most {limit} could go on afterwards.",
-        hint: "Put its first job into the window too: {first}"
+        """
+        The chain would stop at {job} {count} times, but at most {limit} can be resumed afterwards.
+        """,
+        hint: "Add the chain's first job to the window: {first}"
     )
     package let chainStops = Sentence<String, String, Int>(
         "window-chain-stops",
-        "{first} goes on starting, and its chain stops at {job}; times: {count}"
+        "{first} keeps running, but its chain will stop at {job} (runs affected: {count})"
     )
     package let preconditionPaused = Sentence<String>(
         "window-precondition-paused",
-        "{job} is not in the window, and needs a job that is: its starts may be skipped for good"
+        """
+        {job} is not in the window but depends on a job that is, so its runs may be skipped and \
+        never caught up
+        """
     )
     package let awaitsPause = ProblemType<String>(
         "window-awaits-pause",
@@ -51,54 +56,54 @@ package final class WindowProblems: Catalogue {
         "window-overtaken",
         .conflict,
         """
-        The serial chain of {job} has lost the data of {instant}. \
-        This says how to begin it anew: rota job resume {job}
+        A later run in the serial chain of {job} has replaced the data for {instant}. To see how \
+        to restart the chain: rota job resume {job}
         """
     )
     package let historyUnknown = ProblemType<String, Instant, Instant>(
         "window-in-doubt",
         .conflict,
         """
-        Nobody knows whether {job} has run. If it has not: \
-        rota job backfill {job} --from {from} --to {to} --again
+        It is unknown whether {job} has already run. If it has not: rota job backfill {job} --from \
+        {from} --to {to} --again
         """
     )
     package let skipsUnexplained = ProblemType<String, Instant, Instant>(
         "window-skips-unexplained",
         .conflict,
         """
-        Rota no longer knows whether only this window has paused {job}. If so: \
-        rota job backfill {job} --from {from} --to {to}
+        Rota cannot tell whether this window was the only reason {job} was paused. If it was: rota \
+        job backfill {job} --from {from} --to {to}
         """
     )
     package let interruptionUnexplained = ProblemType<String, Instant>(
         "window-cut-unexplained",
         .conflict,
         """
-        Rota no longer knows whether only this window has stopped {job} at {instant}. \
-        This offers to go on: rota job resume {job}
+        Rota cannot tell whether this window was the only reason {job} was stopped at {instant}. \
+        To see how to continue: rota job resume {job}
         """
     )
     package let unscheduled = ProblemType<String, Instant, Instant>(
         "window-unscheduled",
         .conflict,
         """
-        Since an edit, {job} follows another job, so its own times from {from} to {to} cannot be \
-        caught up. Give it its schedule back, or give the window up.
+        {job} was edited to run after another job, so its scheduled times from {from} to {to} \
+        cannot be caught up. Restore its schedule, or abandon the window's catch-up.
         """
     )
     package let tooManyStartsAfterEdit = ProblemType<String, Instant, Instant>(
         "window-outgrown",
         .conflict,
         """
-        Since an edit, {job} has too many starts to catch up. Give the window up, and run them \
-        in parts: rota job backfill {job} --from {from} --to {to}
+        After an edit, {job} has too many starts to catch up. Abandon the window's catch-up, and \
+        run them in batches: rota job backfill {job} --from {from} --to {to}
         """
     )
     package let tooManyStarts = ProblemType<String, Int, Int>(
         "window-too-many-starts",
         .conflict,
         "{job} would have {count} starts to catch up, and the limit is {limit}.",
-        hint: "First give that job a window of its own, which skips them"
+        hint: "First put that job in a separate window without catch-up"
     )
 }

@@ -65,7 +65,7 @@ struct ServiceCommands {
             it.markLost(
                 [section + "ExecStartPost"],
                 .timing,
-                "it runs after ExecStart, not beside it"
+                "it runs after ExecStart ends, not alongside it"
             )
             it.markLost(
                 [section + "ExecStop"],
@@ -82,7 +82,7 @@ struct ServiceCommands {
             for line in lines.allStrings {
                 let path = try unit.expanding(String(line.trimmingPrefix("-")))
                 guard path.hasPrefix("/") else {
-                    throw Untranslatable(.string(path), write: "a path from /")
+                    throw Untranslatable(.string(path), write: "an absolute path")
                 }
                 let pattern = path.unicodeScalars.map {
                     "*?[]!".unicodeScalars.contains($0) ? "\($0)" : "\($0)".shellQuoted
@@ -104,7 +104,11 @@ struct ServiceCommands {
         successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
         it.markMapped(path, to: "shell")
         if codes.contains(nil) {
-            it.markChanged(path, .outcome, "only its exit codes count as success, and no signal")
+            it.markChanged(
+                path,
+                .outcome,
+                "only the listed exit codes count as success, not the signals"
+            )
         }
     }
 
@@ -131,7 +135,7 @@ struct ServiceCommands {
             it.markChanged(
                 path,
                 .variables,
-                "its own PATH now finds the program; write the whole path"
+                "the program is now looked up in the job's PATH; write its absolute path"
             )
         }
         // `!!` is for kernels without ambient capabilities.

@@ -26,11 +26,11 @@ enum SystemdService {
             it.markChanged(
                 path,
                 .user,
-                "it ran as its owner, and now as the task user; write shell.user"
+                "it ran as its owner, and now runs as the task user; set shell.user"
             )
         } else if it[section + "DynamicUser"]?.isOn != true {
             it.set("shell.user", "root")
-            it.infer("shell.user: root, since it names none", fromMissing: path)
+            it.infer("shell.user: root, since no user is set", fromMissing: path)
             // A copied unit does not show whether it was enabled, or whether it was a user's unit.
             let texts = (it["service"]?.allStrings ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
@@ -46,7 +46,7 @@ enum SystemdService {
             ifValid { try unit.expanding(text) }
         }
         if group == it.job.spec.text(at: "shell.user") {
-            it.ignore([section + "Group"], "it has the groups of its user")
+            it.ignore([section + "Group"], "it runs with its user's groups")
         }
     }
 

@@ -18,7 +18,7 @@ enum SystemdTimer {
             it.map(section + "Unit.Description", as: "description") { text in
                 .of(ifValid { try unit.expanding(text.scalar ?? "") } ?? text.scalar)
             }
-            it.ignore([section + "Install"], "a job is on unless it is paused")
+            it.ignore([section + "Install"], "a job is enabled unless it is paused")
         }
         it.markMapped("Timer.Unit", to: "shell")
         it.pause(if: it["enabled"] == false, by: "enabled")
@@ -39,13 +39,13 @@ enum SystemdTimer {
             it.set("jitter", .string(DurationText.format(ScheduleRules.jitterLimit)))
             it.markChanged("Timer.RandomizedDelaySec", .timing, "it is delayed by a day at most")
         }
-        it.ignore(["Timer.AccuracySec"], "a job starts at its instant")
+        it.ignore(["Timer.AccuracySec"], "a job starts exactly at its scheduled time")
         it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
         it.markLost(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for it")
         it.markLost(
             ifOn: ["Timer.OnClockChange", "Timer.OnTimezoneChange"],
             .timing,
-            "that starts no job"
+            "clock and time zone changes do not start jobs"
         )
     }
 
@@ -59,7 +59,7 @@ enum SystemdTimer {
             it.markLost(
                 ["Timer.OnUnitActiveSec", "Timer.OnUnitInactiveSec"],
                 .timing,
-                "beside another schedule, it does not count from the last run"
+                "combined with another schedule, the interval is not counted from the last run"
             )
         } else if let delay = delays.first {
             it.set(fixedDelay: delay)
@@ -67,11 +67,14 @@ enum SystemdTimer {
         } else if let schedule = schedules.first {
             it.set("schedule", .string(schedule))
         } else if it.job.refusal == nil {
-            it.refuse("Timer.OnCalendar", "this is missing; a fleet has no boot to count from")
+            it.refuse(
+                "Timer.OnCalendar",
+                "this is missing; a cluster has no boot time to count from"
+            )
         }
         let boots = ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"]
         if events.isEmpty {
-            it.ignore(boots, "the schedule needs no first start")
+            it.ignore(boots, "the schedule needs no initial trigger")
         } else {
             it.markLost(boots, .timing, "it does not start after a boot")
         }
@@ -86,7 +89,7 @@ enum SystemdTimer {
             return .null
         }
         if Set(found.map(\.zone)).count > 1 {
-            it.refuse("Timer.OnCalendar", "a job has one time zone")
+            it.refuse("Timer.OnCalendar", "a job can have only one time zone")
         } else if let zone = found.first?.zone {
             it.set(SpecPath.timeZone, .string(zone))
         }

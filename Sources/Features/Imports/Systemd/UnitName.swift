@@ -63,7 +63,9 @@ struct UnitName {
                 + (try Self.unescaped(instance.isEmpty ? prefix : instance)).trimmingPrefix("/")
         case "a"..."z", "A"..."Z", "0"..."9":
             if !isUserUnit, let value = Self.systemSpecifiers[letter] { return value }
-            throw Untranslatable("only systemd knows %\(letter); write it out, or %% for the sign")
+            throw Untranslatable(
+                "only systemd can expand %\(letter); write its value, or %% for a percent sign"
+            )
         default: return "%\(letter)"
         }
     }

@@ -95,7 +95,12 @@ struct UnitSearch {
         do throws(Untranslatable) {
             guard let timer = try unit(name) else { return nil }
             guard !timer.isConcatenated else {
-                throw Untranslatable("it has several units; give their folder, or systemctl cat")
+                throw Untranslatable(
+                    """
+                    the file contains several units; import their folder, or the output of \
+                    systemctl cat
+                    """
+                )
             }
             guard !name.isTemplate else {
                 throw Untranslatable(

@@ -46,7 +46,7 @@ enum UnitTokenizer {
         }
         guard quote == nil else { throw Untranslatable("a quote is not closed") }
         guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw Untranslatable("its escapes come to something that is not UTF-8")
+            throw Untranslatable("its escape sequences do not decode to valid UTF-8")
         }
         return text
     }

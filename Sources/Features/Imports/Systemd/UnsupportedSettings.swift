@@ -16,13 +16,16 @@ enum UnsupportedSettings {
 
     /// The rules, of which the first match applies.
     private static let rules = [
-        Rule(keys: "Documentation X-*", text: "it is for people and other programs"),
+        Rule(
+            keys: "Documentation X-*",
+            text: "it is only information for people and other programs"
+        ),
         Rule(
             keys: """
                 After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
                 StopWhenUnneeded RestartSec NotifyAccess
                 """,
-            text: "it is about systemd's own starts and stops"
+            text: "it only affects how systemd starts and stops units"
         ),
         Rule(
             keys: "Syslog* LogLevelMax LogRateLimit* LogExtraFields",
@@ -30,7 +33,7 @@ enum UnsupportedSettings {
         ),
         Rule(
             keys: "IOScheduling* CPUScheduling* CPUWeight IOWeight OOMScoreAdjust *Accounting",
-            text: "it does the same work at the usual priority; see shell.nice"
+            text: "it runs at normal priority; see shell.nice"
         ),
         Rule(
             keys: "RootDirectory RootImage",
@@ -40,7 +43,7 @@ enum UnsupportedSettings {
         Rule(
             keys: "Condition* Assert* Requisite RequiresMountsFor",
             kind: .conditions,
-            text: "it starts without this test; put it into the command, with shell.skip"
+            text: "this condition is not checked; check it in the command, with shell.skip"
         ),
         Rule(
             keys: "OnFailure",
@@ -59,42 +62,47 @@ enum UnsupportedSettings {
                 ProcSubset KeyringMode TemporaryFileSystem
                 """,
             kind: .sandbox,
-            text: "it may do all that its user may",
+            text: "it is not sandboxed, and has all of its user's permissions",
             isSwitch: true
         ),
         Rule(
             keys: "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
                 + "ConfigurationDirectory*",
             kind: .sandbox,
-            text: "nobody makes this folder"
+            text: "this folder is not created"
         ),
         Rule(
             keys: "Group SupplementaryGroups",
             kind: .user,
-            text: "it has the groups of its user instead"
+            text: "it runs with its user's groups instead"
         ),
-        Rule(keys: "DynamicUser", kind: .user, text: "no user is made for it", isSwitch: true),
+        Rule(keys: "DynamicUser", kind: .user, text: "no user is created for it", isSwitch: true),
         Rule(
             keys: "AmbientCapabilities PermissionsStartOnly PAMName",
             kind: .user,
-            text: "every command has only the rights of its user",
+            text: "every command has only its user's permissions",
             isSwitch: true
         ),
         Rule(
             keys: "PassEnvironment UnsetEnvironment *Credential *CredentialEncrypted",
             kind: .variables,
-            text: "it is left out; see shell.environment and secrets"
+            text: "it is not imported; see shell.environment and secrets"
         ),
         Rule(
             keys: "Limit* Memory* CPU* IO* Tasks* Slice",
             kind: .limits,
-            text: "it does not have this limit"
+            text: "this limit is not applied"
         ),
-        Rule(keys: "StartLimit*", kind: .limits, text: "it starts however often", isSwitch: true),
+        Rule(
+            keys: "StartLimit*",
+            kind: .limits,
+            text: "its starts are not rate-limited",
+            isSwitch: true
+        ),
         Rule(
             keys: "Restart",
             kind: .outcome,
-            text: "it is not started again; write retries",
+            text: "it is not restarted; set retries",
             isSwitch: true
         ),
         Rule(keys: "ExecStopPost", kind: .outcome, text: "this command does not run"),
@@ -155,7 +163,7 @@ enum UnsupportedSettings {
                 if kind == .chain,
                     text.allSatisfy({ reachedTargets.contains($0) || $0 == it.job.title })
                 {
-                    it.ignore([path], "a node is up when it starts a job")
+                    it.ignore([path], "a node has already booted when it starts a job")
                 } else if key.hasPrefix("Standard"), logs.contains(text.joined()) {
                     it.ignore([path], "Rota keeps the output")
                 } else if rule.isSwitch {
@@ -167,7 +175,7 @@ enum UnsupportedSettings {
         }
         let order = "service.Unit.After"
         if it.texts(at: order).contains(where: { $0.contains(".service") }) {
-            it.markChanged(order, .chain, "it does not wait for a service that is just starting")
+            it.markChanged(order, .chain, "it does not wait for a service that is still starting")
         }
     }
 

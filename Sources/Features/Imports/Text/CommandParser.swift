@@ -29,7 +29,7 @@ enum CommandParser {
 
     /// Converts `words` to `shell.argv`, which needs an absolute program path.
     static func argv(_ words: [String]) throws(Untranslatable) -> Value {
-        guard let program = words.first else { throw Untranslatable("it names no program") }
+        guard let program = words.first else { throw Untranslatable("the command is empty") }
         return .of(program.hasPrefix("/") ? words : ["/usr/bin/env"] + words)
     }
 

@@ -27,7 +27,9 @@ package struct ForeignURL: Sendable {
         let url = Self(url.scalar ?? "")
         let port = url.host.hasPrefix("[") ? "" : url.host.drop { $0 != ":" }.dropFirst()
         guard port.allSatisfy(\.isNumber) || !url.rest.contains("@") else {
-            throw Untranslatable("it seems to have a password with / ? or #; take that out")
+            throw Untranslatable(
+                "the URL seems to contain a password with / ? or #; remove the password"
+            )
         }
         return .escapingBraces(url.ascii)
     }

@@ -20,7 +20,7 @@ enum Quantity {
     /// - SeeAlso: systemd.time(7), and Go's `time.ParseDuration`.
     static func duration(_ value: Value) throws(Untranslatable) -> Value {
         guard let total = value.scalar.flatMap({ sum(of: $0, milliseconds) }) else {
-            throw Untranslatable(value, write: "a length of time such as 90s or 1.5h")
+            throw Untranslatable(value, write: "a duration such as 90s or 1.5h")
         }
         return total == 0 ? .null : .string(DurationText.format(.milliseconds(total)))
     }

@@ -9,7 +9,7 @@ struct SQLDump {
 
     private static let advice =
         "load it into a database, and dump that with the tables' definitions"
-    private static let narrowingAdvice = "dump only the tables in use, of one database"
+    private static let narrowingAdvice = "dump only the tables in use, from one database"
     private static let constraints: Set = [
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
     ]
@@ -107,7 +107,7 @@ struct SQLDump {
         valueCount += cells.count
         guard valueCount <= DocumentLimits.values else {
             throw Untranslatable(
-                "its rows have more than \(DocumentLimits.values) values; divide it"
+                "its rows have more than \(DocumentLimits.values) values; split the dump"
             )
         }
         let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })
@@ -133,7 +133,10 @@ struct SQLDump {
         case (1, .word(let digits), _) where Int(digits) != nil: return digits
         case (2, .symbol("-"), .word(let digits)): return "-" + digits
         case (_, .word(let function), _) where clocks.contains(function): return function
-        default: throw Untranslatable("this SQL computes a value of a row; \(advice)")
+        default:
+            throw Untranslatable(
+                "this SQL has an expression where a literal value is expected; \(advice)"
+            )
         }
     }
 

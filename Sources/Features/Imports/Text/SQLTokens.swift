@@ -47,7 +47,7 @@ struct SQLTokens {
             tokens.append(token)
             if tokens.count == headLength { isKept = isWanted(tokens) }
             guard tokens.count < 2 << 20 else {
-                throw Untranslatable("a statement is too long; divide it")
+                throw Untranslatable("a statement is too long; split it")
             }
         }
         return tokens.isEmpty ? nil : tokens
@@ -117,6 +117,6 @@ struct SQLTokens {
                 return String(decoding: bytes, as: UTF8.self)
             }
         }
-        throw Untranslatable("this SQL ends within quotes; make the dump again")
+        throw Untranslatable("this SQL ends inside a quoted string; create the dump again")
     }
 }

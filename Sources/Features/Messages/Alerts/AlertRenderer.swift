@@ -56,19 +56,19 @@ package struct AlertRenderer {
         case .nodeDown: localized("NODE DOWN", "节点故障")
         case .runnerSilent: localized("RUNNER SILENT", "运行进程无响应")
         case .sessionLost: localized("SESSION LOST", "会话丢失")
-        case .clockOff: localized("CLOCK OFF", "时钟偏差")
-        case .listDiverged: localized("LIST DIVERGED", "列表不一致")
-        case .storeTrouble: localized("STORE TROUBLE", "存储故障")
+        case .clockOff: localized("CLOCK SKEW", "时钟偏差")
+        case .listDiverged: localized("JOB LIST DIVERGED", "列表不一致")
+        case .storeTrouble: localized("STORE FAILURE", "存储故障")
         case .unreadable: localized("UNREADABLE", "无法读取")
         case .approval: localized("APPROVAL", "待审批")
         case .noWorker: localized("NO WORKER", "无 Worker")
         case .diskFull: localized("DISK FULL", "磁盘已满")
-        case .endsLate: localized("ENDS LATE", "结束未记录")
+        case .endsLate: localized("RESULTS DELAYED", "结束未记录")
         case .checkFailed: localized("CHECK FAILED", "检查未通过")
-        case .channelTrouble: localized("CHANNEL TROUBLE", "渠道故障")
+        case .channelTrouble: localized("CHANNEL FAILURE", "渠道故障")
         case .succeeded: localized("SUCCEEDED", "成功")
         case .killed: localized("KILLED", "已终止")
-        case .memberTrouble, .notifierTrouble, .valueMissing, .restore: localized("TROUBLE", "故障")
+        case .memberTrouble, .notifierTrouble, .valueMissing, .restore: localized("PROBLEM", "故障")
         }
     }
 
@@ -116,12 +116,15 @@ package struct AlertRenderer {
             && incident.topic.subject != Incident.nodesSubject
         let settleTime = incident.settleTime.map(DurationText.format)
         let inhibitionNote = localized(
-            "The jobs that this stops get no alerts of their own; `rota status` names them.",
+            "Affected jobs get no separate alerts; `rota status` lists them.",
             "受此影响的任务不会单独告警，可用 `rota status` 查看。"
         )
         let unstable = settleTime.map {
             localized(
-                "It comes and goes. You hear again once it has been well for \($0).",
+                """
+                This problem keeps recurring. You will be notified again once it has stayed \
+                healthy for \($0).
+                """,
                 "反复出现；连续正常 \($0) 后再通知。"
             )
         }
@@ -179,12 +182,12 @@ package struct AlertRenderer {
             switch ending {
             case .recovered where !topic.kind.isOfJob:
                 localized(
-                    "It was well again \(lasted) after this was noticed.",
+                    "It recovered \(lasted) after the problem was detected.",
                     "发现后 \(lasted) 恢复。"
                 )
             case .recovered where remaining != nil:
-                localized("That is over after \(lasted).", "历时 \(lasted)。")
-            case .recovered: localized("It has recovered after \(lasted).", "历时 \(lasted)。")
+                localized("This incident ended after \(lasted).", "历时 \(lasted)。")
+            case .recovered: localized("It recovered after \(lasted).", "历时 \(lasted)。")
             case .ended where [.refused, .declarationRefused].contains(topic.kind):
                 localized(
                     "It was acknowledged, or replaced by a later request.",
@@ -197,7 +200,7 @@ package struct AlertRenderer {
                 localized("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:
                 incident[.end].map { localized("The run has ended as \($0).", "运行已结束：\($0)。") }
-                    ?? localized("Nothing waits to start any more.", "已没有等待启动的运行。")
+                    ?? localized("No run is waiting to start any more.", "已没有等待启动的运行。")
             case .paused: localized("The job was paused.", "任务已暂停。")
             case .deleted: deletion(of: topic.kind.subject)
             }
@@ -212,7 +215,7 @@ package struct AlertRenderer {
         case .job: localized("The job was deleted.", "任务已删除。")
         case .app: localized("No job needs the app any more.", "已没有任务需要此应用。")
         case .channel: localized("The channel was deleted.", "渠道已删除。")
-        case .member, .cluster: localized("It is no part of the cluster any more.", "它已不在集群中。")
+        case .member, .cluster: localized("It is no longer part of the cluster.", "它已不在集群中。")
         }
     }
 

@@ -202,57 +202,73 @@ extension Incident: Document {
     )
 
     private static let basicFields: [Field<Self>] = [
-        Field("id", \.id, .anyText, help: "By which it is acknowledged."),
+        Field("id", \.id, .anyText, help: "The id used to acknowledge the incident."),
         Field("since", \.since, .instant, help: "When it began.").markedRequired
             .then { incident, _ in incident.last = incident.since },
         Field("closed", \.closed, .instant, help: "When it ended."),
-        Field("facts", \.facts, .map(of: .anyText, count: .max), help: "For templates.")
-            .alwaysEncoded,
-        Field("labels", \.labels, .anyStrings, help: "Those of its job."),
+        Field(
+            "facts",
+            \.facts,
+            .map(of: .anyText, count: .max),
+            help: "Details of the latest occurrence, for templates."
+        )
+        .alwaysEncoded,
+        Field("labels", \.labels, .anyStrings, help: "The job's labels."),
         Field("count", \.count, .anyInteger, help: "How often it has occurred.").alwaysEncoded,
     ]
 
     private static let uidFormat = Format.anyText.mapped({ UID($0) }, back: \.text)
 
     private static let stateFields: [Field<Self>] = [
-        Field("ending", \.ending, .enumeration, help: "How it has ended."),
+        Field("ending", \.ending, .enumeration, help: "The reason it was closed."),
         Field("last", \.last, .instant, help: "When it last occurred.")
             .encoded { $0.last != $0.since },
-        Field("well", \.healthySince, .instant, help: "Since when its subject is well."),
+        Field("well", \.healthySince, .instant, help: "When its subject became healthy."),
         Field(
             "calm",
             \.settleTime,
             .duration(in: .zero ... .seconds(86_400)),
-            help: "For how long."
+            help: "How long its subject must stay healthy."
         ),
         Field("job", \.job, uidFormat, help: "Its job's uid."),
         Field("paused", \.isPaused, .flag, help: "Whether its job is paused."),
-        Field("cause", \.cause, .document(defaults: .blank), help: "What explains it."),
-        Field("failures", \.failures, .map(of: .anyInteger, count: .max), help: "By schedule."),
+        Field("cause", \.cause, .document(defaults: .blank), help: "The incident that caused it."),
+        Field(
+            "failures",
+            \.failures,
+            .map(of: .anyInteger, count: .max),
+            help: "The latest failure of each schedule."
+        ),
         Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
-        Field("causes", \.causes, .anyStrings, help: "Those that it has had."),
-        Field("last_cause", \.lastCauseAt, .instant, help: "When it last got a further one."),
-        Field("recalls", \.resends, .anyInteger, help: "How often it was told again."),
-        Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
+        Field("causes", \.causes, .anyStrings, help: "The causes seen so far."),
+        Field("last_cause", \.lastCauseAt, .instant, help: "When the latest cause was added."),
+        Field("recalls", \.resends, .anyInteger, help: "The number of times its alert was resent."),
+        Field(
+            "acknowledged",
+            \.isAcknowledged,
+            .flag,
+            help: "Whether incident tools got its acknowledgement."
+        ),
     ]
 
     /// The notification fields, whose unreadable timestamps default to the incident's start.
     private static let audienceFields: [Field<Self>] = [
-        Field("rounds", \.rounds, .anyInteger, help: "How often it was told.").alwaysEncoded,
+        Field("rounds", \.rounds, .anyInteger, help: "The number of notification rounds.")
+            .alwaysEncoded,
         Field(
             "policies",
             \.progress,
             Progress.byPolicy(since: .epoch),
-            help: "How far each has come.",
+            help: "The escalation progress of each policy.",
             narrowed: { Progress.byPolicy(since: $0.since) }
         ).alwaysEncoded,
-        listeners("told", \.listeners, help: "Who hears of its end."),
+        listeners("told", \.listeners, help: "The recipients to notify when it closes."),
         listeners(
             "untold",
             \.pendingListeners,
-            help: "Whose message of this round is not written yet."
+            help: "The recipients not yet notified in this round."
         ),
-        Field("full", \.isAudienceFull, .flag, help: "Whether somebody was left out."),
+        Field("full", \.isAudienceFull, .flag, help: "Whether the recipient limit was exceeded."),
     ]
 
     private static func listeners(
@@ -276,9 +292,9 @@ extension Incident.Topic: Document {
 
     /// The topic's fields, which are stored inline with the incident's.
     package static let table = FieldTable<Self>([
-        Field("tenant", \.tenant, .anyText, help: "Whose it is."),
-        Field("kind", \.kind, .enumeration, help: "What is wrong.").markedRequired,
-        Field("subject", \.subject, .anyText, help: "With which job or member."),
+        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to."),
+        Field("kind", \.kind, .enumeration, help: "The kind of incident.").markedRequired,
+        Field("subject", \.subject, .anyText, help: "The affected job or member."),
     ])
 }
 
@@ -286,8 +302,9 @@ extension Incident.Progress: Document {
     package static let blank = Self(levels: 0, notifiedAt: .epoch)
 
     package static let table = FieldTable<Self>([
-        Field("levels", \.levels, .anyInteger, help: "How many have been told.").alwaysEncoded,
-        Field("at", \.notifiedAt, .instant, help: "When it last told anybody.").alwaysEncoded,
+        Field("levels", \.levels, .anyInteger, help: "The number of levels notified.")
+            .alwaysEncoded,
+        Field("at", \.notifiedAt, .instant, help: "When a level was last notified.").alwaysEncoded,
         Field("hurried", \.isExpedited, .flag, help: "Whether the next level is due at once."),
     ])
 
@@ -304,8 +321,8 @@ extension Incident.Listener: Document {
     package static let table = FieldTable<Self>(
         MessageAddress.table.fields.map { $0.within(\.address) },
         [
-            Field("policy", \.policy, .anyText, help: "Which has named the address."),
-            Field("at", \.since, .instant, help: "Since when.").alwaysEncoded,
+            Field("policy", \.policy, .anyText, help: "The policy that selected this recipient."),
+            Field("at", \.since, .instant, help: "When the recipient was alerted.").alwaysEncoded,
         ]
     )
 

@@ -11,13 +11,13 @@ package final class OverdueReasons: Catalogue {
     package let start = Sentence<Instant, Reason?, String>(
         "overdue-start",
         """
-        its run for {time} is due and has not begun[[, because {cause}||, for no known reason]]; \
+        its run for {time} is due but has not started[[, because {cause}||, for no known reason]]; \
         see rota why {job} and rota doctor
         """
     )
     package let kill = Sentence<RunID, String>(
         "overdue-kill",
-        "run {run} was to be killed, and has still not ended; see rota why {job}"
+        "run {run} has still not ended after a kill request; see rota why {job}"
     )
     package let timeout = Sentence<RunID, String>(
         "overdue-timeout",
@@ -33,7 +33,10 @@ package final class OverdueReasons: Catalogue {
     )
     package let missingPing = PlainSentence(
         "overdue-ping",
-        "its ping is missing, and no member has recorded that; one needs the setting compat: ping"
+        """
+        its ping is overdue, but no member has recorded the miss; set compat: ping on at least one \
+        member
+        """
     )
     package let catchUp = Sentence<String, Reason?>(
         "overdue-catch-up",
@@ -41,11 +44,11 @@ package final class OverdueReasons: Catalogue {
     )
     package let slotsBusy = PlainSentence(
         "overdue-slots-busy",
-        "no node that may run it has a free slot"
+        "no eligible node has a free slot"
     )
     package let returned = Sentence<Reason?>(
         "overdue-given-back",
-        "nodes keep giving it back[[ ({why})]]"
+        "nodes keep returning it without running it[[ ({why})]]"
     )
     package let timersFailed = Sentence<Int, Reason?>(
         "timers-failed",
@@ -53,7 +56,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let timersLate = Sentence<Instant, Reason?>(
         "timers-late",
-        "timers are due since {since}, and have not started[[ ({wait})]]"
+        "timers have been due since {since}, but have not started[[ ({wait})]]"
     )
     package let timerRetried = Sentence<String, Instant, Reason?>(
         "timer-retried",
@@ -68,13 +71,13 @@ package final class OverdueReasons: Catalogue {
     )
     package let droppedByRestore = Sentence<[Reason]>(
         "dropped-by-restore",
-        "a restore has dropped {what/; }. Start what is still needed before you clear this"
+        "a restore dropped {what/; }. Start any runs you still need before clearing this incident"
     )
-    package let droppedStarts = Sentence<String>("dropped-starts", "the waiting starts of {jobs}")
+    package let droppedStarts = Sentence<String>("dropped-starts", "the queued runs of {jobs}")
     package let droppedTimes = Sentence<String, Instant, Instant>(
         "dropped-times",
         """
-        the times at which {jobs} came due (rota job backfill JOB --from {since} --to {until} \
+        the missed scheduled runs of {jobs} (rota job backfill JOB --from {since} --to {until} \
         --again)
         """
     )

@@ -49,7 +49,7 @@ extension PolicySpec: Document {
             "description",
             \.description,
             .shortText,
-            help: "What the policy is for.",
+            help: "A description of the policy.",
             example: "Wakes the billing team."
         ),
         Field(
@@ -57,28 +57,32 @@ extension PolicySpec: Document {
             \.kinds,
             .incidentKinds,
             help:
-                "The kinds of incident that it tells of. With `succeeded`, it tells of every end.",
+                """
+                The kinds of incident to alert on. With `succeeded`, every finished run is reported.
+                """,
             example: ["failed", "lost"]
         ),
         Field(
             "channel",
             \.channel,
             .shortText,
-            help: "The channel that is told first.",
+            help: "The channel to notify first.",
             example: "ops"
         ),
         Field(
             "to",
             \.recipients,
             .names(),
-            help: "Who is told there, if not the channel's own `to`. `{{owner}}` is the job's.",
+            help: """
+                The recipients, instead of the channel's own `to`. `{{owner}}` is the job's owner.
+                """,
             example: "{{owner}}"
         ),
         Field(
             "template",
             \.template,
             .templateUse,
-            help: "A template's name, or a template in place of Rota's own words.",
+            help: "A template name or an inline template, to replace the default alert text.",
             example: "alert"
         ),
         Field(
@@ -109,7 +113,7 @@ extension PolicySpec: Document {
             "after",
             \.failuresInARow,
             .integer(in: 1...1_000),
-            help: "How many runs in a row must have failed, or been lost."
+            help: "The number of consecutive failed or lost runs that triggers an alert."
         ),
     ]
 
@@ -118,7 +122,7 @@ extension PolicySpec: Document {
             "longer_than",
             \.longerThan,
             .duration(in: waits),
-            help: "For `too-long`: how long a run may be open."
+            help: "For `too-long`: how long a run may take."
         ),
         Field(
             "late_by",
@@ -130,14 +134,17 @@ extension PolicySpec: Document {
             "quiet",
             \.quiet,
             .quietHours,
-            help: "Hours in which nobody is told. What is still open afterwards is told then.",
+            help: """
+                The hours in which no alerts are sent. Incidents still open afterwards are \
+                reported then.
+                """,
             example: "22:00-07:00"
         ),
         Field(
             "time_zone",
             \.timeZone,
             .zoneName,
-            help: "The zone of `quiet`.",
+            help: "The time zone of `quiet`.",
             example: "Europe/Berlin"
         )
         .known(as: "tz"),
@@ -145,20 +152,26 @@ extension PolicySpec: Document {
             "group",
             \.grouping,
             .duration(in: .zero ... .seconds(3_600)),
-            help: "How long chats and mail wait, to send one message for many alerts."
+            help: "How long to collect chat and mail alerts before sending them as one message."
         ),
         Field(
             "repeat",
             \.reminder,
             .duration(in: waits),
-            help: "How often everybody is reminded of an open incident, after the last level.",
+            help: """
+                How often to remind all recipients of an open incident, after the last escalation.
+                """,
             example: "1d"
         ),
         Field(
             "escalate",
             \.escalations,
-            .list(of: .document, count: 8, advice: "a list of at most 8 of {after, channel, to}"),
-            help: "Who is told next, in turn, while nobody acknowledges the incident.",
+            .list(
+                of: .document,
+                count: 8,
+                advice: "a list of at most 8 entries like {after, channel, to}"
+            ),
+            help: "The escalation levels to notify, in order, until the incident is acknowledged.",
             example: [["after": "15m", "channel": "phone"]]
         ),
     ]
@@ -168,7 +181,7 @@ extension PolicySpec.Escalation: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("after", \.wait, .duration(in: waits), help: "How long after the level before."),
+        Field("after", \.wait, .duration(in: waits), help: "The delay after the previous level."),
         Field(
             "channel",
             \.channel,
@@ -180,7 +193,7 @@ extension PolicySpec.Escalation: Document {
             "to",
             \.recipients,
             .names(),
-            help: "Who is told there, if not the channel's own `to`.",
+            help: "The recipients, instead of the channel's own `to`.",
             example: "+15550100"
         ),
     ])
@@ -195,7 +208,7 @@ extension Format<[Incident.Kind]> {
                 if kind == nil {
                     location.reportInvalid(
                         .string(word),
-                        write: "some of \(names.joined(separator: ", "))"
+                        write: "one or more of \(names.joined(separator: ", "))"
                     )
                 }
                 return kind

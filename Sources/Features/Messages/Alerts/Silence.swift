@@ -45,14 +45,14 @@ extension Silence: Document {
 
     /// The fields of a silence as stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("id", \.id, .anyText, help: "By which it is ended.").markedRequired,
-        Field("tenant", \.tenant, .anyText, help: "Whose it is.").markedRequired,
-        Field("subject", \.subject, .anyText, help: "What it covers."),
-        Field("incident", \.incident, .anyText, help: "What it acknowledges."),
-        Field("since", \.since, .instant, help: "When it was made."),
+        Field("id", \.id, .anyText, help: "The id used to end the silence.").markedRequired,
+        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to.").markedRequired,
+        Field("subject", \.subject, .anyText, help: "The jobs or members it silences."),
+        Field("incident", \.incident, .anyText, help: "The incident it acknowledges."),
+        Field("since", \.since, .instant, help: "When it was created."),
         Field("from", \.start, .instant, help: "When it begins."),
         Field("until", \.until, .instant, help: "When it ends.").markedRequired,
-        Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
-        Field("reason", \.reason, .anyText, help: "Why.").markedRequired,
+        Field("by", \.author, .anyText, help: "The user who created it.").markedRequired,
+        Field("reason", \.reason, .anyText, help: "Why the silence was created.").markedRequired,
     ])
 }

@@ -13,11 +13,14 @@ package enum FollowUp: Sendable {
     package func outcome(first: Attempt, second: Attempt) -> Attempt {
         switch self {
         case .resend(_, let chat):
-            second.prefixing("the chat has moved, so write \(chat) as its id")
+            second.prefixing("the chat has moved; change its id to \(chat)")
         case .resolveTest where second.outcome == .sent: first.prefixing("triggered and resolved")
         case .resolveTest:
             first.prefixing(
-                "resolve it by hand, since that has failed (\(second.response.truncated(to: 200)))"
+                """
+                the test alert could not be resolved (\(second.response.truncated(to: 200))); \
+                resolve it manually
+                """
             )
         }
     }
@@ -46,7 +49,7 @@ extension Attempt {
         let best = ranks.lazy.compactMap { rank in attempts.first { $0.outcome == rank } }.first
         guard let best else { return nil }
         let acceptedCount = attempts.count { $0.outcome == .sent }
-        let count = "\(acceptedCount) of \(attempts.count) replicas took it"
+        let count = "\(acceptedCount) of \(attempts.count) replicas accepted it"
         self = attempts.count == 1 ? best : best.prefixing(count)
         isHostFailure = acceptedCount == 0 && attempts.contains(where: \.isHostFailure)
     }

@@ -11,8 +11,8 @@ extension Channel {
     package var errorInHost: (field: String, detail: String)? {
         guard type == .http else { return nil }
         let detail =
-            "a message would choose the host that gets this channel's secret; "
-            + "write the host out, with a channel for each host"
+            "a message could choose the host that receives this channel's secret; use a fixed "
+            + "host, with one channel for each host"
         if variesByMessage(url, in: Self.server) { return (ChannelSpec.name(of: \.url), detail) }
         let varies = spec.headers.contains { name, text in
             name.lowercased() == "host" && variesByMessage(text) { $0 }

@@ -81,16 +81,17 @@ package struct Channel: Equatable, Sendable {
     package func validationError(ofRecipient recipient: String) -> String? {
         guard !recipient.isEmpty else {
             return type.needsRecipient
-                ? "there is no recipient; write to, here or in the channel" : nil
+                ? "there is no recipient; set the to field here or in the channel" : nil
         }
         let shown = recipient.truncated(to: 80).sanitized
         return switch type.medium {
         case .mail:
             Mailbox(address: recipient) != nil
-                ? nil : "\"\(shown)\" is not one address; write one such as ada@example.com"
+                ? nil
+                : "\"\(shown)\" is not a single mail address; write one such as ada@example.com"
         case .sms, .call:
             recipient.utf8.allSatisfy("+0123456789".utf8.contains)
-                ? nil : "\"\(shown)\" is not one number; write one such as +15550100"
+                ? nil : "\"\(shown)\" is not a single phone number; write one such as +15550100"
         case .chat, .program: nil
         }
     }

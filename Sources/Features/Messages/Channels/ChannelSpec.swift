@@ -86,13 +86,13 @@ extension ChannelSpec: Document {
     }
 
     private static let commonFields: [Field<Self>] = [
-        Field("type", \.type, .oneOfCases, help: "What is at the other end."),
+        Field("type", \.type, .oneOfCases, help: "The service that the channel sends to."),
         Field(
             "description",
             \.description,
             .shortText,
             [.keepsEncryptedValues],
-            help: "What the channel is for.",
+            help: "A description of the channel.",
             example: "The room of the night shift."
         ),
         Field(
@@ -101,8 +101,8 @@ extension ChannelSpec: Document {
             .channelURL(schemes: webSchemes),
             [.secret],
             help: """
-                Where it sends to, or `secret:NAME`, or `file:PATH` on every node. That of a chat \
-                or webhook is sealed.
+                The destination URL, or `secret:NAME`, or `file:PATH` on every node. Chat and \
+                webhook URLs are stored encrypted.
                 """,
             example: "https://hooks.example.com/T01/B02",
             narrowed: { .channelURL(schemes: $0.type == .mail ? mailSchemes : webSchemes) }
@@ -113,8 +113,8 @@ extension ChannelSpec: Document {
             .secretText(bytes: 1_000).orSecretReference,
             [.secret, .keepsEncryptedValues],
             help: """
-                The password, token or key, which is sealed; or `secret:NAME`, or `file:PATH` on \
-                every node.
+                The password, token or key, which is stored encrypted; or `secret:NAME`, or \
+                `file:PATH` on every node.
                 """,
             example: "file:/etc/rota/secrets/chat"
         ),
@@ -123,7 +123,7 @@ extension ChannelSpec: Document {
             \.user,
             .shortText,
             [.keepsEncryptedValues],
-            help: "The user, account or key's id that goes with `secret`.",
+            help: "The user name, account or key id that goes with `secret`.",
             example: "rota"
         )
         .known(as: "username"),
@@ -140,7 +140,7 @@ extension ChannelSpec: Document {
             \.recipients,
             .names(),
             [.keepsEncryptedValues],
-            help: "Who gets a message that names no recipient.",
+            help: "The default recipients, for messages that name none.",
             example: "ops@example.com"
         ),
         Field(
@@ -149,8 +149,8 @@ extension ChannelSpec: Document {
             .integer(in: 1...6_000),
             [.keepsEncryptedValues],
             help: """
-                Requests a minute, for the whole fleet. If not given: 20 for chats and `http`, \
-                60 for calls, 120 for PagerDuty, else 600.
+                The maximum requests per minute, across the cluster. Default: 20 for chats and \
+                `http`, 60 for calls, 120 for PagerDuty, otherwise 600.
                 """,
             example: 30
         ),
@@ -159,7 +159,7 @@ extension ChannelSpec: Document {
             \.language,
             .oneOfCases,
             [.keepsEncryptedValues],
-            help: "The language of Rota's own words, and of templates."
+            help: "The language of the default alert text and of templates."
         ),
         Field(
             "keep",
@@ -176,8 +176,8 @@ extension ChannelSpec: Document {
             \.authorities,
             .path,
             help: """
-                A file on every node with the authorities whose servers are trusted, as PEM, if \
-                not the system's.
+                A PEM file on every node with the certificate authorities to trust, instead of the \
+                system's.
                 """,
             example: "/etc/rota/ca.pem"
         )
@@ -187,15 +187,15 @@ extension ChannelSpec: Document {
             \.startsTLS,
             .flag,
             help: """
-                Whether the connection has to be encrypted, or never is. If not given: it has to \
-                be with `user` or `authorities`, and else is where the server offers it.
+                Whether STARTTLS is required (true) or never used (false). By default it is \
+                required with `user` or `authorities`, and otherwise used if the server offers it.
                 """
         ),
         Field(
             "replicas",
             \.replicas,
             .list(of: .replicaURL, count: 8),
-            help: "Further Alertmanagers, which are all told what `url` is told.",
+            help: "Additional Alertmanagers, which receive the same alerts as `url`.",
             example: ["https://alerts-2.example.com:9093"]
         ),
         Field(
@@ -210,7 +210,7 @@ extension ChannelSpec: Document {
             "variables",
             \.variables,
             .stringMap.templates(Channel.parse),
-            help: "The values for that template.",
+            help: "The variables for the Aliyun template.",
             example: ["job": "{{title}}"]
         ),
     ]
@@ -229,7 +229,7 @@ extension ChannelSpec: Document {
             "headers",
             \.headers,
             .stringMap.templates(Channel.parse).inspected(checkHeaders),
-            help: "The request's headers. `Authorization` has to have `{{secret}}` in it.",
+            help: "The request's headers. `Authorization` must contain `{{secret}}`.",
             example: ["Authorization": "Bearer {{secret}}"]
         ),
         Field(
@@ -254,7 +254,7 @@ extension ChannelSpec: Document {
             \.success,
             .stringMap,
             [.keepsEncryptedValues],
-            help: "What a JSON answer has at each path if the message was taken.",
+            help: "The values, by path, in a JSON response that mean the message was accepted.",
             example: ["result.code": "0"]
         )
         .known(as: "success_codes"),
@@ -263,7 +263,8 @@ extension ChannelSpec: Document {
             \.later,
             .stringMap,
             [.keepsEncryptedValues],
-            help: "What a JSON answer has at each path if it is to be tried again.",
+            help:
+                "The values, by path, in a JSON response that mean the message should be retried.",
             example: ["result.code": "429"]
         ),
         Field(
@@ -271,7 +272,7 @@ extension ChannelSpec: Document {
             \.idPath,
             .shortText,
             [.keepsEncryptedValues],
-            help: "The path at which a JSON answer has the provider's id of the message.",
+            help: "The path of the provider's message id in a JSON response.",
             example: "messages.0.id"
         ),
         Field(
@@ -279,7 +280,7 @@ extension ChannelSpec: Document {
             \.receipts,
             .address(schemes: webSchemes),
             [.keepsEncryptedValues],
-            help: "A master's address, at which the provider can tell of a delivery.",
+            help: "The URL of a master to which the provider can send delivery receipts.",
             example: "https://rota.example.com"
         ),
     ]

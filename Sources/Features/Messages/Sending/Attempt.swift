@@ -67,14 +67,15 @@ extension Attempt: Document {
 
     /// The fields of an attempt as a runner reports it.
     package static let table = FieldTable<Self>([
-        Field("outcome", \.outcome, .enumeration, help: "How it has ended.").alwaysEncoded,
-        Field("answer", \.response, responseFormat, help: "What the provider said."),
-        Field("pause", \.pause, pauseFormat, help: "How long the provider wants quiet."),
-        Field("host_fault", \.isHostFailure, .flag, help: "Whether another node might do."),
-        Field("held_up", \.isHeldUp, .flag, help: "Whether it was too slow itself."),
-        Field("final", \.isFinal, .flag, help: "Whether the address is gone for good."),
-        Field("provider_id", \.providerID, .anyText, help: "What the provider calls the message."),
-        Field("request", \.request, .anyText, help: "What a test has sent."),
+        Field("outcome", \.outcome, .enumeration, help: "The outcome of the attempt.")
+            .alwaysEncoded,
+        Field("answer", \.response, responseFormat, help: "The provider's response."),
+        Field("pause", \.pause, pauseFormat, help: "The delay that the provider requested."),
+        Field("host_fault", \.isHostFailure, .flag, help: "Whether another node might succeed."),
+        Field("held_up", \.isHeldUp, .flag, help: "Whether the sending node was too slow."),
+        Field("final", \.isFinal, .flag, help: "Whether the address is permanently gone."),
+        Field("provider_id", \.providerID, .anyText, help: "The provider's id for the message."),
+        Field("request", \.request, .anyText, help: "The request that a test sent."),
     ])
 
     private static let responseFormat = Format.anyText.mapped(abridged, back: \.self)

@@ -18,7 +18,7 @@ package struct Mailing {
     package static let recipientLimit = 50
 
     static let tooLong = TaskTemplate.ValidationError(
-        detail: "a message has more than \(SizeText.format(byteLimit)); send fewer rows, or a link"
+        detail: "a message is larger than \(SizeText.format(byteLimit)); send fewer rows, or a link"
     )
 
     private let task: MessageTask
@@ -48,7 +48,7 @@ package struct Mailing {
             )
         }
         guard task.attachment == nil || channel.type.medium == .mail else {
-            throw .init(detail: "only mail takes files; leave attach out")
+            throw .init(detail: "only mail channels support attachments; remove attach")
         }
         (self.task, self.tenant, self.channel, self.template) = (task, tenant, channel, template)
     }
@@ -109,7 +109,9 @@ package struct Mailing {
             }
             guard messages.count <= ChannelQueue.limit else {
                 throw .init(
-                    detail: "these are more than \(ChannelQueue.limit) messages; select fewer rows"
+                    detail: """
+                        this would send more than \(ChannelQueue.limit) messages; select fewer rows
+                        """
                 )
             }
         }
@@ -127,7 +129,10 @@ package struct Mailing {
         ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
         if let unknown = named.subtracting(names).min() {
             throw .init(
-                detail: "{{\(unknown)}} is no column; there are: \(header.joined(separator: ", "))"
+                detail: """
+                    {{\(unknown)}} is not a column; the columns are: \
+                    \(header.joined(separator: ", "))
+                    """
             )
         }
         return names.indices.filter { named.contains(names[$0]) }
@@ -135,8 +140,9 @@ package struct Mailing {
 
     private static func totalTooLarge(_ limit: Int) -> TaskTemplate.ValidationError {
         .init(
-            detail: "for all recipients, the messages come to more than \(SizeText.format(limit)); "
-                + "write to fewer, or send a link"
+            detail:
+                "the messages exceed \(SizeText.format(limit)) in total; use fewer recipients, or "
+                + "send a link"
         )
     }
 
@@ -150,7 +156,10 @@ package struct Mailing {
             case message.document: break
             default:
                 throw .init(
-                    detail: "two texts for one recipient have the same key; add a column to key"
+                    detail: """
+                        two different messages for one recipient have the same key; add a column \
+                        to key
+                        """
                 )
             }
         }

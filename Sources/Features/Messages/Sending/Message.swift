@@ -23,8 +23,8 @@ extension MessageAddress: Document {
 
     /// The address's fields, which are stored inline in the enclosing document.
     package static let table = FieldTable<Self>([
-        Field("channel", \.channel, .anyText, help: "By which it is reached."),
-        Field("to", \.recipient, .anyText.mapped(abridged, back: \.self), help: "Who it is there."),
+        Field("channel", \.channel, .anyText, help: "The channel's name."),
+        Field("to", \.recipient, .anyText.mapped(abridged, back: \.self), help: "The recipient."),
     ])
 }
 
@@ -180,27 +180,34 @@ extension Message: Document {
     )
 
     private static let origin: [Field<Self>] = [
-        Field("id", \.id, .anyText, help: "The same for the same key and address."),
-        Field("tenant", \.tenant, .anyText, help: "Whose it is."),
-        Field("created", \.created, .instant, help: "When it was written.").alwaysEncoded
+        Field("id", \.id, .anyText, help: "The id, derived from the key and address."),
+        Field("tenant", \.tenant, .anyText, help: "The tenant it belongs to."),
+        Field("created", \.created, .instant, help: "When it was created.").alwaysEncoded
             .then { message, _ in message.due = message.created },
-        Field("source", \.source, .anyText, help: "What has written it."),
-        Field("job", \.job, .anyText, help: "The job that it tells of."),
-        Field("run", \.run, .anyText, help: "The run that it tells of."),
+        Field("source", \.source, .anyText, help: "The policy, job or user that created it."),
+        Field("job", \.job, .anyText, help: "The job it is about."),
+        Field("run", \.run, .anyText, help: "The run it is about."),
         Field("alert", \.alert, .document(defaults: .blank), help: "Its incident.").readingNull,
         Field("output", \.showsOutput, .flag, help: "Whether the end of a log is added."),
-        Field("private", \.isPrivate, .flag, help: "Whether its document is forgotten."),
+        Field("private", \.isPrivate, .flag, help: "Whether its content is deleted afterwards."),
         Field("test", \.isTest, .flag, help: "Whether it is a test."),
     ]
 
     private static let progress: [Field<Self>] = [
-        Field("state", \.state, .enumeration, help: "How far it has come.").alwaysEncoded,
-        Field("due", \.due, .instant, help: "When it is tried.").encoded { $0.state == .waiting },
-        Field("tries", \.tries, .anyInteger, help: "How often it was tried.").alwaysEncoded,
-        Field("possibly_sent_before", \.mayBeSent, .flag, help: "Whether a try may have arrived."),
-        Field("refused", \.wasRefused, .flag, help: "Whether the last try was refused."),
-        Field("answer", \.response, .anyText, help: "The answer to the last try."),
-        Field("receipt", \.receiptURL, .anyText, help: "Where its delivery can be told."),
+        Field("state", \.state, .enumeration, help: "The delivery state.").alwaysEncoded,
+        Field("due", \.due, .instant, help: "When the next attempt is due.").encoded {
+            $0.state == .waiting
+        },
+        Field("tries", \.tries, .anyInteger, help: "The number of attempts.").alwaysEncoded,
+        Field(
+            "possibly_sent_before",
+            \.mayBeSent,
+            .flag,
+            help: "Whether an earlier attempt may have arrived."
+        ),
+        Field("refused", \.wasRefused, .flag, help: "Whether the last attempt was refused."),
+        Field("answer", \.response, .anyText, help: "The response to the last attempt."),
+        Field("receipt", \.receiptURL, .anyText, help: "The URL for its delivery receipt."),
     ]
 
     /// Decodes ``value`` and the encoded document, using defaults for unreadable fields.
@@ -218,20 +225,31 @@ extension Message.Alert: Document {
 
     /// The fields of an alert as stored in the ledger and sent to webhooks.
     package static let table = FieldTable<Self>([
-        Field("incident", \.incident, .anyText, help: "Its id.").alwaysEncoded,
-        Field("kind", \.kind, .enumeration, help: "What is wrong.").alwaysEncoded,
-        Field("subject", \.subject, .anyText, help: "With which job or member.").alwaysEncoded,
-        Field("recovered", \.isRecovery, .flag, help: "Whether it is over.").alwaysEncoded,
-        Field("ending", \.ending, .enumeration, help: "How it has come to be over."),
-        Field("still", \.remaining, .enumeration, help: "What else is still wrong with its job."),
-        Field("unstable", \.isUnstable, .flag, help: "Whether it comes and goes."),
-        Field("acknowledged", \.isAcknowledgement, .flag, help: "Whether it is taken on."),
-        Field("warning", \.isWarning, .flag, help: "Whether no work is lost yet."),
+        Field("incident", \.incident, .anyText, help: "The incident's id.").alwaysEncoded,
+        Field("kind", \.kind, .enumeration, help: "The kind of incident.").alwaysEncoded,
+        Field("subject", \.subject, .anyText, help: "The affected job or member.").alwaysEncoded,
+        Field("recovered", \.isRecovery, .flag, help: "Whether the incident is closed.")
+            .alwaysEncoded,
+        Field("ending", \.ending, .enumeration, help: "The reason the incident was closed."),
+        Field(
+            "still",
+            \.remaining,
+            .enumeration,
+            help: "The kind of another open incident of the job."
+        ),
+        Field("unstable", \.isUnstable, .flag, help: "Whether the incident is flapping."),
+        Field("acknowledged", \.isAcknowledgement, .flag, help: "Whether it was acknowledged."),
+        Field("warning", \.isWarning, .flag, help: "Whether it is only a warning."),
         Field("since", \.since, .instant, help: "When it began."),
-        Field("cluster", \.cluster, .anyText, help: "In which cluster."),
-        Field("owner", \.owner, .anyText, help: "Whose job it is."),
-        Field("labels", \.labels, .anyStrings, help: "Those of the job."),
-        Field("overview", \.overview, .anyText, help: "The page with all troubles."),
+        Field("cluster", \.cluster, .anyText, help: "The cluster's name."),
+        Field("owner", \.owner, .anyText, help: "The job's owner."),
+        Field("labels", \.labels, .anyStrings, help: "The job's labels."),
+        Field(
+            "overview",
+            \.overview,
+            .anyText,
+            help: "The URL of the page that lists all incidents."
+        ),
     ])
 }
 
@@ -290,7 +308,10 @@ package struct Delivery: Equatable, Sendable {
     /// The attempt to report if the deadline has passed at `now`; otherwise `nil`.
     package func expiredAttempt(at now: MonotonicInstant) -> Attempt? {
         guard let deadline, now >= deadline else { return nil }
-        return Attempt(.later, "it was held up for so long that another node may be the courier")
-            .heldUp
+        return Attempt(
+            .later,
+            "it was delayed for so long that another node may have become the notifier"
+        )
+        .heldUp
     }
 }

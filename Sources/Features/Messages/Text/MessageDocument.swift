@@ -62,12 +62,12 @@ extension MessageDocument: Document {
 
     /// The fields of a document as stored in the ledger.
     package static let table: FieldTable<Self> = FieldTable([
-        Field("title", \.title, .anyText, help: "What stands alone."),
-        Field("text", \.text, .anyText, help: "What it says."),
-        Field("fields", \.fields, pairs, help: "Labels with their texts."),
-        Field("code", \.code, .anyText, help: "What is shown as it was printed."),
-        Field("links", \.links, pairs, help: "Labels with their addresses."),
-        Field("people", \.people, .anyStrings, help: "Whom a chat is to call."),
+        Field("title", \.title, .anyText, help: "The message's title."),
+        Field("text", \.text, .anyText, help: "The message's body."),
+        Field("fields", \.fields, pairs, help: "Labels with their values."),
+        Field("code", \.code, .anyText, help: "Preformatted text, shown verbatim."),
+        Field("links", \.links, pairs, help: "Labels with their URLs."),
+        Field("people", \.people, .anyStrings, help: "The people to mention in a chat."),
         Field("table", \.table, .list(of: row, count: .max), help: "The header and the rows."),
         Field("attach", \.attachment, .anyText, help: "The file that holds the table."),
     ])
@@ -86,7 +86,7 @@ extension MessageDocument.Pair: Document {
 
     package static let table = FieldTable<Self>([
         Field("name", \.name, .anyText, help: "The label.").alwaysEncoded,
-        Field("value", \.value, .anyText, help: "Its text or address.").alwaysEncoded,
+        Field("value", \.value, .anyText, help: "Its text or URL.").alwaysEncoded,
     ])
 }
 

@@ -36,7 +36,7 @@ extension TemplateParts: Document {
             "title",
             \.title,
             .text(bytes: 500).templates(),
-            help: "One line that has to stand alone. A template needs this or `text`.",
+            help: "A one-line title that makes sense by itself. A template needs this or `text`.",
             example: "News of {{job}}"
         ),
         Field(
@@ -50,28 +50,28 @@ extension TemplateParts: Document {
             "code",
             \.code,
             .text(bytes: 1_024).templates(),
-            help: "Text that is shown as it is, in letters of one width.",
+            help: "Text to show verbatim, in a monospace font.",
             example: "rota run logs {{run}}"
         ),
         Field(
             "fields",
             \.fields,
             .stringMap.templates(),
-            help: "Labels with their values. One whose value comes out empty is left out.",
+            help: "Labels with their values. A field whose value is empty is omitted.",
             example: ["Node": "{{node}}"]
         ),
         Field(
             "links",
             \.links,
             .stringMap.templates(),
-            help: "Labels with their addresses, in which values are percent-encoded.",
+            help: "Labels with their URLs, in which substituted values are percent-encoded.",
             example: ["Runbook": "https://wiki.example.com/jobs/{{job}}"]
         ),
         Field(
             "people",
             \.people,
             .names(count: 10).templates(),
-            help: "Whom a chat is to call by name.",
+            help: "The people to mention in a chat.",
             example: ["ada"]
         ),
     ])
@@ -111,7 +111,7 @@ extension TemplateSpec.Translations: Document {
                 language.rawValue,
                 \.parts[language],
                 TemplateParts.translation,
-                help: "The parts for channels with `language: \(language.rawValue)`."
+                help: "The translation for channels with `language: \(language.rawValue)`."
             )
         }
     )
@@ -127,7 +127,10 @@ extension TemplateSpec: Document {
                 "languages",
                 \.translations,
                 .document,
-                help: "Other words for a language. A part that it leaves out is taken from above."
+                help: """
+                    Translations, by language. Fields that a translation omits come from the base \
+                    template.
+                    """
             )
         ]
     )

@@ -23,9 +23,9 @@ package struct BackupMarkView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "By which the steps of its restore name it.", as: "5f0c9a7e3b1d4c62"),
-        .always("made", \.created, "When it was begun."),
-        .always("revision", \.revision, "That of the list at that time."),
+        .always("id", \.id, "The backup's id, used in restore requests.", as: "5f0c9a7e3b1d4c62"),
+        .always("made", \.created, "When the backup started."),
+        .always("revision", \.revision, "The job list's revision when the backup started."),
     ])
 }
 
@@ -43,11 +43,15 @@ package struct BackupHead: Payload {
         .optional(
             "backup",
             \.identity,
-            "Which backup it is.",
+            "The backup's id, time and revision.",
             format: Value.wireFormat.described(as: BackupMarkView.format.shape)
         ),
-        .optional("format", \.pageFormat, "Rises when an older master could not restore it."),
-        .optional("release", \.release, "The release that has made it.", as: "0.2.0"),
+        .optional(
+            "format",
+            \.pageFormat,
+            "The format version; it increases when older masters could not restore the backup."
+        ),
+        .optional("release", \.release, "The release that created the backup.", as: "0.2.0"),
     ])
 }
 
@@ -66,8 +70,8 @@ package struct BackupContents: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("run", \.run, "Whose log it is."),
-            .always("why", \.why, "What was in the way.", as: "web1 does not answer."),
+            .always("run", \.run, "The run that the log belongs to."),
+            .always("why", \.why, "Why the log could not be fetched.", as: "web1 does not answer."),
         ])
     }
 
@@ -83,13 +87,30 @@ package struct BackupContents: Payload {
 
     /// The fields; a `null` in place of data to restore indicates corruption, and is rejected.
     package static let table = FieldTable<Self>([
-        Field.optional("objects", \.objects, "Objects of the list, packed.", as: "").readingNull,
-        Field.optional("ledger", \.ledger, "Entries of the ledger, packed.", as: "").readingNull,
-        Field.optional("past", \.history, "Runs or skips, packed.", as: "").readingNull,
-        Field.optional("timers", \.timers, "Timers, packed; restore them after their jobs.", as: "")
+        Field.optional(
+            "objects",
+            \.objects,
+            "Jobs and other objects, in an opaque encoding.",
+            as: ""
+        ).readingNull,
+        Field.optional("ledger", \.ledger, "Ledger entries, in an opaque encoding.", as: "")
             .readingNull,
-        Field.optional("logs", \.logs, "Parts of the logs of those runs.").readingNull,
-        .optional("missing", \.missing, "The logs that it lacks."),
-        .optional("counts", \.counts, "How many it has of each kind of thing.", as: ["jobs": 120]),
+        Field.optional("past", \.history, "Runs or skips, in an opaque encoding.", as: "")
+            .readingNull,
+        Field.optional(
+            "timers",
+            \.timers,
+            "Timers, in an opaque encoding; restore them after their jobs.",
+            as: ""
+        )
+        .readingNull,
+        Field.optional("logs", \.logs, "Chunks of the runs' logs.").readingNull,
+        .optional("missing", \.missing, "The logs that could not be fetched completely."),
+        .optional(
+            "counts",
+            \.counts,
+            "The number of items in the page, by kind.",
+            as: ["jobs": 120]
+        ),
     ])
 }

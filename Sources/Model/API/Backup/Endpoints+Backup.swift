@@ -12,7 +12,7 @@ extension Endpoints {
     package static let checkRestore = Endpoint<Nothing, Nothing, BackupContents, OversizeView>(
         .post,
         "/v1/cluster/restores:check",
-        "Names what of a backup's page is too large for the store"
+        "Lists the items of a backup page that are too large for the store"
     )
     package static let beginRestore = Endpoint<Nothing, Nothing, BackupHead, BackupMarkView>(
         .post,
@@ -22,12 +22,12 @@ extension Endpoints {
     package static let restorePage = Endpoint<String, Nothing, BackupContents, RestoredPageView>(
         .post,
         "/v1/cluster/restores/{id}/pages",
-        "Restores a further page"
+        "Restores the next page of a backup"
     )
     package static let finishRestore = Endpoint<String, Nothing, EmptyRequest, RestoredView>(
         .post,
         "/v1/cluster/restores/{id}:finish",
-        "Ends a restore"
+        "Finishes a restore"
     )
 }
 
@@ -39,7 +39,12 @@ package struct BackupQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("cursor", \.cursor, "The last page's `next`; none begins a backup.", as: "")
+        .defaulted(
+            "cursor",
+            \.cursor,
+            "The previous page's `next`; omit it to start a backup.",
+            as: ""
+        )
     ])
 }
 
@@ -51,7 +56,7 @@ package struct BackupView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("page", \.page, "What is to be kept as it is, and handed back in a restore."),
+        .always("page", \.page, "The page; save it unchanged and send it back during a restore."),
         .always("next", \.next, "The cursor of the next page; null at the end.", as: .null),
     ])
 }
@@ -71,8 +76,13 @@ package struct OversizeView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("name", \.name, "What it is.", as: "default/job/report"),
-            .always("bytes", \.bytes, "How large it is.", as: 2_000_000),
+            .always(
+                "name",
+                \.name,
+                "The name of the object or ledger entry.",
+                as: "default/job/report"
+            ),
+            .always("bytes", \.bytes, "The size in bytes.", as: 2_000_000),
         ])
     }
 
@@ -82,8 +92,8 @@ package struct OversizeView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("too_large", \.pieces, "Empty if all fits."),
-        .always("hint", \.hint, "What to do about it; empty if all fits.", as: ""),
+        .always("too_large", \.pieces, "The items that are too large; empty if everything fits."),
+        .always("hint", \.hint, "How to fix the problem; empty if everything fits.", as: ""),
     ])
 }
 
@@ -97,7 +107,7 @@ package struct RestoredPageView: Payload {
         .always(
             "taken",
             \.taken,
-            "Objects that are not restored, since this cluster has its own of that name.",
+            "Objects that were not restored because their names already exist in this cluster.",
             as: ["default/job/report"]
         )
     ])
@@ -110,6 +120,6 @@ package struct RestoredView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("rev", \.revision, "The revision of the list that has all of the backup.")
+        .always("rev", \.revision, "The job list revision that includes the whole backup.")
     ])
 }

@@ -27,10 +27,10 @@ extension Endpoints {
     package static let deleteCalendar = objects(of: .calendar).delete
     package static let previewCalendar = Endpoint<
         Nothing, YearQuery, SpecRequest<CalendarSpec>, DaysView
-    >(.post, "/v1/calendars:preview", "Lists the days that a calendar has in one year")
+    >(.post, "/v1/calendars:preview", "Lists a calendar's days in one year")
     package static let readCalendar = Endpoint<
         Nothing, ICalendarQuery, ICalendarRequest, ICalendarView
-    >(.post, "/v1/calendars:read", "Reads the days of an iCalendar text, or of one at an address")
+    >(.post, "/v1/calendars:read", "Reads the days from an iCalendar file, given as text or by URL")
 }
 
 /// A page of calendars; the page after the last is empty.
@@ -63,8 +63,13 @@ package struct CalendarView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("job_count", \.jobCount, "How many jobs name it."),
-            .always("jobs", \.jobs, "The first \(namedJobs) of them.", as: ["report"]),
+            .always("job_count", \.jobCount, "The number of jobs that use the calendar."),
+            .always(
+                "jobs",
+                \.jobs,
+                "The first \(namedJobs) jobs that use the calendar.",
+                as: ["report"]
+            ),
         ])
     }
 
@@ -92,7 +97,7 @@ package struct CalendarView: Payload {
         [
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
-            .always("status", \.status, "Who goes by it; null in lists."),
+            .always("status", \.status, "The jobs that use the calendar; null in lists."),
             .dryRun(\.isDryRun),
         ]
     )
@@ -108,7 +113,7 @@ package struct YearQuery: Payload {
         .optional(
             "year",
             \.year,
-            "This year by default.",
+            "The year to list; defaults to the current year.",
             as: 2026,
             format: .integer(in: 1970...2199)
         )
@@ -121,7 +126,9 @@ package struct DaysView: Payload {
 
     package init() {}
 
-    package static let table = FieldTable<Self>([.always("items", \.items, "The days that are in.")]
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The days that the calendar includes.")
+    ]
     )
 }
 
@@ -132,7 +139,11 @@ package struct ICalendarQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("days_off", \.areDaysOff, "Its events take days out of the calendar.")
+        .defaulted(
+            "days_off",
+            \.areDaysOff,
+            "Treat the file's events as days to exclude from the calendar."
+        )
     ])
 }
 
@@ -148,8 +159,12 @@ package struct ICalendarRequest: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .optional("text", \.text, "The file itself."),
-        .optional("url", \.url, "Where the master fetches it, instead of `text`."),
+        .optional("text", \.text, "The contents of the iCalendar file."),
+        .optional(
+            "url",
+            \.url,
+            "The URL from which the master fetches the file, instead of `text`."
+        ),
     ])
 }
 
@@ -161,7 +176,12 @@ package struct ICalendarView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("spec", \.spec, "Its days as `include` and `exclude`."),
-        .always("notes", \.notes, "What of the file was passed over, for people.", as: []),
+        .always("spec", \.spec, "The file's days as `include` and `exclude`."),
+        .always(
+            "notes",
+            \.notes,
+            "Human-readable notes on anything in the file that was ignored.",
+            as: []
+        ),
     ])
 }

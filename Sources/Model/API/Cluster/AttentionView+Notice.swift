@@ -32,10 +32,14 @@ extension AttentionView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("channel", \.channel, "By which way.", as: "ops"),
-            .defaulted("to", \.recipient, "Who there, if the channel needs to know.", as: "ada"),
-            .always("at", \.at, "When it was written, or will be."),
-            .always("state", \.state, "Its message's; `refused` also while that is tried again."),
+            .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
+            .defaulted("to", \.recipient, "The recipient, if the channel requires one.", as: "ada"),
+            .always("at", \.at, "When the message was or will be created."),
+            .always(
+                "state",
+                \.state,
+                "The message's state; it is also `refused` while delivery is being retried."
+            ),
             .optional("message", \.message, "The id of its message.", as: "9c41e07a5b3d28f6e1a0"),
         ])
     }

@@ -9,13 +9,13 @@ extension Endpoints {
     package static let cluster = Endpoint<Nothing, Nothing, Nothing, ClusterView>(
         .get,
         "/v1/cluster",
-        "Sums the cluster up",
+        "Shows a summary of the cluster",
         [.listsAllTenants]
     )
     package static let attention = Endpoint<Nothing, AttentionQuery, Nothing, AttentionListView>(
         .get,
         "/v1/attention",
-        "Lists what needs somebody",
+        "Lists the problems that need attention",
         [.listsAllTenants]
     )
 }
@@ -41,22 +41,27 @@ package struct ClusterView: Payload {
     package var allNodes: Int { nodesByState.values.reduce(0, &+) }
 
     package static let table = FieldTable<Self>([
-        .always("tenant", \.tenant, "Whose jobs and runs are counted.", as: "default"),
-        .always("revision", \.revision, "That of the answering master's list."),
-        .always("digest", \.digest, "The beginning of the digest of its history.", as: "9f3c1a"),
+        .always("tenant", \.tenant, "The tenant whose jobs and runs are counted.", as: "default"),
+        .always("revision", \.revision, "The job list revision on the responding master."),
+        .always(
+            "digest",
+            \.digest,
+            "A prefix of the digest of the job list's history.",
+            as: "9f3c1a"
+        ),
         .always(
             "nodes",
             \.nodesByState,
             "How many nodes are in each state.",
             as: ["alive": 3, "suspect": 0, "failed": 0, "left": 1]
         ),
-        .always("behind", \.behind, "The living nodes whose list differs from that."),
-        .always("jobs", \.jobs, "How many there are.", as: 120),
-        .always("running", \.running, "How many runs are under way."),
-        .always("masters", \.masters, "How many are alive."),
-        .always("attention", \.attention, "What needs somebody."),
+        .always("behind", \.behind, "The live nodes whose job list differs from the master's."),
+        .always("jobs", \.jobs, "The number of jobs.", as: 120),
+        .always("running", \.running, "The number of runs in progress."),
+        .always("masters", \.masters, "The number of live masters."),
+        .always("attention", \.attention, "The problems that need attention."),
         .otherTenants(\.otherTenants),
-        .defaulted("reading", \.isLoadingJobs, "The master has not read all jobs yet."),
+        .defaulted("reading", \.isLoadingJobs, "True if the master is still loading jobs."),
     ])
 }
 
@@ -127,32 +132,52 @@ package struct AttentionView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("kind", \.kind, "What sort of trouble it is."),
-            .always("job", \.job, "The job that has it; empty if it is of none.", as: "report"),
+            .always("kind", \.kind, "The category of the problem."),
+            .always(
+                "job",
+                \.job,
+                "The affected job; empty if the problem is not about a job.",
+                as: "report"
+            ),
             .always(
                 "what",
                 \.summary,
-                "The trouble in words.",
+                "A description of the problem.",
                 as: "failed at 2026-12-01T06:00:00Z"
             ),
             .coded("what", \.reason),
-            .always("hint", \.hint, "What to type next.", as: "rota run logs report"),
-            .optional("run", \.run, "The run that has failed, or holds its job up."),
-            .optional("obstacle", \.ineligibility, "What keeps all nodes out.", as: "web1 drains"),
+            .always("hint", \.hint, "The suggested next command.", as: "rota run logs report"),
+            .optional("run", \.run, "The run that failed or is blocking its job."),
+            .optional(
+                "obstacle",
+                \.ineligibility,
+                "Why no node can run the job.",
+                as: "web1 drains"
+            ),
         ],
         [
-            .optional("name", \.member, "The member that has the trouble."),
-            .optional("state", \.memberState, "That member's state."),
+            .optional("name", \.member, "The affected member."),
+            .optional("state", \.memberState, "The affected member's state."),
             .optional(
                 "count",
                 \.failuresInARow,
-                "In `/v1/attention`: failures in a row, as its incident counts them."
+                "The incident's number of consecutive failures; only in `/v1/attention`."
             ),
-            .optional("said", \.lastLine, "The last line of the failed run.", as: "no such file"),
+            .optional(
+                "said",
+                \.lastLine,
+                "The last output line of the failed run.",
+                as: "no such file"
+            ),
             .optional("last", \.lastRun, "The failed run."),
         ],
         [
-            .optional("tenant", \.tenant, "Whose it is, unless it is everybody's.", as: "default"),
+            .optional(
+                "tenant",
+                \.tenant,
+                "The affected tenant; omitted for cluster-wide problems.",
+                as: "default"
+            ),
             .optional(
                 "incident",
                 \.incident,
@@ -162,18 +187,35 @@ package struct AttentionView: Payload {
             .defaulted(
                 "troubles",
                 \.incidentKinds,
-                "The kinds of all its incidents, that one's first."
+                "The kinds of all related incidents, starting with that of `incident`."
             ),
-            .optional("silence", \.silence, "Who has taken it on, or has asked for quiet."),
-            .defaulted("unstable", \.isUnstable, "Whether it comes and goes.", as: true),
+            .optional(
+                "silence",
+                \.silence,
+                "The acknowledgement or silence that covers the problem."
+            ),
+            .defaulted("unstable", \.isUnstable, "Whether the problem is flapping.", as: true),
             .defaulted("paused", \.isPaused, "Whether its job is paused.", as: true),
-            .optional("well_since", \.healthySince, "If it has been well for too short a time."),
+            .optional(
+                "well_since",
+                \.healthySince,
+                "When the problem cleared, if too recently to count as resolved."
+            ),
         ],
         [
-            .optional("since", \.since, "In `/v1/attention`, as the rest: when it began."),
-            .optional("notices", \.notices, "Who was told, and who is next, if that is known."),
-            .defaulted("not_run", \.notRun, "How many jobs after it have not run for it.", as: 4),
-            .optional("approval", \.approval, "What it waits for, if that is a person."),
+            .optional(
+                "since",
+                \.since,
+                "When the problem began; this and the following fields are only in `/v1/attention`."
+            ),
+            .optional("notices", \.notices, "Who has been notified and who is next, if known."),
+            .defaulted(
+                "not_run",
+                \.notRun,
+                "The number of downstream jobs that did not run as a result.",
+                as: 4
+            ),
+            .optional("approval", \.approval, "The approval that the job is waiting for, if any."),
         ]
     )
 }
@@ -186,11 +228,11 @@ package struct AttentionQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .limit(\.limit, "At most so many; 50 by default."),
+        .limit(\.limit, "The maximum number of items; 50 by default."),
         .optional(
             "incident",
             \.incident,
-            "Only this one; nothing if it is over.",
+            "Return only this incident, or nothing if it is resolved.",
             as: IncidentView.exampleID
         ),
     ])
@@ -205,8 +247,12 @@ package struct AttentionListView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "Troubles of members come first, and failures last."),
-        .always("total", \.total, "How many there are in all."),
+        .always(
+            "items",
+            \.items,
+            "The problems, with those of members first and failed jobs last."
+        ),
+        .always("total", \.total, "The total number of problems."),
         .otherTenants(\.otherTenants),
     ])
 }
@@ -214,7 +260,7 @@ package struct AttentionListView: Payload {
 extension Field where Owner: Payload {
     fileprivate static func otherTenants(_ path: Path<[String: Int]>) -> Self {
         let help =
-            "For a role in the whole cluster: how many things need somebody in other tenants."
+            "The number of problems in each other tenant; only for cluster-wide roles."
         return .defaulted("elsewhere", path, help, as: ["shop": 2])
     }
 }

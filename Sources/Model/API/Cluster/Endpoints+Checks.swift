@@ -38,14 +38,29 @@ package struct FindingView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("member", \.member, "Where; empty for the cluster as a whole.", as: "web1"),
-        .always("check", \.check, "What was checked.", as: "clock"),
-        .always("status", \.status, "With `WARN` jobs run, but somebody should look.", as: "WARN"),
-        .always("detail", \.detail, "What was found.", as: "its clock is 340 ms behind"),
+        .always(
+            "member",
+            \.member,
+            "The member that was checked; empty for cluster-wide checks.",
+            as: "web1"
+        ),
+        .always("check", \.check, "The name of the check.", as: "clock"),
+        .always(
+            "status",
+            \.status,
+            "The result; `WARN` means that jobs still run, but you should investigate.",
+            as: "WARN"
+        ),
+        .always(
+            "detail",
+            \.detail,
+            "A description of the result.",
+            as: "its clock is 340 ms behind"
+        ),
         .always(
             "mend",
             \.fix,
-            "What to type on the member's host; empty if all is well.",
+            "The fix to run on the member's host; empty if the check passed.",
             as: "timedatectl set-ntp true"
         ),
         .coded("detail", \.reason),
@@ -61,5 +76,7 @@ package struct HostFindingsView: Payload {
 
     package init(_ items: [Encoded<FindingView>]) { self.items = items }
 
-    package static let table = FieldTable<Self>([.always("items", \.items, "One for each check.")])
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The result of each check.")
+    ])
 }

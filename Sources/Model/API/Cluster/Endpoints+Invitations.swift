@@ -6,7 +6,7 @@ package import Vocabulary
 extension Endpoints {
     package static let authority = text(
         "/v1/cluster/authority",
-        "Shows the authority's certificate"
+        "Shows the CA certificate"
     )
     package static let invite = Endpoint<Nothing, Nothing, InvitationRequest, InvitationView>(
         .post,
@@ -18,7 +18,7 @@ extension Endpoints {
     package static let join = Endpoint<Nothing, Nothing, JoinRequest, AdmissionView>(
         .post,
         "/v1/cluster/members:join",
-        "Admits a host by its invitation's ticket",
+        "Admits a host that presents an invitation ticket",
         [.readsRawBody]
     )
 }
@@ -40,12 +40,15 @@ package struct InvitationRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .rejectingNull(.optional("role", \.role, "What the host becomes; by default `node`.")),
+        .rejectingNull(
+            .optional("role", \.role, "The role of the invited host; `node` by default.")
+        ),
         .rejectingNull(
             .optional(
                 "ttl",
                 \.lifetime,
-                "How long it holds; by default \(DurationText.format(defaultLifetime)).",
+                "How long the invitation is valid; \(DurationText.format(defaultLifetime)) by "
+                    + "default.",
                 as: "1h",
                 format: .duration(in: .seconds(1) ... .seconds(86_400))
             )
@@ -64,11 +67,25 @@ package struct InvitationView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("invitation", \.text, "Secret, unless it is a client's.", as: "INVITATION"),
-        .always("role", \.role, "What the host becomes."),
-        .always("command", \.command, "What to run there.", as: "rota-node join INVITATION"),
-        .always("expires", \.expires, "When it runs out; null for a client's."),
-        .always("one_host", \.isForOneHost, "Whether the store is one that no other host reaches."),
+        .always(
+            "invitation",
+            \.text,
+            "The invitation; keep it secret unless it is for a client.",
+            as: "INVITATION"
+        ),
+        .always("role", \.role, "The role of the invited host."),
+        .always(
+            "command",
+            \.command,
+            "The command to run on the invited host.",
+            as: "rota-node join INVITATION"
+        ),
+        .always("expires", \.expires, "When the invitation expires; null for a client invitation."),
+        .always(
+            "one_host",
+            \.isForOneHost,
+            "Whether the store is local to one host, so that other hosts cannot reach it."
+        ),
     ])
 }
 
@@ -80,8 +97,8 @@ package struct JoinRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("ticket", \.ticket, "That of its invitation.", as: "TICKET"),
-        .always("names", \.names, "Those of the members that it will run."),
+        .always("ticket", \.ticket, "The ticket from the invitation.", as: "TICKET"),
+        .always("names", \.names, "The names of the members that the host will run."),
     ])
 }
 
@@ -100,7 +117,12 @@ package struct AdmissionView: Payload {
             .always("keys", \.keys, "The text of the cluster's key file.", as: "KEYS"),
             .always("store", \.storeURL, "The store's address.", as: "postgresql://rota@db/rota"),
             .always("authority", \.authority, "The certificates to trust, in PEM.", as: "PEM"),
-            .always("authority_key", \.authorityKey, "In PEM; null for a node.", as: .null),
+            .always(
+                "authority_key",
+                \.authorityKey,
+                "The CA's private key, in PEM; null for a node.",
+                as: .null
+            ),
         ])
     }
 
@@ -111,8 +133,13 @@ package struct AdmissionView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("secrets", \.secrets, "What members share."),
-        .always("store_id", \.storeID, "By which the host knows the right store.", as: "5f0c9a7e"),
+        .always("secrets", \.secrets, "The secrets that the cluster's members share."),
+        .always(
+            "store_id",
+            \.storeID,
+            "The store's id, with which the host verifies that it reached the right store.",
+            as: "5f0c9a7e"
+        ),
         .always("seen_at", \.seenAt, "The address that the request came from.", as: "192.0.2.7"),
     ])
 }

@@ -7,7 +7,7 @@ extension Endpoints {
     package static let keys = Endpoint<Nothing, Nothing, Nothing, KeyListing>(
         .get,
         "/v1/cluster/keys",
-        "Lists the keys, and who has them"
+        "Lists the encryption keys and the members that have them"
     )
     package static let addKey = Endpoint<Nothing, Nothing, KeyRequest, ChangedKeyView>(
         .post,
@@ -18,12 +18,12 @@ extension Endpoints {
     package static let useKey = Endpoint<String, Nothing, EmptyRequest, ChangedKeyView>(
         .post,
         "/v1/cluster/keys/{id}:use",
-        "Seals with a key from now on"
+        "Makes a key the active encryption key"
     )
     package static let removeKey = Endpoint<String, Nothing, Nothing, RemovedKeyView>(
         .delete,
         "/v1/cluster/keys/{id}",
-        "Takes a key away"
+        "Removes a key"
     )
 }
 
@@ -56,8 +56,8 @@ package struct KeyHead: Payload {
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "From 1 to 255.", as: 2),
-        .always("fingerprint", \.fingerprint, "Tells it from others.", as: "7b1e40b9c2a56d38"),
-        .always("state", \.state, "Whether members will seal with it, do, or did."),
+        .always("fingerprint", \.fingerprint, "The key's fingerprint.", as: "7b1e40b9c2a56d38"),
+        .always("state", \.state, "Whether the key is not yet in use, active, or retired."),
     ])
 }
 
@@ -75,11 +75,16 @@ package struct KeyView: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
         [
-            .always("added", \.added, "When; null for the cluster's first key."),
-            .always("by", \.author, "Who has added it.", as: "ada"),
-            .always("held_by", \.holders, "The members that have it."),
-            .always("lacking", \.lacking, "Those that have not, or did not answer.", as: ["web2"]),
-            .always("sealing", \.encrypting, "Those that seal with it."),
+            .always("added", \.added, "When the key was added; null for the cluster's first key."),
+            .always("by", \.author, "The user who added the key.", as: "ada"),
+            .always("held_by", \.holders, "The members that have the key."),
+            .always(
+                "lacking",
+                \.lacking,
+                "The members that lack the key or did not respond.",
+                as: ["web2"]
+            ),
+            .always("sealing", \.encrypting, "The members that encrypt with the key."),
         ]
     )
 }
@@ -94,7 +99,7 @@ package struct KeyRequest: Payload {
         Field.defaulted(
             "forget",
             \.excluded,
-            "Absent members that are not to get the key.",
+            "Offline members that must not receive the key.",
             format: names
         )
         .readingNull
@@ -126,7 +131,7 @@ package struct ChangedKeyView: Payload {
         .fields(of: \.head),
         [
             .ringVersion(\.version),
-            .always("new", \.isNew, "Whether this request has made it.", as: true),
+            .always("new", \.isNew, "Whether this request created the key.", as: true),
         ]
     )
 }
@@ -140,7 +145,7 @@ package struct RemovedKeyView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "The number that it had."),
+        .always("id", \.id, "The id of the removed key."),
         .ringVersion(\.version),
         .activeKey(\.activeKey),
     ])
@@ -152,10 +157,15 @@ extension Field where Owner: Payload {
     }
 
     static func activeKey(_ path: Path<Int>) -> Self {
-        .always("use", path, "The key that members are to seal with.", as: 2)
+        .always("use", path, "The id of the key that members should encrypt with.", as: 2)
     }
 
     fileprivate static func ringVersion(_ path: Path<Int64>) -> Self {
-        .always("version", path, "Grows with every change of the keys.", as: 3)
+        .always(
+            "version",
+            path,
+            "The key ring's version, which increases with every change.",
+            as: 3
+        )
     }
 }

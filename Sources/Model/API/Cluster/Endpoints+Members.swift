@@ -4,12 +4,12 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let health = text("/healthz", "Says that the process lives")
+    package static let health = text("/healthz", "Reports whether the process is alive")
     package static let readiness = text(
         "/readyz",
-        "Says that the member can do its work"
+        "Reports whether the member is ready"
     )
-    package static let metrics = text("/metrics", "Tells figures for Prometheus")
+    package static let metrics = text("/metrics", "Returns Prometheus metrics")
     package static let openAPI = Endpoint<Nothing, Nothing, Nothing, Nothing>(
         .get,
         "/v1/openapi.json",
@@ -20,7 +20,7 @@ extension Endpoints {
     package static let release = Endpoint<Nothing, Nothing, Nothing, ReleaseView>(
         .get,
         "/version",
-        "Tells the release"
+        "Shows the release version"
     )
     /// Lists routes and limits; served by masters only.
     package static let index = Endpoint<Nothing, Nothing, Nothing, IndexView>(
@@ -32,7 +32,7 @@ extension Endpoints {
     package static let nodeStatus = Endpoint<Nothing, Nothing, Nothing, NodeStatusView>(
         .get,
         "/v1/node",
-        "Tells what this node is doing"
+        "Shows this node's status"
     )
 
     /// Creates a GET endpoint that takes no input and returns plain text.
@@ -79,12 +79,17 @@ package struct IndexView: Payload {
     package static let table = FieldTable<Self>([
         .release("version", \.version),
         .always("api", \.api, "The version of the API.", as: "v1"),
-        .always("limits", \.limits, "By name; sizes end in `_bytes`.", as: ["page": 1_000]),
-        .always("routes", \.routes, "The method and path of each.", as: ["GET /v1/nodes"]),
+        .always(
+            "limits",
+            \.limits,
+            "The server's limits by name; names of sizes end in `_bytes`.",
+            as: ["page": 1_000]
+        ),
+        .always("routes", \.routes, "The method and path of each route.", as: ["GET /v1/nodes"]),
         .always(
             "takes",
             \.inputs,
-            "What may be said to each route.",
+            "The parameters and body fields that each route accepts.",
             as: ["GET /v1/nodes": ["parameters": ["limit", "cursor"]]]
         ),
     ])
@@ -107,12 +112,17 @@ package struct NodeStatusView: Payload {
     package static let table = FieldTable<Self>([
         .memberName(\.name),
         .release("version", \.version),
-        .always("revision", \.revision, "That of its copy of the list."),
-        .always("jobs", \.jobs, "How many jobs its scheduler has.", as: 120),
-        .always("open_runs", \.openRuns, "How many runs are under way on it."),
-        .always("slots", \.slots, "How many it may have at once.", as: 64),
+        .always("revision", \.revision, "The revision of the node's copy of the job list."),
+        .always("jobs", \.jobs, "The number of jobs in the node's scheduler.", as: 120),
+        .always("open_runs", \.openRuns, "The number of runs in progress on the node."),
+        .always("slots", \.slots, "The maximum number of concurrent runs.", as: 64),
         .draining(\.isDraining),
-        .always("unreported", \.unreported, "How many ends the store has yet to hear of.", as: 0),
+        .always(
+            "unreported",
+            \.unreported,
+            "The number of run results not yet reported to the store.",
+            as: 0
+        ),
         .zoneData("tzdata", \.zoneData),
     ])
 }
@@ -131,6 +141,6 @@ extension Field where Owner: Payload {
     }
 
     static func draining(_ path: Path<Bool>) -> Self {
-        .always("draining", path, "Whether it is to take no more runs.")
+        .always("draining", path, "Whether the node is draining, and so accepts no new runs.")
     }
 }

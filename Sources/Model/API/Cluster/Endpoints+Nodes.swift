@@ -13,27 +13,27 @@ extension Endpoints {
     package static let members = Endpoint<Nothing, PageQuery, Nothing, MemberListing>(
         .get,
         "/v1/cluster/members",
-        "Lists members with their troubles"
+        "Lists members and their problems"
     )
     package static let viewpoints = Endpoint<Nothing, PageQuery, Nothing, ViewpointListing>(
         .get,
         "/v1/cluster/views",
-        "Asks each member whom it sees"
+        "Shows each member's view of the other members"
     )
     package static let drainNode = Endpoint<NodeName, TrialQuery, DrainRequest, DrainView>(
         .post,
         "/v1/nodes/{name}:drain",
-        "Has a node take no more runs"
+        "Drains a node, so that it accepts no new runs"
     )
     package static let undrainNode = Endpoint<NodeName, TrialQuery, EmptyRequest, DrainView>(
         .post,
         "/v1/nodes/{name}:undrain",
-        "Has it take runs again"
+        "Lets a drained node accept runs again"
     )
     package static let removeMember = Endpoint<NodeName, Nothing, Nothing, RemovedMemberView>(
         .delete,
         "/v1/nodes/{name}",
-        "Removes a member for good"
+        "Removes a member permanently"
     )
 }
 
@@ -60,8 +60,18 @@ package struct ObserverView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("clock_warn_ms", \.skewedMilliseconds, "Beyond it a clock is skewed.", as: 250),
-            .always("clock_out_ms", \.outMilliseconds, "Beyond it a clock is out.", as: 1_000),
+            .always(
+                "clock_warn_ms",
+                \.skewedMilliseconds,
+                "The offset above which a clock is reported as `skewed`.",
+                as: 250
+            ),
+            .always(
+                "clock_out_ms",
+                \.outMilliseconds,
+                "The offset above which a clock is reported as `out`.",
+                as: 1_000
+            ),
         ])
     }
 
@@ -78,15 +88,23 @@ package struct ObserverView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("seen_by", \.name, "The master that answers.", as: "m1"),
+        .always("seen_by", \.name, "The responding master.", as: "m1"),
         .clusterFingerprint(\.cluster),
-        .always("revision", \.revision, "That of its copy of the list."),
+        .always("revision", \.revision, "The revision of the master's copy of the job list."),
         .zoneData("zone_data", \.zoneData),
         .release("release", \.release),
         .activeKey(\.activeKey),
-        .clockOffset(\.clockOffsetMilliseconds, "How far its clock is off the others'."),
-        .always("limits", \.limits, "By which it judges clocks."),
-        .always("troubles", \.incidentCount, "How many all members have, on all pages.", as: 0),
+        .clockOffset(
+            \.clockOffsetMilliseconds,
+            "The offset of the master's clock from the other members' clocks."
+        ),
+        .always("limits", \.limits, "The thresholds for clock offsets."),
+        .always(
+            "troubles",
+            \.incidentCount,
+            "The total number of problems of all members, across all pages.",
+            as: 0
+        ),
     ])
 }
 
@@ -102,7 +120,7 @@ package struct ViewpointView: Payload {
         .always(
             "sees",
             \.states,
-            "The state of each member by name; null if it does not tell.",
+            "The state of each member by name; null if this member did not respond.",
             as: ["web2": "alive"]
         ),
     ])
@@ -115,7 +133,12 @@ package struct DrainRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("deadline", \.deadline, "Runs that are left after so long are killed.", as: "1h")
+        .optional(
+            "deadline",
+            \.deadline,
+            "The time after which any remaining runs are killed.",
+            as: "1h"
+        )
     ])
 }
 
@@ -131,7 +154,7 @@ package struct DrainView: Payload {
     package static let table = FieldTable<Self>([
         .memberName(\.name),
         .draining(\.isDraining),
-        .always("rev", \.revision, "The revision of the list that says so."),
+        .always("rev", \.revision, "The job list revision that includes this change."),
         .dryRun(\.isDryRun),
     ])
 }
@@ -151,13 +174,22 @@ package struct RemovedMemberView: Payload {
         .memberName(\.name),
         .always("removed", \.isRemoved, "Always true.", as: true),
         .always("lost_runs", \.lostRuns, "How many of its runs were closed as lost.", as: 0),
-        .always("key", \.key, "The new key, which it has not got.", as: 2),
+        .always(
+            "key",
+            \.key,
+            "The id of the new key, which the removed member does not have.",
+            as: 2
+        ),
         .always(
             "same_host",
             \.sameHostMembers,
-            "Absent members of its host, which still get keys.",
+            "Offline members on the same host, which still receive keys.",
             as: ["web1-master"]
         ),
-        .always("knew_authority", \.hadAuthorityKey, "Whether it had the authority's key."),
+        .always(
+            "knew_authority",
+            \.hadAuthorityKey,
+            "Whether the member had the CA's private key."
+        ),
     ])
 }

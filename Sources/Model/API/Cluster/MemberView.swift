@@ -43,15 +43,28 @@ package struct MemberNewsView: Payload {
 
     package static let table = FieldTable<Self>([
         .memberName(\.name),
-        .always("role", \.role, "Nodes run jobs, and masters serve people."),
-        .always("state", \.state, "What gossip believes of it."),
+        .always(
+            "role",
+            \.role,
+            "The member's role: nodes run jobs, and masters serve the API and console."
+        ),
+        .always("state", \.state, "The member's state according to gossip."),
         .draining(\.isDraining),
-        .always("stale", \.isStale, "Whether its list is too old to decide by."),
-        .always("address", \.address, "Where it serves HTTP.", as: "192.0.2.7:8471"),
-        .always("tags", \.tags, "Without those about other tenants.", as: ["dc": "berlin"]),
+        .always(
+            "stale",
+            \.isStale,
+            "Whether its copy of the job list is too outdated for scheduling."
+        ),
+        .always("address", \.address, "The member's HTTP address.", as: "192.0.2.7:8471"),
+        .always(
+            "tags",
+            \.tags,
+            "The member's tags, except those about other tenants.",
+            as: ["dc": "berlin"]
+        ),
         .release("version", \.release),
         .zoneData("zone_data", \.zoneData),
-        .always("load", \.load, "Null for a member that has no slots."),
+        .always("load", \.load, "The member's load; null if it has no slots."),
     ])
 }
 
@@ -77,8 +90,8 @@ package struct MemberView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("running", \.running, "How many runs are under way."),
-            .always("slots", \.slots, "How many it may have at once.", as: 64),
+            .always("running", \.running, "The number of runs in progress."),
+            .always("slots", \.slots, "The maximum number of concurrent runs.", as: 64),
         ])
     }
 
@@ -108,34 +121,47 @@ package struct MemberView: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.gossiped),
         [
-            .always("deadline", \.deadline, "When its drain kills the runs that are left."),
-            .always("gossip", \.gossipAddress, "Where it gossips.", as: "192.0.2.7:7946"),
-            .always("revision", \.revision, "That of its copy of the list."),
-            .always("is_current", \.isCurrent, "Whether that is the same as this master's."),
-            .always("behind", \.lag, "By how many revisions; null if of another history."),
+            .always(
+                "deadline",
+                \.deadline,
+                "The drain deadline, when any remaining runs are killed."
+            ),
+            .always(
+                "gossip",
+                \.gossipAddress,
+                "The member's gossip address.",
+                as: "192.0.2.7:7946"
+            ),
+            .always("revision", \.revision, "The revision of the member's copy of the job list."),
+            .always("is_current", \.isCurrent, "Whether its job list matches this master's."),
+            .always(
+                "behind",
+                \.lag,
+                "The number of revisions it is behind; null if its history differs."
+            ),
             .always("open_runs", \.openRuns, "How many runs its session holds in the store."),
             .always("session", \.session, "The id of its live session in the store."),
-            .always("key", \.key, "The key that it was last seen to seal with."),
+            .always("key", \.key, "The id of the key that it was last seen to encrypt with."),
         ],
         [
-            .clockOffset(\.clockOffsetMilliseconds, "How far it is ahead of this master's clock."),
-            .always("clock", \.clock, "What that means; empty before it is known."),
+            .clockOffset(\.clockOffsetMilliseconds, "How far its clock is ahead of this master's."),
+            .always("clock", \.clock, "The status of its clock; empty until measured."),
             Field(
                 "round_trip_ms",
                 \.roundTripMilliseconds,
                 roundTrip.orNull,
-                help: "From this master to it and back."
+                help: "The round-trip time from this master to the member."
             ).markedRequired,
             .always(
                 "burden",
                 \.healthScore,
-                "How much it doubts its own health, from 0 to 8.",
+                "The member's self-reported health score, from 0 (healthy) to 8.",
                 as: 0
             ),
             .always(
                 "troubles",
                 \.incidents,
-                "What is wrong with it, in sentences.",
+                "Descriptions of the member's problems.",
                 as: ["its list is too old to decide by"]
             ),
             .coded("troubles", \.codedIncidents),

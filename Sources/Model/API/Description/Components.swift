@@ -24,7 +24,7 @@ struct Components {
         case .instant: return ["type": "string", "format": "date-time"]
         case .patch(of: let spec):
             return Self.writer.value(of: spec)
-                .with(["description": "No field is required. In a patch, null removes one."])
+                .with(["description": "All fields are optional. In a patch, null removes a field."])
         case .text, .word, .phrase, .flag, .integer, .number, .duration, .size, .scalar, .null,
             .data, .variants:
             return Self.writer.value(of: shape)

@@ -42,7 +42,7 @@ package struct OpenAPI {
             paths[operation.endpoint.pattern, default: [:]][method] = writer.value(of: operation)
         }
         let problem: Value = [
-            "description": "A refusal, as in RFC 9457.",
+            "description": "An error response, as in RFC 9457.",
             "content": .object([ProblemView.mediaType: writer.content(of: ProblemView.self)]),
         ]
         let schemes: Value = [

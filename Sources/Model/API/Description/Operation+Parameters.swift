@@ -10,7 +10,10 @@ extension OpenAPI.Operation {
         guard listsAll || scope == .tenant, !endpoint.captures.contains("tenant") else {
             return endpoint.query
         }
-        let help = listsAll ? "Whose things; `*` for all that the caller may see." : "Whose things."
+        let help =
+            listsAll
+            ? "The tenant; `*` for all tenants that the caller may see."
+            : "The tenant that the request applies to."
         return endpoint.query + [.text("tenant", help, as: "default")]
     }
 
@@ -20,17 +23,23 @@ extension OpenAPI.Operation {
         let targetsObject = endpoint.captures.contains("name")
         var headers = endpoint.headers
         if method != .get, targetsObject {
-            headers.append(.text("If-Match", "The version that it is based on, or `*`.", as: "*"))
+            headers.append(
+                .text(
+                    "If-Match",
+                    "The object version that the change is based on, or `*`.",
+                    as: "*"
+                )
+            )
         }
         if method == .put, targetsObject {
-            let help = "Only if there is no such object yet."
+            let help = "Create the object only if it does not exist yet."
             headers.append(FieldDescription("If-None-Match", .word(["*"]), help: help))
         }
         if method != .get, scope != .open {
             headers.append(.text("Idempotency-Key", "Makes a repeated request take effect once."))
         }
         if method != .get, scope == .tenant {
-            let help = "Refuses a change that would make a tenant."
+            let help = "Rejects a change that would create a tenant."
             headers.append(.text("Rota-New-Tenant", help, as: "refuse"))
         }
         return headers
@@ -45,10 +54,11 @@ extension FieldDescription {
             .text("tenant", "A tenant's name.", as: "default"),
             .text("user", "A user's name.", as: "ada"),
             .text("app", "An application's name.", as: "billing"),
-            .text("token", "From the address that was given out."),
+            .text("token", "The token from the URL that Rota issued."),
             Self("version", .integer(1...Int.max), help: "A version of the object.", example: 1),
         ]
-        return known.first { $0.name == name } ?? .text(name, "As an earlier answer has it.")
+        return known.first { $0.name == name }
+            ?? .text(name, "The value returned in an earlier response.")
     }
 
     fileprivate static func text(_ name: String, _ help: String, as example: Value? = nil) -> Self {

@@ -8,7 +8,7 @@ extension Endpoints {
     package static let events = Endpoint<Nothing, EventsQuery, Nothing, Nothing>(
         .get,
         "/v1/events",
-        "Follows what happens",
+        "Streams live events",
         media: EndpointDescription.feed,
         lines: [EventView.self],
         [.listsAllTenants]
@@ -17,7 +17,7 @@ extension Endpoints {
     package static let jobFeed = Endpoint<Nothing, WatchQuery, Nothing, Nothing>(
         .get,
         "/v1/jobs",
-        "Follows the list of jobs",
+        "Streams changes to the job list",
         media: EndpointDescription.feed,
         lines: [EventView.self],
         [.listsAllTenants]
@@ -33,12 +33,17 @@ package struct EventsQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("since", \.since, "The `rev` behind which the feed goes on.", as: "1.4172"),
-        .optional("mode", \.mode, "Every change, which is the default, or only the newest state."),
+        .optional("since", \.since, "The `rev` after which the feed resumes.", as: "1.4172"),
+        .optional(
+            "mode",
+            \.mode,
+            "Whether to send every change (the default) or only the latest state."
+        ),
         .defaulted(
             "topics",
             \.topics,
-            "Kinds of objects in the plural, `runs`, `skips` or `nodes`; by default all objects.",
+            "The topics to stream: plural object kinds, `runs`, `skips` or `nodes`; all objects by "
+                + "default.",
             as: ["jobs", "runs", "nodes"]
         ),
     ])
@@ -78,19 +83,41 @@ package struct EventView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("type", \.type, "After a `reset` the feed ends, and the reader lists again."),
-        .optional("rev", \.position, "What `since` takes to go on from here.", as: "1.4172"),
-        .optional("kind", \.kind, "That of an object, or `run`, `skip` or `node`.", as: "job"),
+        .always(
+            "type",
+            \.type,
+            "The event type; after `reset` the feed ends, and the client must list again."
+        ),
+        .optional(
+            "rev",
+            \.position,
+            "The position to pass as `since` to resume after this event.",
+            as: "1.4172"
+        ),
+        .optional("kind", \.kind, "The object's kind, or `run`, `skip` or `node`.", as: "job"),
         .optional(
             "object",
             \.object,
-            "What was put or deleted, by its `kind`.",
+            "The object that was written or deleted; its schema depends on `kind`.",
             format: Value.wireFormat.described(as: objects)
         ),
-        .optional("behind", \.lag, "Of `lagging`: by how many revisions the reader is."),
-        .optional("head", \.head, "Of `lagging` and `reset`: the newest revision."),
-        .optional("reason", \.reason, "Of `reset`; `epoch` says that the store was restored."),
-        .optional("detail", \.detail, "The same as a sentence.", as: "1.7 is no longer kept"),
+        .optional(
+            "behind",
+            \.lag,
+            "For `lagging`: the number of revisions that the client is behind."
+        ),
+        .optional("head", \.head, "For `lagging` and `reset`: the latest revision."),
+        .optional(
+            "reason",
+            \.reason,
+            "For `reset`: the cause; `epoch` means that the store was restored."
+        ),
+        .optional(
+            "detail",
+            \.detail,
+            "A human-readable explanation of `reason`.",
+            as: "1.7 is no longer kept"
+        ),
     ])
 
     private static let objects = Shape.oneOf([
@@ -117,13 +144,13 @@ package struct ChangedObjectView: Payload {
             .optional(
                 "spec",
                 \.spec,
-                "That of its kind; left out if it is deleted, or cannot be read.",
+                "The object's spec; omitted if the object is deleted or unreadable.",
                 as: ["shell": "make report"],
                 format: Value.wireFormat.described(as: specs)
             ),
             .optional("pause", \.pause, "A job's pause, as it is stored."),
-            .optional("status", \.status, "Of a channel that lacks secrets: which ones."),
-            .defaulted("deleted", \.isDeleted, "True if it is gone."),
+            .optional("status", \.status, "For a channel: the secrets that are missing, if any."),
+            .defaulted("deleted", \.isDeleted, "True if the object was deleted."),
         ]
     )
 
@@ -146,10 +173,10 @@ package struct SkipEventView: Payload {
     package static let table = FieldTable<Self>([
         .tenant(\.tenant),
         .job(\.job),
-        .always("from", \.first, "The first of them."),
-        .always("through", \.last, "The last of them."),
-        .always("count", \.count, "How many there are."),
-        .always("reason", \.reason, "Why they were left out."),
+        .always("from", \.first, "The first skipped scheduled time."),
+        .always("through", \.last, "The last skipped scheduled time."),
+        .always("count", \.count, "The number of skipped scheduled times."),
+        .always("reason", \.reason, "The reason for the skip."),
     ])
 }
 

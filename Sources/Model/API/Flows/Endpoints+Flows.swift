@@ -7,37 +7,37 @@ extension Endpoints {
     package static let graph = Endpoint<String, GraphQuery, Nothing, GraphView>(
         .get,
         "/v1/jobs/{name}/graph",
-        "Shows the jobs around one, at its chain's newest instant or another"
+        "Shows a job's dependency graph at the latest or a given scheduled time"
     )
     package static let tree = Endpoint<RunID, Nothing, Nothing, GraphView>(
         .get,
         "/v1/runs/{id}/tree",
-        "Shows the jobs around a run's, at the instant of that run"
+        "Shows the dependency graph of a run's job at the run's scheduled time"
     )
     package static let retryChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
         .post,
         "/v1/runs/{id}/tree:retry",
-        "Runs again what has failed in its chain, and what follows"
+        "Reruns the failed jobs in a run's chain, and their downstream jobs"
     )
     package static let continueChain = Endpoint<String, GraphQuery, Nothing, SteeredView>(
         .post,
         "/v1/jobs/{name}/graph:retry",
-        "Goes on with one instant of a chain from this job, as after a pause"
+        "Continues a chain from this job for one scheduled time, such as after a pause"
     )
     package static let killChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
         .post,
         "/v1/runs/{id}/tree:kill",
-        "Ends its instant in the whole chain"
+        "Kills the whole chain for a run's scheduled time"
     )
     package static let approveRun = Endpoint<RunID, Nothing, ApprovalRequest, RunView>(
         .post,
         "/v1/runs/{id}:approve",
-        "Has an approval succeed"
+        "Approves a run that is waiting for approval"
     )
     package static let refuseRun = Endpoint<RunID, Nothing, ApprovalRequest, RunView>(
         .post,
         "/v1/runs/{id}:refuse",
-        "Has an approval fail"
+        "Rejects a run that is waiting for approval"
     )
 }
 
@@ -50,7 +50,7 @@ package struct GraphQuery: Payload {
     package init(at time: Instant?) { at = time }
 
     package static let table = FieldTable<Self>([
-        .optional("at", \.at, "An instant of the chain; its newest by default.")
+        .optional("at", \.at, "A scheduled time of the chain; the latest by default.")
     ])
 }
 
@@ -63,7 +63,12 @@ package struct SteeredView: Payload {
     package init(jobs: [String]) { self.jobs = jobs }
 
     package static let table = FieldTable<Self>([
-        .always("jobs", \.jobs, "The jobs that it concerns; none if all is done.", as: ["report"])
+        .always(
+            "jobs",
+            \.jobs,
+            "The affected jobs; empty if there was nothing to do.",
+            as: ["report"]
+        )
     ])
 }
 
@@ -74,7 +79,12 @@ package struct ApprovalRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("reason", \.reason, "Why; the run keeps it.", as: "checked")
+        .optional(
+            "reason",
+            \.reason,
+            "The reason for the decision, stored with the run.",
+            as: "checked"
+        )
     ])
 }
 

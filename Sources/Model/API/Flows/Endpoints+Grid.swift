@@ -7,7 +7,7 @@ extension Endpoints {
     package static let grid = Endpoint<String, GridQuery, Nothing, GridView>(
         .get,
         "/v1/jobs/{name}/grid",
-        "Shows the jobs of a chain at each of its last instants"
+        "Shows the states of a chain's jobs at its recent scheduled times"
     )
 }
 
@@ -18,7 +18,13 @@ package struct GridQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("n", \.count, "At most so many instants.", as: 10, format: .integer(in: 1...100))
+        .defaulted(
+            "n",
+            \.count,
+            "The maximum number of scheduled times.",
+            as: 10,
+            format: .integer(in: 1...100)
+        )
     ])
 }
 
@@ -32,11 +38,11 @@ package struct GridView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("name", \.name, "That of the job.", as: "report"),
+            .always("name", \.name, "The job's name.", as: "report"),
             .always(
                 "states",
                 \.states,
-                "One for each instant; null if the store was too slow to tell.",
+                "The job's state at each scheduled time; null if the store timed out.",
                 as: ["succeeded"]
             ),
         ])
@@ -48,7 +54,7 @@ package struct GridView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instants", \.scheduledTimes, "Oldest first."),
-        .always("items", \.items, "The jobs, each behind those that it comes after."),
+        .always("instants", \.scheduledTimes, "The scheduled times, oldest first."),
+        .always("items", \.items, "The jobs in dependency order, upstream first."),
     ])
 }

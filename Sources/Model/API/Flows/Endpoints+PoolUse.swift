@@ -7,7 +7,7 @@ extension Endpoints {
     package static let poolUse = Endpoint<String, Nothing, Nothing, PoolUseView>(
         .get,
         "/v1/pools/{name}/use",
-        "Shows who holds a pool's places, and who waits for one"
+        "Shows the runs that hold a pool's slots, and the starts waiting for one"
     )
 }
 
@@ -19,7 +19,7 @@ package struct PoolUseView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("running", \.running, "The runs that hold a place, oldest first."),
-        .always("waiting", \.waiting, "The starts that wait, in the order of their turns."),
+        .always("running", \.running, "The runs that hold a slot, oldest first."),
+        .always("waiting", \.waiting, "The waiting starts, in queue order."),
     ])
 }

@@ -38,15 +38,19 @@ package struct GraphView: Payload {
         .always(
             "instant",
             \.scheduledTime,
-            "What the states are of; null if the chain never began."
+            "The scheduled time shown; null if the chain has never started."
         ),
         .always(
             "instants",
             \.scheduledTimes,
-            "The last hundred instants of the chain, oldest first."
+            "The chain's last 100 scheduled times, oldest first."
         ),
-        .always("over", \.isOver, "True if no job of the chain waits or runs at this instant."),
-        .always("items", \.items, "The jobs, each behind those that it comes after."),
+        .always(
+            "over",
+            \.isOver,
+            "True if no job in the chain is waiting or running for this scheduled time."
+        ),
+        .always("items", \.items, "The jobs in dependency order, upstream first."),
     ])
 }
 
@@ -83,19 +87,39 @@ extension GraphView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("name", \.name, "That of the job.", as: "report"),
-            .always("after", \.after, "How each job before it must end.", as: ["load": "ended"]),
-            .always("first", \.first, "The job with which its chain begins.", as: "load"),
-            .always("schedule", \.schedule, "Its own, if it has one.", as: "30 6 * * *"),
-            .always("column", \.column, "Where to draw it, from 0 at the left."),
-            .always("row", \.row, "Where to draw it, from 0 at the top."),
-            .optional("state", \.state, "How far it is at the instant."),
-            .optional("note", \.note, "What it waits for, or why it was not run.", as: ""),
+            .always("name", \.name, "The job's name.", as: "report"),
+            .always(
+                "after",
+                \.after,
+                "The required outcome of each upstream job.",
+                as: ["load": "ended"]
+            ),
+            .always("first", \.first, "The first job in its chain.", as: "load"),
+            .always(
+                "schedule",
+                \.schedule,
+                "The job's own schedule, if it has one.",
+                as: "30 6 * * *"
+            ),
+            .always("column", \.column, "The job's column in the drawing, from 0 at the left."),
+            .always("row", \.row, "The job's row in the drawing, from 0 at the top."),
+            .optional("state", \.state, "The job's state for this scheduled time."),
+            .optional("note", \.note, "Why the job is waiting or was not run.", as: ""),
             .coded("note", \.reasons),
-            .optional("run", \.run, "Its newest run then; of parts, one that ended as the whole."),
-            .optional("results", \.results, "What `::set` has said.", as: ["rows": "1200"]),
-            .optional("parts", \.shards, "How far its parts are, if it has any."),
-            .optional("cut_at", \.pausedAt, "When it was passed over because it was paused."),
+            .optional(
+                "run",
+                \.run,
+                "The latest run for this scheduled time; if sharded, a shard with the overall "
+                    + "outcome."
+            ),
+            .optional(
+                "results",
+                \.results,
+                "The results that the task printed with `::set`.",
+                as: ["rows": "1200"]
+            ),
+            .optional("parts", \.shards, "The progress of the job's shards, if it has any."),
+            .optional("cut_at", \.pausedAt, "When the job was skipped because it was paused."),
         ])
     }
 
@@ -108,9 +132,9 @@ extension GraphView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("count", \.count, "How many there are."),
-            .always("ended", \.ended, "How many of them are over."),
-            .always("failed", \.failed, "How many of those have not gone well."),
+            .always("count", \.count, "The number of shards."),
+            .always("ended", \.ended, "The number of finished shards."),
+            .always("failed", \.failed, "The number of finished shards that were unsuccessful."),
         ])
     }
 }

@@ -36,15 +36,15 @@ package struct BackfillStatusView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("instant", \.scheduledTime, "When it was due."),
-            .always("state", \.state, "How it stands in the whole chain."),
+            .always("instant", \.scheduledTime, "The scheduled time."),
+            .always("state", \.state, "The state of this scheduled time across the whole chain."),
             .always(
                 "job",
                 \.job,
-                "The job of `run`, or the one whose pause has cut it.",
+                "The job of `run`, or the paused job at which the chain stopped.",
                 as: "load"
             ),
-            .always("run", \.run, "The run that is under way or has gone wrong; else the last."),
+            .always("run", \.run, "The running or failed run; otherwise the last run."),
         ])
     }
 
@@ -68,21 +68,27 @@ package struct BackfillStatusView: Payload {
     package func count(of state: ItemState) -> Int { counts[state.word] ?? 0 }
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "By which it is shown and cancelled.", as: .of(exampleID)),
+        .always("id", \.id, "The backfill's id, used to show or cancel it.", as: .of(exampleID)),
         .job(\.job),
-        .always("by", \.author, "Who has asked for it.", as: "ada"),
-        .always("created", \.created, "When."),
-        .always("from", \.from, "Its first instant."),
-        .always("to", \.to, "Its last instant."),
-        .always("serial", \.isSerial, "Whether its instants take turns in the chain."),
+        .always("by", \.author, "The user who requested the backfill.", as: "ada"),
+        .always("created", \.created, "When the backfill was requested."),
+        .always("from", \.from, "The first scheduled time."),
+        .always("to", \.to, "The last scheduled time."),
+        .always("serial", \.isSerial, "Whether the chain runs the scheduled times one at a time."),
         .always(
             "state",
             \.state,
-            "`failed` once it is over and an instant has failed, was cut or was not run."
+            "The overall state; `failed` if it finished and a scheduled time failed, was stopped "
+                + "by a pause or was not run."
         ),
-        .always("cancelled_by", \.cancelledBy, "Who has cancelled it.", as: "ada"),
-        .always("instants", \.total, "How many instants it has.", as: 30),
-        .always("counts", \.counts, "How many of them are in each state.", as: ["succeeded": 30]),
-        .optional("items", \.items, "Of a single backfill: its instants, oldest first."),
+        .always("cancelled_by", \.cancelledBy, "The user who cancelled the backfill.", as: "ada"),
+        .always("instants", \.total, "The number of scheduled times.", as: 30),
+        .always(
+            "counts",
+            \.counts,
+            "The number of scheduled times in each state.",
+            as: ["succeeded": 30]
+        ),
+        .optional("items", \.items, "The scheduled times, oldest first; omitted in lists."),
     ])
 }

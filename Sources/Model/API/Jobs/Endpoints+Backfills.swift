@@ -7,7 +7,7 @@ extension Endpoints {
     package static let backfillJob = Endpoint<String, TrialQuery, BackfillRequest, BackfillView>(
         .post,
         "/v1/jobs/{name}:backfill",
-        "Runs past instants after all",
+        "Runs a job for past scheduled times",
         statuses: [200, 201]
     )
     package static let backfills = Endpoint<Nothing, TriggersQuery, Nothing, BackfillListing>(
@@ -18,12 +18,12 @@ extension Endpoints {
     package static let backfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
         .get,
         "/v1/backfills/{id}",
-        "Shows how far each instant of a backfill is"
+        "Shows the state of each scheduled time in a backfill"
     )
     package static let cancelBackfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
         .post,
         "/v1/backfills/{id}:cancel",
-        "Takes back the starts of a backfill that have not begun"
+        "Cancels a backfill's runs that have not started"
     )
 }
 
@@ -43,30 +43,38 @@ package struct BackfillRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("from", \.from, "The first instant that counts.").markedRequired,
-        .optional("to", \.to, "The last instant that counts; it has to be past.").markedRequired,
+        .optional("from", \.from, "The start of the range, inclusive.").markedRequired,
+        .optional("to", \.to, "The end of the range, inclusive; it must be in the past.")
+            .markedRequired,
         .rejectingNull(
             .optional(
                 "limit",
                 \.limit,
-                "Only the oldest so many; without it, a long stretch is refused.",
+                "The maximum number of scheduled times, oldest first; without it, a long range is "
+                    + "rejected.",
                 as: 100,
                 format: Int.wireFormat.described(as: .integer(1...maxLimit))
             )
         ),
-        .rejectingNull(.defaulted("again", \.isRerun, "Also instants that have run, or may have.")),
+        .rejectingNull(
+            .defaulted(
+                "again",
+                \.isRerun,
+                "Also rerun scheduled times that have already run, or may have."
+            )
+        ),
         .rejectingNull(.defaulted("plan", \.isDryRun, "The same as the parameter `dry_run`.")),
         .rejectingNull(
             .defaulted(
                 "parallel",
                 \.isParallel,
-                "Several instants may be in the job's chain at once."
+                "Let the job's chain run several scheduled times at once."
             )
         ),
         .optional(
             "continues",
             \.continued,
-            "The id of a backfill that this adds to.",
+            "The id of an existing backfill to extend.",
             as: .of(BackfillStatusView.exampleID)
         ),
     ])
@@ -97,8 +105,12 @@ package struct BackfillView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("instant", \.scheduledTime, "When it was due."),
-            .always("outcome", \.outcome, "It runs for `start` and `start-again` only."),
+            .always("instant", \.scheduledTime, "The scheduled time."),
+            .always(
+                "outcome",
+                \.outcome,
+                "The decision for this time; only `start` and `start-again` lead to a run."
+            ),
         ])
     }
 
@@ -130,32 +142,45 @@ package struct BackfillView: Payload {
 
     package static let table = FieldTable<Self>([
         .job(\.job),
-        .always("plan", \.isDryRun, "True if nothing was started."),
-        .always("from", \.from, "As it was asked for."),
-        .always("to", \.to, "As it was asked for."),
-        .always("starts", \.starts, "How many of the instants run."),
-        .always("counts", \.counts, "How many instants have each outcome.", as: ["start": 1]),
-        .always("items", \.items, "The instants, oldest first."),
-        .always("next", \.next, "The `from` to go on with, if `limit` has cut the stretch."),
-        .defaulted("warnings", \.warnings, "Names an earlier run that may still be alive."),
-        .always("paused", \.pause, "The job's pause, during which none of them starts."),
+        .always("plan", \.isDryRun, "True for a dry run, which starts nothing."),
+        .always("from", \.from, "The start of the requested range."),
+        .always("to", \.to, "The end of the requested range."),
+        .always("starts", \.starts, "The number of scheduled times that will run."),
+        .always(
+            "counts",
+            \.counts,
+            "The number of scheduled times with each outcome.",
+            as: ["start": 1]
+        ),
+        .always("items", \.items, "The scheduled times, oldest first."),
+        .always("next", \.next, "The `from` for the next request, if `limit` truncated the range."),
+        .defaulted(
+            "warnings",
+            \.warnings,
+            "Warnings about an earlier run that may still be running."
+        ),
+        .always("paused", \.pause, "The job's pause, during which no backfill run starts."),
         .optional(
             "id",
             \.id,
-            "By which it is listed, if anything starts.",
+            "The backfill's id; omitted if nothing starts.",
             as: .of(BackfillStatusView.exampleID)
         ),
-        .optional("serial", \.isSerial, "Of a chain: whether these instants take turns in it."),
+        .optional(
+            "serial",
+            \.isSerial,
+            "For a chain: whether it runs these scheduled times one at a time."
+        ),
         .defaulted(
             "paused_followers",
             \.pausedFollowers,
-            "The later jobs at which each instant will stop, since they are paused.",
+            "The paused downstream jobs at which the chain will stop.",
             as: ["mail"]
         ),
         .defaulted(
             "preconditions",
             \.preconditions,
-            "The jobs by whose ends each instant is judged.",
+            "The upstream jobs whose outcomes decide whether each scheduled time runs.",
             as: ["sync"]
         ),
     ])

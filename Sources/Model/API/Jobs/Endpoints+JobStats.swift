@@ -8,7 +8,7 @@ extension Endpoints {
     package static let jobStats = Endpoint<String, JobStatsQuery, Nothing, JobStatsView>(
         .get,
         "/v1/jobs/{name}/stats",
-        "Shows a job's days, its edits, and whether it has become slower"
+        "Shows a job's daily totals, edits and duration trend"
     )
 }
 
@@ -22,7 +22,7 @@ package struct JobStatsQuery: Payload {
         .defaulted(
             "days",
             \.days,
-            "So many days up to today.",
+            "The number of days, ending today.",
             as: 90,
             format: .integer(in: 1...Limits.daysOfTotals)
         )
@@ -40,9 +40,9 @@ package struct JobStatsView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("version", \.version, "The version that it has made.", as: 7),
-            .always("at", \.at, "When."),
-            .always("by", \.author, "Who.", as: "ada"),
+            .always("version", \.version, "The version that the edit created.", as: 7),
+            .always("at", \.at, "When the job was edited."),
+            .always("by", \.author, "Who edited the job.", as: "ada"),
         ])
     }
 
@@ -54,8 +54,18 @@ package struct JobStatsView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("version", \.version, "Since which; null: in the last week.", as: 7),
-            .always("percent", \.percent, "How much longer they take; below 0, shorter.", as: 40),
+            .always(
+                "version",
+                \.version,
+                "The version since which durations changed; null for a change in the last week.",
+                as: 7
+            ),
+            .always(
+                "percent",
+                \.percent,
+                "The change in run duration, in percent; negative if runs became faster.",
+                as: 40
+            ),
         ])
     }
 
@@ -68,15 +78,23 @@ package struct JobStatsView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("days", \.days, "One for every day, oldest first."),
-        .always("edits", \.edits, "The changes of its spec in that time, oldest first."),
+        .always("days", \.days, "The totals for each day, oldest first."),
+        .always("edits", \.edits, "The edits to the job's spec in this period, oldest first."),
         .always(
             "usual_ms",
             \.usualMilliseconds,
-            "The median of its last ten good runs.",
+            "The median duration of the last ten successful runs.",
             as: 1_250
         ),
-        .always("trend", \.trend, "Null if there are too few runs, or little has changed."),
-        .defaulted("omits_timers", \.omitsTimers, "The job has timers, whose runs are not in it."),
+        .always(
+            "trend",
+            \.trend,
+            "The duration trend; null if there are too few runs or little has changed."
+        ),
+        .defaulted(
+            "omits_timers",
+            \.omitsTimers,
+            "True if the job has timers, whose runs are not included."
+        ),
     ])
 }

@@ -45,7 +45,7 @@ extension Endpoints {
     package static let resumeJob = Endpoint<String, TrialQuery, ResumeRequest, JobView>(
         .post,
         "/v1/jobs/{name}:resume",
-        "Ends a job's pauses, or one of them"
+        "Resumes a job, or ends one of its pauses"
     )
 }
 
@@ -83,7 +83,7 @@ package struct JobsQuery: Payload {
     package init(containing text: String) { self.text = text.isEmpty ? nil : text }
 
     package static let table = FieldTable<Self>(
-        [.optional("q", \.text, "Only jobs that have this text in them.", as: "report")],
+        [.optional("q", \.text, "Return only jobs that contain this string.", as: "report")],
         .fields(of: \.search),
         .fields(of: \.watch),
         .fields(of: \.page)
@@ -108,19 +108,24 @@ package struct JobSearchQuery: Payload {
             .optional(
                 "filter",
                 \.filter,
-                "Terms that must all hold.",
+                "Filter terms, all of which must match.",
                 as: "state:failed label:etl next<1h"
             ),
             .optional(
                 "sort",
                 \.sort,
-                "The order, `name` by default; with `-` before it, backwards.",
+                "The sort key, `name` by default; prefix it with `-` to reverse the order.",
                 format: String.wireFormat.described(
                     as: .word(JobOrder.allCases.flatMap { [$0.rawValue, "-" + $0.rawValue] })
                 )
             ),
-            .optional("fields", \.fields, "Only these of each job.", as: ["name", "status.next"]),
-            .optional("count", \.isCounted, "Adds `total` to the answer."),
+            .optional(
+                "fields",
+                \.fields,
+                "The fields to return for each job.",
+                as: ["name", "status.next"]
+            ),
+            .optional("count", \.isCounted, "Adds `total` to the response."),
         ],
         .fields(of: \.detail)
     )
@@ -138,7 +143,7 @@ package struct JobDetailQuery: Payload {
             .optional(
                 "runs",
                 \.runCount,
-                "Adds so many of the newest runs as `status.runs`.",
+                "The number of recent runs to include as `status.runs`.",
                 as: 5,
                 format: .integer(in: 0...50)
             )
@@ -159,16 +164,20 @@ package struct PauseRequest: Payload {
         .optional(
             "reason",
             \.reason,
-            "Why; pauses with different reasons stand side by side.",
+            "The reason for the pause; pauses with different reasons are independent.",
             as: "moving the disk"
         ),
         .rejectingNull(
-            .optional("from", \.start, "When it begins, within a year; then it needs `until`.")
+            .optional(
+                "from",
+                \.start,
+                "When the pause starts, at most a year ahead; requires `until`."
+            )
         ),
         .optional(
             "until",
             \.until,
-            "When it ends by itself; without it, when it is resumed.",
+            "When the pause ends; if omitted, it lasts until the job is resumed.",
             as: "2099-01-01T00:00:00Z"
         ),
     ])
@@ -183,14 +192,25 @@ package struct ResumeRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("reason", \.reason, "Only the pause with this reason.", as: "moving the disk"),
+        .optional(
+            "reason",
+            \.reason,
+            "End only the pause with this reason.",
+            as: "moving the disk"
+        ),
         .rejectingNull(
             .defaulted(
                 "planned",
                 \.cancelsPlanned,
-                "Take back pauses that are still to begin, and end none."
+                "Cancel planned pauses instead of ending active ones."
             )
         ),
-        .rejectingNull(.optional("from", \.start, "With `planned`: only what begins then.")),
+        .rejectingNull(
+            .optional(
+                "from",
+                \.start,
+                "With `planned`: cancel only the pauses that start at this time."
+            )
+        ),
     ])
 }

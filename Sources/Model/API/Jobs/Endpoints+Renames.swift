@@ -7,7 +7,7 @@ extension Endpoints {
     package static let renameJob = Endpoint<String, TrialQuery, RenameRequest, JobView>(
         .post,
         "/v1/jobs/{name}:rename",
-        "Renames a job, which keeps its runs, timers and followers"
+        "Renames a job, keeping its runs, timers and downstream jobs"
     )
 }
 
@@ -18,6 +18,11 @@ package struct RenameRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("name", \.name, "The new name, which no job may have.", as: "sales/report")
+        .always(
+            "name",
+            \.name,
+            "The new name, which must not be in use by another job.",
+            as: "sales/report"
+        )
     ])
 }

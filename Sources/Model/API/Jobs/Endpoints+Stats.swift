@@ -8,7 +8,7 @@ extension Endpoints {
     package static let stats = Endpoint<Nothing, StatsQuery, Nothing, TotalsListing>(
         .get,
         "/v1/stats",
-        "Sums of the last days, or of each job on one day"
+        "Shows run totals for recent days, or for each job on one day"
     )
 }
 
@@ -27,11 +27,11 @@ package struct StatsQuery: Payload {
             .optional(
                 "days",
                 \.days,
-                "So many days up to today, newest first; 7 by default.",
+                "The number of days to list, from today backwards; 7 by default.",
                 as: 30,
                 format: .integer(in: 1...Limits.daysOfTotals)
             ),
-            .optional("day", \.day, "Instead, each job of this day in UTC, a page at a time."),
+            .optional("day", \.day, "List each job's totals for this UTC day instead, in pages."),
         ],
         .fields(of: \.page)
     )
@@ -51,9 +51,9 @@ package struct TotalsView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("sum", \.sum, "Of all runs together, in milliseconds."),
-            .always("mean", \.mean, "Of the average run, in milliseconds."),
-            .always("max", \.longest, "Of the longest, in milliseconds."),
+            .always("sum", \.sum, "The total over all runs, in milliseconds."),
+            .always("mean", \.mean, "The mean per run, in milliseconds."),
+            .always("max", \.longest, "The maximum, in milliseconds."),
         ])
     }
 
@@ -68,12 +68,12 @@ package struct TotalsView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("day", \.day, "In UTC."),
-        .always("job", \.job, "Whose runs these are; null: those of all jobs.", as: "report"),
-        .always("runs", \.runs, "How many have ended."),
-        .always("failures", \.failures, "How many of them have failed, timed out or been lost."),
-        .always("skipped", \.skipped, "How many instants were not run."),
+        .always("day", \.day, "The day, in UTC."),
+        .always("job", \.job, "The job that the totals cover; null for all jobs.", as: "report"),
+        .always("runs", \.runs, "The number of finished runs."),
+        .always("failures", \.failures, "The number of runs that failed, timed out or were lost."),
+        .always("skipped", \.skipped, "The number of skipped scheduled times."),
         .always("duration_ms", \.duration, "How long the runs took."),
-        .always("late_ms", \.lateness, "How late the runs of a schedule have started."),
+        .always("late_ms", \.lateness, "How late scheduled runs started."),
     ])
 }

@@ -8,17 +8,17 @@ extension Endpoints {
     package static let jobVersions = Endpoint<String, PageQuery, Nothing, JobVersionListing>(
         .get,
         "/v1/jobs/{name}/versions",
-        "Lists a job's kept versions, newest first"
+        "Lists a job's retained versions, newest first"
     )
     package static let jobVersion = Endpoint<VersionPath, Nothing, Nothing, JobVersionView>(
         .get,
         "/v1/jobs/{name}/versions/{version}",
-        "Shows a job as it was"
+        "Shows one version of a job"
     )
     package static let restoreJob = Endpoint<VersionPath, TrialQuery, Nothing, JobView>(
         .post,
         "/v1/jobs/{name}/versions/{version}:restore",
-        "Gives a job, also a deleted one, that version's spec",
+        "Restores a job, even a deleted one, to this version's spec",
         statuses: [200, 201]
     )
 }
@@ -60,9 +60,14 @@ package struct JobVersionView: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
         [
-            .optional("spec", \.spec, "What it said; a deletion has none."),
-            .optional("pause", \.pause, "The pause that it had.", format: Pause.format.raw),
-            .defaulted("deleted", \.isDeleted, "True if this edit has deleted it.", as: true),
+            .optional("spec", \.spec, "The job's spec in this version; omitted for a deletion."),
+            .optional(
+                "pause",
+                \.pause,
+                "The job's pause in this version.",
+                format: Pause.format.raw
+            ),
+            .defaulted("deleted", \.isDeleted, "True if this edit deleted the job.", as: true),
             .diff(\.diff),
         ]
     )
@@ -71,6 +76,6 @@ package struct JobVersionView: Payload {
 extension Field where Owner: Payload {
     /// The field `diff` of a response about an edit of a spec.
     static func diff(_ path: Path<[String]>) -> Self {
-        .always("diff", path, "What changes, a line for each field.", as: ["timeout: 10m → 20m"])
+        .always("diff", path, "The changes, one line per field.", as: ["timeout: 10m → 20m"])
     }
 }

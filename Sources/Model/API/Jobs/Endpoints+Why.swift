@@ -7,7 +7,7 @@ extension Endpoints {
     package static let why = Endpoint<String, WhyQuery, Nothing, VerdictView>(
         .get,
         "/v1/jobs/{name}/why",
-        "Tells what became of an instant"
+        "Explains why a job did or did not run at a scheduled time"
     )
 }
 
@@ -21,7 +21,7 @@ package struct WhyQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>(
-        [.optional("at", \.at, "The instant; without it, the last one that was due.")],
+        [.optional("at", \.at, "The scheduled time to explain; the most recent one by default.")],
         .fields(of: \.wording)
     )
 }
@@ -52,32 +52,42 @@ package struct VerdictView: Payload {
     package static let table = FieldTable<Self>(
         [
             .job(\.job),
-            .always("uid", \.uid, "That of the job."),
-            .always("at", \.at, "The instant that this is about."),
-            .always("verdict", \.verdict, "What became of it, or will."),
-            .always("late_ms", \.lateMilliseconds, "How late its run has started.", as: 12),
-            .always("setting", \.setting, "The field of the job that decided.", as: "overlap"),
-            .always("text", \.lines, "All of it for people, line by line.", as: ["It ran."]),
+            .always("uid", \.uid, "The job's uid."),
+            .always("at", \.at, "The scheduled time being explained."),
+            .always("verdict", \.verdict, "The actual or expected outcome."),
+            .always("late_ms", \.lateMilliseconds, "How late the run started.", as: 12),
+            .always(
+                "setting",
+                \.setting,
+                "The job setting that determined the outcome.",
+                as: "overlap"
+            ),
+            .always(
+                "text",
+                \.lines,
+                "The human-readable explanation, line by line.",
+                as: ["It ran."]
+            ),
             .always("mend", \.fixes, "Commands that may help.", as: ["rota job run report"]),
             .defaulted(
                 "text_coded",
                 \.codedLines,
-                "The lines of `text` but `mend`, with their codes."
+                "The lines of `text` with their reason codes, excluding the suggested commands."
             ),
-            .defaulted("mend_coded", \.remedies, "Each of `mend` in its parts."),
+            .defaulted("mend_coded", \.remedies, "The commands in `mend`, in structured form."),
         ],
         [
-            .always("runs", \.runs, "Every attempt at it, oldest first."),
-            .always("skip", \.skip, "The skipped stretch that it lies in."),
-            .always("era", \.era, "The schedule that was in force then."),
-            .always("deleted", \.isDeleted, "Whether the job is deleted by now."),
-            .always("before", \.before, "The job's instant before this one."),
-            .always("after", \.after, "The job's instant after this one."),
-            .always("next", \.next, "When the job is next due from now on."),
+            .always("runs", \.runs, "All attempts for this scheduled time, oldest first."),
+            .always("skip", \.skip, "The skipped range that contains this scheduled time."),
+            .always("era", \.era, "The schedule that was in effect at that time."),
+            .always("deleted", \.isDeleted, "Whether the job has since been deleted."),
+            .always("before", \.before, "The scheduled time before this one."),
+            .always("after", \.after, "The scheduled time after this one."),
+            .always("next", \.next, "The job's next scheduled time from now."),
             .always(
                 "places",
                 \.nodeRanks,
-                "The nodes as they stand now, first the one that claims."
+                "The nodes, in the order in which they would claim the job now."
             ),
         ]
     )
@@ -101,10 +111,10 @@ extension VerdictView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("reason", \.reason, "Why they were not run."),
-            .always("count", \.count, "How many they are."),
-            .always("after", \.after, "They are later than this."),
-            .always("through", \.through, "The last of them."),
+            .always("reason", \.reason, "The reason for the skip."),
+            .always("count", \.count, "The number of skipped scheduled times."),
+            .always("after", \.after, "The start of the skipped range, exclusive."),
+            .always("through", \.through, "The end of the skipped range, inclusive."),
         ])
     }
 
@@ -118,10 +128,15 @@ extension VerdictView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("schedule", \.schedule, "Its text; null if it had none.", as: "30 6 * * *"),
+            .always(
+                "schedule",
+                \.schedule,
+                "The schedule expression; null if the job had none.",
+                as: "30 6 * * *"
+            ),
             .timeZone(\.timeZone),
             .always("paused", \.isPaused, "Whether the job was paused."),
-            .always("until", \.until, "When that ended; null if it still holds."),
+            .always("until", \.until, "When this period ended; null if it is still current."),
         ])
     }
 
@@ -135,9 +150,14 @@ extension VerdictView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("node", \.node, "Its name."),
-            .always("rank", \.rank, "Its place in this list, from 0.", as: 0),
-            .always("obstacle", \.ineligibility, "Why it cannot run the job.", as: "is draining"),
+            .always("node", \.node, "The node's name."),
+            .always("rank", \.rank, "The node's position in this list, from 0.", as: 0),
+            .always(
+                "obstacle",
+                \.ineligibility,
+                "Why the node cannot run the job.",
+                as: "is draining"
+            ),
             .coded("obstacle", \.codedIneligibility),
         ])
     }

@@ -19,7 +19,7 @@ package struct JobView: Payload {
         [
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
-            .always("status", \.status, "What the cluster says of it now."),
+            .always("status", \.status, "The job's current status."),
             .dryRun(\.isDryRun),
         ]
     )
@@ -50,32 +50,42 @@ extension JobView {
         package static let table = FieldTable<Self>([
             .scheduleDescription(\.scheduleText),
             .coded("words", \.codedScheduleText),
-            .always("next", \.next, "When it is next due; null while it is paused, or if never."),
-            .always("paused", \.pause, "Its pause, if one lasts."),
-            .defaulted("planned_pauses", \.plannedPauses, "Its pauses that are still to begin."),
+            .always(
+                "next",
+                \.next,
+                "The next scheduled time; null if the job is paused or has none."
+            ),
+            .always("paused", \.pause, "The job's active pause, if any."),
+            .defaulted("planned_pauses", \.plannedPauses, "The pauses that have not started yet."),
             .defaulted(
                 "cut",
                 \.skippedByPause,
-                "In the answer to a resume: the instants of its chain that the pause has cut."
+                "In the response to a resume: the scheduled times at which the pause stopped the "
+                    + "chain."
             ),
-            .always("open_runs", \.openRuns, "How many of its runs are under way."),
+            .always("open_runs", \.openRuns, "The number of the job's runs in progress."),
             .optional(
                 "ping_started",
                 \.pingStart,
-                "When a ping told of a start that has no end yet."
+                "When a start ping arrived, if no finish ping has followed yet."
             ),
-            .always("last", \.last, "Its newest run; of parts, one that says why they failed."),
-            .optional("runs", \.runs, "With the parameter `runs`: the newest, newest first."),
-            .defaulted("followers", \.followers, "The jobs that come after it.", as: ["mail"]),
+            .always("last", \.last, "The latest run; if shards failed, one of the failed shards."),
+            .optional(
+                "runs",
+                \.runs,
+                "With the parameter `runs`: the most recent runs, newest first."
+            ),
+            .defaulted("followers", \.followers, "The jobs that run after this one.", as: ["mail"]),
             .optional(
                 "holds_up",
                 \.blockedJobs,
-                "In the answer to a pause: all jobs that wait for it, directly or not.",
+                "In the response to a pause: all jobs that depend on this one, directly or "
+                    + "indirectly.",
                 as: ["mail"]
             ),
             .preview(
                 \.preview,
-                "In the answer to a save: its next starts, and notes on its schedule."
+                "In the response to a save: the next scheduled times, and notes on the schedule."
             ),
             .warnings(\.warnings),
             .coded("warnings", \.codedWarnings),
@@ -104,12 +114,12 @@ extension JobView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("id", \.id, "That of the run."),
-            .always("state", \.state, "What has become of it.", as: "failed"),
+            .always("id", \.id, "The run's id."),
+            .always("state", \.state, "The run's state.", as: "failed"),
             .always("claimed", \.claimed, "When it was started."),
-            .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
-            .optional("instant", \.scheduledTime, "Of a part: when it was due."),
-            .optional("shard", \.shard, "Of a part: which one.", as: "2/4"),
+            .always("duration_ms", \.durationMilliseconds, "The run's duration.", as: 1_250),
+            .optional("instant", \.scheduledTime, "For a shard: its scheduled time."),
+            .optional("shard", \.shard, "For a shard: its number and the shard count.", as: "2/4"),
         ])
     }
 }
@@ -135,9 +145,18 @@ package struct PauseView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("reason", \.reason, "By which it is resumed alone.", as: "moving the disk"),
-            .always("until", \.until, "When it ends by itself; null: when it is resumed."),
-            .optional("owner", \.owner, "Who has paused the job."),
+            .always(
+                "reason",
+                \.reason,
+                "The reason, which can be used to end only this pause.",
+                as: "moving the disk"
+            ),
+            .always(
+                "until",
+                \.until,
+                "When the pause ends; null if it lasts until the job is resumed."
+            ),
+            .optional("owner", \.owner, "Who or what paused the job."),
         ])
     }
 
@@ -164,16 +183,20 @@ package struct PauseView: Payload {
     }
 
     package static let table = FieldTable<Self>(
-        [.always("since", \.since, "When it began.")],
+        [.always("since", \.since, "When the pause began.")],
         [
             Field.defaulted(
                 "reason",
                 \.reason,
-                "Why, a line for each part.",
+                "The reasons, one line for each pause.",
                 as: "moving the disk"
             ),
-            Field.defaulted("until", \.until, "When its last part ends; null: when it is resumed."),
-            Field.defaulted("parts", \.parts, "The pauses that it is made of, oldest first."),
+            Field.defaulted(
+                "until",
+                \.until,
+                "When the last pause ends; null if it lasts until the job is resumed."
+            ),
+            Field.defaulted("parts", \.parts, "The individual pauses, oldest first."),
         ].map { $0.encoded { _ in true } }
     )
 }
@@ -184,7 +207,7 @@ extension Field where Owner: Payload {
         .defaulted(
             "warnings",
             path,
-            "What the spec may say, and probably should not.",
+            "Warnings about settings that are valid but probably unintended.",
             as: ["ping: its uuid is its uid, so every reader can ping this job"]
         )
     }

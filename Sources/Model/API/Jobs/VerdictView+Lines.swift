@@ -26,8 +26,8 @@ extension VerdictView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("topic", \.topic, "What it is about; `more` goes on with the line before."),
-            .always("reason", \.reason, "What it says."),
+            .always("topic", \.topic, "The line's topic; `more` continues the previous line."),
+            .always("reason", \.reason, "The line's text and reason code."),
         ])
     }
 
@@ -56,9 +56,9 @@ extension VerdictView {
         package var text: String { command + (effect.map { ": \($0)" } ?? "") }
 
         package static let table = FieldTable<Self>([
-            .always("action", \.action, "What the command amounts to."),
-            .always("command", \.command, "What to type.", as: "rota job resume report"),
-            .optional("effect", \.effect, "What it does, unless that is plain."),
+            .always("action", \.action, "The kind of action that the command performs."),
+            .always("command", \.command, "The command to run.", as: "rota job resume report"),
+            .optional("effect", \.effect, "The command's effect, unless it is obvious."),
         ])
     }
 }

@@ -7,7 +7,7 @@ extension Endpoints {
     package static let log = Endpoint<RunID, LogQuery, Nothing, Nothing>(
         .get,
         "/v1/runs/{id}/log",
-        "Reads or follows what a run has printed",
+        "Reads or follows a run's output",
         statuses: [200, 204, 206],
         media: [EndpointDescription.text] + EndpointDescription.feed,
         lines: [LogLineView.self, LogEndView.self]
@@ -15,7 +15,7 @@ extension Endpoints {
     package static let searchLog = Endpoint<RunID, LogSearchQuery, Nothing, LogHitsView>(
         .get,
         "/v1/runs/{id}/log:search",
-        "Finds a text in a log"
+        "Searches a log for a string"
     )
 }
 
@@ -37,22 +37,27 @@ package struct LogQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("follow", \.follows, "Go on until the run ends."),
+        .defaulted("follow", \.follows, "Keep streaming until the run ends."),
         .optional(
             "offset",
             \.offset,
-            "Where to begin, in bytes; below zero, from the end.",
+            "The byte offset to start at; a negative value counts from the end.",
             as: -4_096,
             format: .integer(in: -Int.max ... .max)
         ),
         .optional(
             "limit",
             \.limit,
-            "At most so many bytes of text, and one line at least.",
+            "The maximum number of bytes of text; at least one line is returned.",
             as: 65_536,
             format: .integer(in: 0 ... .max)
         ),
-        .defaulted("stream", \.streams, "Only standard output, or only standard error.", as: "err"),
+        .defaulted(
+            "stream",
+            \.streams,
+            "The streams to return: standard output, standard error, or both.",
+            as: "err"
+        ),
     ])
 }
 
@@ -75,11 +80,11 @@ package struct LogSearchQuery: Payload {
         .defaulted(
             "limit",
             \.limit,
-            "At most so many lines are answered; all are counted.",
+            "The maximum number of lines to return; all matches are counted.",
             as: 50,
             format: .integer(in: limits)
         ),
-        .defaulted("letters", \.caseMode, "With `any`, capitals make no difference.", as: "any"),
+        .defaulted("letters", \.caseMode, "Case sensitivity; `any` ignores case.", as: "any"),
     ])
 }
 
@@ -93,9 +98,9 @@ package struct LogHitsView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("hits", \.hits, "The first of them."),
-        .always("count", \.count, "How many there are in all that is kept."),
-        .always("end", \.end, "Where the log ended when it was searched, in bytes.", as: 4_096),
+        .always("hits", \.hits, "The first matching lines."),
+        .always("count", \.count, "The number of matching lines in the retained log."),
+        .always("end", \.end, "The log's length in bytes at the time of the search.", as: 4_096),
         .missingBytes(\.missing),
     ])
 }

@@ -23,7 +23,7 @@ package struct LogLineView: Payload {
     package var time: Instant? { Instant(rfc3339: writtenTime) }
 
     package static let table = FieldTable<Self>([
-        .always("o", \.offset, "Where it begins in the log, in bytes.", as: 120),
+        .always("o", \.offset, "The line's byte offset in the log.", as: 120),
         Field.defaulted(
             "t",
             \.writtenTime,
@@ -31,9 +31,9 @@ package struct LogLineView: Payload {
             format: String.wireFormat.described(as: .instant)
         )
         .markedRequired,
-        .always("s", \.stream, "Standard output, standard error, or a note of Rota's own."),
+        .always("s", \.stream, "The source: standard output, standard error, or a note from Rota."),
         .always("l", \.text, "Its text, without the newline.", as: "1200 rows"),
-        .optional("b", \.base64, "Text that is no UTF-8, once more in base64.", as: "/w=="),
+        .optional("b", \.base64, "The line in base64, if it is not valid UTF-8.", as: "/w=="),
         .defaulted("open", \.isOpen, "True if no newline followed."),
     ])
 }
@@ -65,12 +65,12 @@ package struct LogEndView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("next", \.next, "The `offset` at which to read on.", as: 4_096),
-        .always("complete", \.isComplete, "Whether nothing more will be printed."),
+        .always("next", \.next, "The `offset` at which to continue reading.", as: 4_096),
+        .always("complete", \.isComplete, "Whether the log is complete."),
         .always(
             "end",
             \.end,
-            "Where the log ends now; with `follow`, whether it has ended.",
+            "The log's current length; with `follow`, whether the log has ended.",
             as: 4_096
         ),
         .missingBytes(\.missing),
@@ -120,7 +120,7 @@ extension Field where Owner: Payload {
             "missing",
             path,
             range,
-            help: "From which byte and up to which the log's limit has dropped output.",
+            help: "The byte range that was dropped because of the log's size limit.",
             example: [1_024, 2_048]
         )
     }

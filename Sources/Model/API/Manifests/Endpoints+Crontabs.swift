@@ -8,7 +8,7 @@ extension Endpoints {
     package static let importCrontab = Endpoint<Nothing, TrialQuery, CrontabRequest, CrontabView>(
         .post,
         "/v1/import:crontab",
-        "Makes a crontab's lines jobs; a second import doubles nothing"
+        "Imports a crontab's lines as jobs; importing again creates no duplicates"
     )
 }
 
@@ -38,9 +38,13 @@ package struct CrontabRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("text", \.text, "The crontab, as `crontab -l` prints it.").markedRequired,
-        .defaulted("prefix", \.prefix, "What stands before the name of each job."),
-        .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
-        .optional("user", \.user, "As whom the commands run."),
+        .defaulted("prefix", \.prefix, "The prefix for each job's name."),
+        .optional(
+            zoneField,
+            \.timeZone,
+            "The time zone for lines without `CRON_TZ`; UTC by default."
+        ),
+        .optional("user", \.user, "The user that the commands run as."),
         .rejectingNull(
             .defaulted(
                 "user_field",
@@ -91,13 +95,32 @@ package struct CrontabView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("line", \.number, "Its number, from 1."),
-            .always("text", \.text, "As it stands there.", as: "0 6 * * * echo report"),
-            .always("action", \.outcome, "What is done to its job, or that it has none."),
+            .always("line", \.number, "The line number, from 1."),
+            .always(
+                "text",
+                \.text,
+                "The line as it appears in the crontab.",
+                as: "0 6 * * * echo report"
+            ),
+            .always(
+                "action",
+                \.outcome,
+                "The action taken on the line's job; `note` or `refuse` if there is no job."
+            ),
             .optional("job", \.job, "The name of its job.", as: "web1/echo"),
-            .optional("words", \.scheduleText, "When that is due.", as: "at 06:00 every day"),
-            .preview(\.preview, "The next starts of a new or changed job, with notes."),
-            .always("notes", \.notes, "What differs from cron, or why it is refused.", as: []),
+            .optional(
+                "words",
+                \.scheduleText,
+                "The job's schedule in plain language.",
+                as: "at 06:00 every day"
+            ),
+            .preview(\.preview, "The next scheduled times of a new or changed job, with notes."),
+            .always(
+                "notes",
+                \.notes,
+                "Differences from cron's behaviour, or why the line was rejected.",
+                as: []
+            ),
         ])
     }
 
@@ -110,9 +133,9 @@ package struct CrontabView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("lines", \.lines, "In the order of the crontab."),
-        .manifests(\.manifests, "Those of its jobs."),
-        .always("refused", \.refused, "How many lines cannot become jobs.", as: 0),
+        .always("lines", \.lines, "The result for each line, in crontab order."),
+        .manifests(\.manifests, "The manifests of the imported jobs."),
+        .always("refused", \.refused, "The number of lines that cannot be imported.", as: 0),
         .dryRun(\.isDryRun),
     ])
 }

@@ -8,12 +8,12 @@ extension Endpoints {
     package static let apply = Endpoint<Nothing, ApplyQuery, ApplyRequest, AppliedView>(
         .post,
         "/v1/apply",
-        "Applies manifests, all or none"
+        "Applies manifests atomically"
     )
     package static let convertManifest = Endpoint<Nothing, Nothing, ManifestDraft, ManifestDraft>(
         .post,
         "/v1/manifests:convert",
-        "Answers a manifest as it is, in JSON or YAML by Accept",
+        "Converts a manifest to JSON or YAML, according to the Accept header",
         media: ["application/yaml"]
     )
 }
@@ -42,19 +42,24 @@ package struct ApplyQuery: Payload {
             .defaulted(
                 "prune",
                 \.prunes,
-                "Delete what no manifest names: all in `set`, or without it the jobs in no set."
+                "Delete objects missing from the manifests: those in `set`, or without `set`, jobs "
+                    + "that are in no set."
             ),
             .defaulted(
                 "prune_kinds",
                 \.prunedKinds,
-                "Delete the objects of these kinds that no manifest names.",
+                "Delete objects of these kinds that are missing from the manifests.",
                 as: ["policy", "channel"]
             ),
             .applySet(
                 \.marking.applySet,
                 "Put the objects into this set, and prune only within it."
             ),
-            .defaulted("take_over", \.marking.takesOver, "Take objects out of other sets."),
+            .defaulted(
+                "take_over",
+                \.marking.takesOver,
+                "Take over objects that belong to other sets."
+            ),
         ],
         .fields(of: \.dryRun)
     )
@@ -69,7 +74,9 @@ package struct ApplyRequest: Payload {
 
     package init(_ manifests: [Value]) { self.manifests = manifests }
 
-    package static let table = FieldTable<Self>([.manifests(\.manifests, "In any order.")])
+    package static let table = FieldTable<Self>([
+        .manifests(\.manifests, "The manifests to apply, in any order.")
+    ])
 }
 
 /// The result of applying manifests, or of a dry run.
@@ -90,13 +97,13 @@ package struct AppliedView: Payload {
         package var title: String { "\(kind)/\(name)" }
 
         package static let table = FieldTable<Self>([
-            .always("kind", \.kind, "As its manifest says it.", as: "job"),
-            .always("name", \.name, "That of the object, or of the tenant.", as: "report"),
-            .always("action", \.action, "What is done to it.", as: "update"),
+            .always("kind", \.kind, "The object's kind, as in its manifest.", as: "job"),
+            .always("name", \.name, "The name of the object or tenant.", as: "report"),
+            .always("action", \.action, "The action taken on the object.", as: "update"),
             .diff(\.diff),
             .preview(
                 \.preview,
-                "Of the first 20 changed jobs, and of all with notes on their schedule."
+                "A schedule preview, for the first 20 changed jobs and any job with schedule notes."
             ),
             .warnings(\.warnings),
             .coded("warnings", \.codedWarnings),
@@ -119,10 +126,13 @@ package struct AppliedView: Payload {
     package func count(of action: Manifest.Action) -> Int { results.count { $0.action == action } }
 
     package static let table = FieldTable<Self>([
-        .always("rev", \.revision, "The revision of the list that has it all."),
+        .always("rev", \.revision, "The job list revision that includes all the changes."),
         Field.dryRun(\.isDryRun).markedRequired,
-        .applySet(\.applySet, "That of the request; a master that knows no sets leaves it out."),
-        .always("results", \.results, "One for each manifest, and for each object that is pruned."),
+        .applySet(
+            \.applySet,
+            "The set named in the request; omitted by masters that do not support sets."
+        ),
+        .always("results", \.results, "One result for each manifest and each pruned object."),
         .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),
     ])
 }
@@ -137,9 +147,24 @@ package struct ManifestDraft: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            Field.optional("kind", \.kind, "Anything; it is answered as it is.", as: "job"),
-            Field.optional("name", \.name, "Anything; it is answered as it is.", as: "report"),
-            Field.optional("spec", \.spec, "Anything, too.", as: SpecTree<JobSpec>.wireExample),
+            Field.optional(
+                "kind",
+                \.kind,
+                "The manifest's kind; returned without validation.",
+                as: "job"
+            ),
+            Field.optional(
+                "name",
+                \.name,
+                "The manifest's name; returned without validation.",
+                as: "report"
+            ),
+            Field.optional(
+                "spec",
+                \.spec,
+                "The manifest's spec; returned without validation.",
+                as: SpecTree<JobSpec>.wireExample
+            ),
         ].map(\.readingNull)
     )
 }
@@ -165,7 +190,7 @@ extension Manifest {
                     field.name,
                     .oneOf(Subject.allCases.map(\.specInAPI)),
                     field.presence,
-                    help: "That of its kind, such as JobSpec for a job."
+                    help: "The spec for the manifest's kind, such as JobSpec for a job."
                 )
             }
         )

@@ -8,12 +8,12 @@ extension Endpoints {
     package static let audience = Endpoint<String, Nothing, Nothing, AudienceView>(
         .get,
         "/v1/jobs/{name}/audience",
-        "Says who is told if a job fails"
+        "Shows who is notified if a job fails"
     )
     package static let channelUse = Endpoint<String, Nothing, Nothing, ChannelUseView>(
         .get,
         "/v1/channels/{name}/use",
-        "Shows what names a channel, and its last message"
+        "Shows the policies and jobs that use a channel, and its last message"
     )
 }
 
@@ -30,21 +30,25 @@ package struct AudienceView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("policy", \.policy, "Its name.", as: "nightly"),
-            .always("channel", \.channel, "By which way.", as: "ops"),
+            .always("policy", \.policy, "The policy's name.", as: "nightly"),
+            .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
             .always(
                 "to",
                 \.recipients,
-                "Who there; none where the channel needs none.",
+                "The recipients; empty if the channel requires none.",
                 as: ["ada"]
             ),
             .always(
                 "after_ms",
                 \.waitMilliseconds,
-                "How long after the first alert; 0: at once.",
+                "The delay after the first alert; 0 means immediately.",
                 as: 900_000
             ),
-            .always("failures", \.failures, "How many runs in a row must have failed."),
+            .always(
+                "failures",
+                \.failures,
+                "The number of consecutive failed runs that triggers the alert."
+            ),
         ])
     }
 
@@ -53,7 +57,7 @@ package struct AudienceView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The soonest first; none if nobody is told.")
+        .always("items", \.items, "The notifications, earliest first; empty if no one is notified.")
     ])
 }
 
@@ -67,13 +71,17 @@ package struct ChannelUseView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("policies", \.policies, "The policies that name it.", as: ["nightly"]),
-        .always("jobs", \.jobs, "The first 20 jobs that name it.", as: ["report"]),
-        .always("last", \.last, "Its newest message among the tenant's last thousand."),
+        .always("policies", \.policies, "The policies that use the channel.", as: ["nightly"]),
+        .always("jobs", \.jobs, "The first 20 jobs that use the channel.", as: ["report"]),
+        .always(
+            "last",
+            \.last,
+            "The channel's latest message, if it is among the tenant's last 1,000."
+        ),
         .always(
             "offer",
             \.suggestedPolicy,
-            "A first policy for it; null if there is one, or none fits."
+            "A suggested first policy for the channel; null if one exists or none is suitable."
         ),
     ])
 }

@@ -17,7 +17,7 @@ extension Endpoints {
     package static let acknowledge = Endpoint<String, Nothing, QuietRequest, SilenceView>(
         .post,
         "/v1/incidents/{id}:acknowledge",
-        "Stops its reminders and its escalation for a time"
+        "Acknowledges an incident, pausing its reminders and escalation"
     )
     package static let silences = Endpoint<Nothing, PageQuery, Nothing, SilenceListing>(
         .get,
@@ -27,7 +27,7 @@ extension Endpoints {
     package static let addSilence = Endpoint<Nothing, Nothing, SilenceRequest, SilenceView>(
         .post,
         "/v1/silences",
-        "Tells nothing new of some jobs for a time",
+        "Temporarily silences notifications for matching jobs or nodes",
         statuses: [201]
     )
     package static let endSilence = Endpoint<String, Nothing, Nothing, SilenceView>(
@@ -94,40 +94,71 @@ package struct IncidentView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("id", \.id, "By which it is acknowledged.", as: exampleID),
+            .always("id", \.id, "The incident's id, used to acknowledge it.", as: exampleID),
             .tenant(\.tenant),
-            .always("kind", \.kind, "What is wrong."),
-            .always("subject", \.subject, "The job, app, channel or member.", as: "report"),
+            .always("kind", \.kind, "The kind of incident."),
+            .always(
+                "subject",
+                \.subject,
+                "The affected job, app, channel or member.",
+                as: "report"
+            ),
             .always("since", \.since, "When it began."),
-            .always("facts", \.facts, "What templates can print of it.", as: ["node": "web1"]),
-            .defaulted("labels", \.labels, "Those of its job.", as: ["etl"]),
-            .always("count", \.count, "How often it has occurred in a row."),
+            .always(
+                "facts",
+                \.facts,
+                "The incident details available to templates.",
+                as: ["node": "web1"]
+            ),
+            .defaulted("labels", \.labels, "The affected job's labels.", as: ["etl"]),
+            .always("count", \.count, "The number of consecutive occurrences."),
         ],
         [
-            .always("rounds", \.rounds, "How often it was told."),
+            .always("rounds", \.rounds, "The number of notification rounds so far."),
             .always(
                 "policies",
                 \.policies,
-                "How far each policy has come with it.",
+                "The escalation progress of each policy.",
                 as: ["ops": Escalation.example ?? .null]
             ),
-            .defaulted("told", \.notified, "Who has heard of it, and so hears of its end."),
-            .defaulted("untold", \.unnotified, "Whose message of this round is not written yet."),
-            .defaulted("full", \.isFull, "Whether somebody was left out for want of room."),
+            .defaulted(
+                "told",
+                \.notified,
+                "The recipients who were notified, and will be again when it is resolved."
+            ),
+            .defaulted(
+                "untold",
+                \.unnotified,
+                "The recipients whose message for this round has not been created yet."
+            ),
+            .defaulted(
+                "full",
+                \.isFull,
+                "Whether a recipient was left out because a limit was reached."
+            ),
             .always("silence", \.silence, "The silence or acknowledgement that covers it."),
-            .defaulted("unstable", \.isUnstable, "Whether it comes and goes."),
-            .defaulted("paused", \.isPaused, "Whether its job is paused, which holds escalation."),
-            .optional("well_since", \.healthySince, "If it has been well for too short a time."),
+            .defaulted("unstable", \.isUnstable, "Whether the incident is flapping."),
+            .defaulted(
+                "paused",
+                \.isPaused,
+                "Whether its job is paused, which suspends escalation."
+            ),
+            .optional(
+                "well_since",
+                \.healthySince,
+                "When the problem cleared, if too recently to count as resolved."
+            ),
             .optional(
                 "listed_as",
                 \.listedAs,
-                "The incident by which lists name its job, if that is another.",
+                "The incident under which the job is listed, if not this one.",
                 as: exampleID
             ),
             .optional(
                 "cause",
                 \.cause,
-                "The open incident that explains it; whoever is told of that one is spared this.",
+                "The open incident that caused this one; its recipients are not also notified of "
+                    + "this one.",
                 as: exampleID
             ),
         ]
@@ -148,8 +179,8 @@ extension IncidentView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("levels", \.levels, "How many of its levels have been told."),
-            .always("at", \.notified, "When it last told anybody."),
+            .always("levels", \.levels, "The number of escalation levels notified so far."),
+            .always("at", \.notified, "When the policy last sent a notification."),
         ])
     }
 
@@ -170,10 +201,15 @@ extension IncidentView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("channel", \.channel, "By which channel.", as: "ops"),
-            .defaulted("to", \.recipient, "Who, if not the channel's own.", as: "ada"),
-            .always("policy", \.policy, "By which policy.", as: "ops"),
-            .always("at", \.since, "Since when."),
+            .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
+            .defaulted(
+                "to",
+                \.recipient,
+                "The recipient, if not the channel's default.",
+                as: "ada"
+            ),
+            .always("policy", \.policy, "The policy that selected this recipient.", as: "ops"),
+            .always("at", \.since, "When the recipient was added to the incident."),
         ])
     }
 }
@@ -203,19 +239,19 @@ package struct SilenceView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "By which it is ended.", as: "adfedd18d0"),
+        .always("id", \.id, "The silence's id, used to end it.", as: "adfedd18d0"),
         .tenant(\.tenant),
         .optional("subject", \.subject, "The jobs or nodes that it covers.", as: "etl/*"),
         .optional(
             "incident",
             \.incident,
-            "Of an acknowledgement: the one incident.",
+            "For an acknowledgement: the incident that it covers.",
             as: IncidentView.exampleID
         ),
         .optional("from", \.start, "When it begins, if it was planned."),
         .always("until", \.until, "When it ends."),
-        .always("by", \.author, "Who has asked for it.", as: "ada"),
-        .always("reason", \.reason, "Why.", as: "moving the disk"),
+        .always("by", \.author, "The user who created the silence.", as: "ada"),
+        .always("reason", \.reason, "The reason for the silence.", as: "moving the disk"),
     ])
 }
 
@@ -230,10 +266,10 @@ package struct QuietRequest: Payload {
         .optional(
             "for",
             \.length,
-            "From 1s to 90d; by default 1d for an incident, else 1h.",
+            "The duration, from 1s to 90d; by default 1d for an incident, otherwise 1h.",
             as: "2h"
         ),
-        .defaulted("reason", \.reason, "Why.", as: "moving the disk"),
+        .defaulted("reason", \.reason, "The reason for the silence.", as: "moving the disk"),
     ])
 }
 
@@ -250,11 +286,15 @@ package struct SilenceRequest: Payload {
             .defaulted(
                 "subject",
                 \.subject,
-                "A job or node; a last `*` stands for any rest.",
+                "A job or node name; a trailing `*` matches any suffix.",
                 as: "etl/*"
             ),
             .rejectingNull(
-                .optional("from", \.start, "When it begins, within a year; `for` counts from then.")
+                .optional(
+                    "from",
+                    \.start,
+                    "When the silence starts, at most a year ahead; `for` counts from then."
+                )
             ),
         ],
         .fields(of: \.quiet)

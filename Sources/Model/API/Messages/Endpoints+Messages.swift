@@ -13,13 +13,13 @@ extension Endpoints {
     package static let sendMessage = Endpoint<Nothing, SendingQuery, MessageRequest, SendingView>(
         .post,
         "/v1/messages",
-        "Sends a message; 202 while it is on its way",
+        "Sends a message; returns 202 if delivery is still pending",
         statuses: [200, 202]
     )
     package static let message = Endpoint<String, Nothing, Nothing, MessageView>(
         .get,
         "/v1/messages/{id}",
-        "Shows a message with every try"
+        "Shows a message and its delivery attempts"
     )
     package static let resendMessage = Endpoint<String, SendingQuery, Nothing, SendingView>(
         .post,
@@ -30,34 +30,38 @@ extension Endpoints {
     package static let receipt = Endpoint<ReceiptPath, Nothing, Nothing, EmptyView>(
         .post,
         "/v1/messages/{id}/receipts/{token}",
-        "Takes a provider's word on a delivery",
+        "Accepts a delivery receipt from a provider",
         [.readsRawBody]
     )
     package static let testChannel = Endpoint<String, Nothing, ChannelTestRequest, SendingView>(
         .post,
         "/v1/channels/{name}:test",
-        "Tries a channel once, and shows request and answer",
+        "Sends one test message through a channel, and shows the request and response",
         statuses: [200, 202]
     )
     package static let previewTemplate = Endpoint<String, FillingQuery, Nothing, FilledView>(
         .get,
         "/v1/templates/{name}/preview",
-        "Fills a template from a past run"
+        "Renders a template with a past run's values"
     )
     package static let simulatePolicies = Endpoint<
         Nothing, SimulationQuery, Nothing, SimulationView
-    >(.get, "/v1/policies:simulate", "Counts what the policies would have sent about past runs")
+    >(
+        .get,
+        "/v1/policies:simulate",
+        "Counts the alerts that the policies would have sent for past runs"
+    )
     package static let previewDraft = Endpoint<Nothing, Nothing, FillingRequest, FilledView>(
         .post,
         "/v1/templates:preview",
-        "Fills a template that is not saved"
+        "Renders an unsaved template"
     )
     package static let simulateDraft = Endpoint<
         Nothing, Nothing, SimulationRequest, SimulationView
     >(
         .post,
         "/v1/policies:simulate",
-        "Counts what a policy that is not saved would have sent in the last week"
+        "Counts the alerts that an unsaved policy would have sent in the last week"
     )
 }
 
@@ -88,11 +92,16 @@ package struct MessagesQuery: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
         [
-            .optional("channel", \.channel, "Only those of this channel.", as: "ops"),
+            .optional("channel", \.channel, "Return only messages for this channel.", as: "ops"),
             .onlyJob(\.job),
-            .optional("run", \.run, "Only those from this run, or about it."),
-            .optional("state", \.state, "Only those in this state."),
-            .defaulted("q", \.searchText, "Only those with this text anywhere.", as: "report"),
+            .optional("run", \.run, "Return only messages from or about this run."),
+            .optional("state", \.state, "Return only messages in this state."),
+            .defaulted(
+                "q",
+                \.searchText,
+                "Return only messages that contain this string.",
+                as: "report"
+            ),
         ]
     )
 }
@@ -107,7 +116,7 @@ package struct SendingQuery: Payload {
         .defaulted(
             "wait",
             \.wait,
-            "How long to wait for the outcome, at most 1m; `1` and `true` are 30s.",
+            "How long to wait for the outcome, at most 1m; `1` and `true` mean 30s.",
             as: "1s",
             format: .parsed(
                 .text(bytes: .max),
@@ -138,7 +147,7 @@ package struct SendingView: Payload {
 
     package static let table = FieldTable<Self>(
         .fields(of: \.first),
-        [.always("items", \.items, "One for each recipient.")]
+        [.always("items", \.items, "One message for each recipient.")]
     )
 }
 
@@ -152,7 +161,7 @@ package struct ChannelTestRequest: Payload {
         .defaulted(
             "to",
             \.recipients,
-            "In place of the channel's own.",
+            "The recipients to use instead of the channel's defaults.",
             as: ["ada@example.com"],
             format: .names().templates()
         )
@@ -182,7 +191,7 @@ package struct FillingQuery: Payload {
 
     package static let table = FieldTable<Self>([
         .defaulted("run", \.run, "A run's id."),
-        .optional("language", \.language, "`en` or `zh`; by default `en`.", as: "zh"),
+        .optional("language", \.language, "The language, `en` or `zh`; `en` by default.", as: "zh"),
     ])
 }
 
@@ -197,7 +206,7 @@ package struct FillingRequest: Payload {
     package static let table = FieldTable<Self>([
         .always("spec", \.spec, "The template.", as: ["title": "News of {{job}}"]),
         .optional("run", \.run, "A run's id; without it, the values are examples."),
-        .optional("language", \.language, "`en` or `zh`; by default `en`.", as: "zh"),
+        .optional("language", \.language, "The language, `en` or `zh`; `en` by default.", as: "zh"),
     ])
 }
 
@@ -214,8 +223,13 @@ package struct FilledView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("text", \.text, "As a channel for plain text sends it.", as: "report has failed"),
-        .always("document", \.document, "Its parts."),
+        .always(
+            "text",
+            \.text,
+            "The message as a plain-text channel would send it.",
+            as: "report has failed"
+        ),
+        .always("document", \.document, "The message in structured form."),
     ])
 }
 
@@ -230,7 +244,7 @@ package struct SimulationQuery: Payload {
         .optional(
             "since",
             \.age,
-            "How far back; by default 7d.",
+            "How far back to simulate; 7d by default.",
             as: "30d",
             format: .duration(in: .zero ... .seconds(90 * 86_400))
         )
@@ -261,9 +275,14 @@ package struct SimulationView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("channel", \.channel, "Its name.", as: "ops"),
-            .always("alerts", \.alerts, "How many alerts.", as: 12),
-            .always("messages", \.messages, "The messages that they were grouped into.", as: 4),
+            .always("channel", \.channel, "The channel's name.", as: "ops"),
+            .always("alerts", \.alerts, "The number of alerts.", as: 12),
+            .always(
+                "messages",
+                \.messages,
+                "The number of messages that the alerts were grouped into.",
+                as: 4
+            ),
         ])
     }
 
@@ -286,14 +305,18 @@ package struct SimulationView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("runs", \.runs, "How many runs were looked at.", as: 840),
-        .always("items", \.items, "One for each channel, by name."),
+        .always("runs", \.runs, "The number of runs examined.", as: 840),
+        .always("items", \.items, "The counts for each channel, sorted by name."),
         .always(
             "unheard",
             \.uncoveredJobs,
-            "The first 20 jobs of whose failure nobody would be told.",
+            "The first 20 jobs whose failures would notify no one.",
             as: ["report"]
         ),
-        .always("unheard_count", \.uncoveredCount, "How many such jobs there are."),
+        .always(
+            "unheard_count",
+            \.uncoveredCount,
+            "The number of jobs whose failures would notify no one."
+        ),
     ])
 }

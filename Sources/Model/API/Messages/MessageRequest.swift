@@ -44,13 +44,18 @@ extension MessageRequest: Payload {
 
     package static let table = FieldTable<Self>([
         Field("channel", \.message.channel, .text(bytes: 127), help: "The channel that sends it."),
-        Field("to", \.message.recipients, .names().templates(), help: "Who gets it."),
-        Field("title", \.title, .text(bytes: 500), help: "Its first line.")
+        Field("to", \.message.recipients, .names().templates(), help: "The recipients."),
+        Field("title", \.title, .text(bytes: 500), help: "The message's title.")
             .read { !$0.has(\.message.template) },
-        Field("text", \.text, .text(bytes: Limits.messageTextBytes), help: "Its body.")
+        Field("text", \.text, .text(bytes: Limits.messageTextBytes), help: "The message's body.")
             .read { !$0.has(\.message.template) },
-        Field("template", \.message.template, .templateUse, help: "In place of title and text.")
-            .then { $0.hasTemplate = $1.has(\.message.template) },
+        Field(
+            "template",
+            \.message.template,
+            .templateUse,
+            help: "The template to use instead of title and text."
+        )
+        .then { $0.hasTemplate = $1.has(\.message.template) },
         Field(
             "parameters",
             \.parameters,
@@ -61,7 +66,12 @@ extension MessageRequest: Payload {
             help: "The values for the template."
         )
         .known(as: "params"),
-        Field("private", \.message.isPrivate, .flag, help: "Whether the log leaves its text out."),
+        Field(
+            "private",
+            \.message.isPrivate,
+            .flag,
+            help: "Whether to omit the text from the message log."
+        ),
     ])
     .checked { request, members in
         let needsText = !request.hasTemplate && !members.has(\.title)

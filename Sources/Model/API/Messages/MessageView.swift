@@ -63,34 +63,49 @@ package struct MessageView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("id", \.id, "The same for the same key.", as: "9c41e07a5b3d28f6e1a0"),
+            .always(
+                "id",
+                \.id,
+                "The message's id; the same idempotency key gives the same id.",
+                as: "9c41e07a5b3d28f6e1a0"
+            ),
             .tenant(\.tenant),
             .always("channel", \.channel, "The channel that sends it.", as: "ops"),
-            .defaulted("to", \.recipient, "Who gets it, if not the channel's own.", as: "ada"),
-            .always("created", \.created, "When it was written."),
-            .defaulted("source", \.source, "`policy/NAME`, `job/NAME` or a person.", as: "ada"),
+            .defaulted(
+                "to",
+                \.recipient,
+                "The recipient, if not the channel's default.",
+                as: "ada"
+            ),
+            .always("created", \.created, "When the message was created."),
+            .defaulted(
+                "source",
+                \.source,
+                "The sender: `policy/NAME`, `job/NAME` or a user.",
+                as: "ada"
+            ),
             .defaulted("job", \.job, "The job that it is about or from.", as: "report"),
             .defaulted("run", \.run, "The run that it is about or from.", as: RunID.wireExample),
-            .optional("alert", \.alert, "What it tells of an incident."),
-            .defaulted("output", \.showsOutput, "Whether the end of its run's log is added."),
-            .defaulted("private", \.isPrivate, "Whether the log leaves its text out."),
-            .defaulted("test", \.isTest, "Whether it is the test of a channel."),
+            .optional("alert", \.alert, "The incident that the message reports."),
+            .defaulted("output", \.showsOutput, "Whether the tail of the run's log is included."),
+            .defaulted("private", \.isPrivate, "Whether the text is omitted from the message log."),
+            .defaulted("test", \.isTest, "Whether this is a test message for a channel."),
         ],
         [
-            .always("state", \.state, "How far it has come."),
-            .optional("due", \.due, "While it waits: when it is tried next."),
-            .always("tries", \.tries, "How often it was tried."),
+            .always("state", \.state, "The delivery state."),
+            .optional("due", \.due, "The time of the next attempt, if the message is waiting."),
+            .always("tries", \.tries, "The number of delivery attempts."),
             .defaulted(
                 "possibly_sent_before",
                 \.mayBeSent,
-                "Whether an earlier try may have arrived."
+                "Whether an earlier attempt may have been delivered."
             ),
-            .defaulted("answer", \.response, "The answer to the last try.", as: "HTTP 503"),
-            .always("title", \.title, "That of its document.", as: "report has failed"),
-            .always("document", \.document, "What it says, without its table."),
+            .defaulted("answer", \.response, "The response to the last attempt.", as: "HTTP 503"),
+            .always("title", \.title, "The message's title.", as: "report has failed"),
+            .always("document", \.document, "The message's content, without its table."),
             .always("rows", \.rows, "How many rows its table has.", as: 0),
-            .always("attempts", \.attempts, "Every try, the oldest first."),
-            .always("receipt", \.receipt, "What the provider has said of its delivery."),
+            .always("attempts", \.attempts, "All delivery attempts, oldest first."),
+            .always("receipt", \.receipt, "The provider's delivery receipt."),
         ]
     )
 }
@@ -115,11 +130,15 @@ extension MessageView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("incident", \.incident, "Its id.", as: IncidentView.exampleID),
-            .always("kind", \.kind, "What is wrong."),
-            .always("subject", \.subject, "The job or member.", as: "report"),
-            .always("recovered", \.isRecovery, "Whether it tells of the end."),
-            .optional("ending", \.ending, "Of an end: how it has come."),
+            .always("incident", \.incident, "The incident's id.", as: IncidentView.exampleID),
+            .always("kind", \.kind, "The kind of incident."),
+            .always("subject", \.subject, "The affected job or member.", as: "report"),
+            .always(
+                "recovered",
+                \.isRecovery,
+                "Whether the message reports that the incident has ended."
+            ),
+            .optional("ending", \.ending, "How the incident ended, if it has."),
         ])
     }
 
@@ -146,21 +165,25 @@ extension MessageView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("at", \.began, "When."),
-            .always("node", \.node, "The node that has tried."),
-            .always("outcome", \.outcome, "How it has ended."),
+            .always("at", \.began, "When the attempt began."),
+            .always("node", \.node, "The node that made the attempt."),
+            .always("outcome", \.outcome, "The outcome of the attempt."),
             .defaulted(
                 "answer",
                 \.response,
-                "What the provider said, or why it did not.",
+                "The provider's response, or why there was none.",
                 as: "ok"
             ),
-            .optional("pause", \.pause, "For how long the provider wants to be left alone."),
+            .optional(
+                "pause",
+                \.pause,
+                "How long the provider asked Rota to wait before retrying."
+            ),
             .defaulted("provider_id", \.providerID, "The provider's id of the message.", as: "SM7"),
             .defaulted(
                 "request",
                 \.request,
-                "Of a test: what was sent, without secrets.",
+                "For a test: the request that was sent, without secrets.",
                 as: "POST /"
             ),
         ])
@@ -174,8 +197,13 @@ extension MessageView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("status", \.status, "In the provider's word.", as: "delivered"),
-            .always("at", \.received, "When it came."),
+            .always(
+                "status",
+                \.status,
+                "The delivery status, as reported by the provider.",
+                as: "delivered"
+            ),
+            .always("at", \.received, "When the receipt arrived."),
         ])
     }
 }
@@ -196,7 +224,7 @@ package struct MessageDocumentView: Payload {
 
         package static let table = FieldTable<Self>([
             .always("name", \.name, "The label.", as: "node"),
-            .always("value", \.text, "The text or the address.", as: "web1"),
+            .always("value", \.text, "The text or URL.", as: "web1"),
         ])
     }
 
@@ -223,17 +251,22 @@ package struct MessageDocumentView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .defaulted("title", \.title, "Its first line.", as: "report has failed"),
-        .defaulted("text", \.text, "Its body.", as: "exit 1"),
-        .defaulted("fields", \.fields, "Facts with their labels."),
-        .defaulted("code", \.code, "Shown as it was printed.", as: "disk full"),
-        .defaulted("links", \.links, "Addresses with their labels."),
-        .defaulted("people", \.people, "Whom a chat is to call by name.", as: ["ada"]),
-        .defaulted("table", \.cells, "The header, and then the rows.", as: [["day"], ["Monday"]]),
+        .defaulted("title", \.title, "The message's title.", as: "report has failed"),
+        .defaulted("text", \.text, "The message's body.", as: "exit 1"),
+        .defaulted("fields", \.fields, "Labelled values shown with the message."),
+        .defaulted("code", \.code, "Preformatted text, shown verbatim.", as: "disk full"),
+        .defaulted("links", \.links, "Links with their labels."),
+        .defaulted("people", \.people, "The people to mention in a chat message.", as: ["ada"]),
+        .defaulted(
+            "table",
+            \.cells,
+            "The table's header, followed by its rows.",
+            as: [["day"], ["Monday"]]
+        ),
         .defaulted(
             "attach",
             \.attachment,
-            "The file that the table is attached as.",
+            "The file name under which the table is attached.",
             as: "days.csv"
         ),
     ])

@@ -24,7 +24,7 @@ package struct ObjectEndpoints<View: Payload>: Sendable {
         self.kind = kind
         list = Endpoint(.get, kind.collectionPath, "Lists \(kind.plural)")
         show = Endpoint(.get, kind.itemPath, "Shows a \(kind.rawValue)")
-        delete = Endpoint(.delete, kind.itemPath, "Deletes a \(kind.rawValue) that nothing uses")
+        delete = Endpoint(.delete, kind.itemPath, "Deletes a \(kind.rawValue) that is not in use")
     }
 }
 

@@ -33,16 +33,30 @@ package struct ObjectHead: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("kind", \.kind, "As its manifest says it.", as: "job"),
+        .always("kind", \.kind, "The object's kind, as in its manifest.", as: "job"),
         .tenant(\.tenant),
-        .always("name", \.name, "Unique among its kind in its tenant.", as: "report"),
-        .always("uid", \.uid, "Differs from that of an earlier object of this name."),
-        .always("version", \.version, "Counts its own edits; `If-Match` takes it.", as: 3),
-        .always("rev", \.revision, "The revision of the list that last changed it."),
-        .always("created", \.created, "When it was made."),
+        .always(
+            "name",
+            \.name,
+            "The object's name, unique within its kind and tenant.",
+            as: "report"
+        ),
+        .always(
+            "uid",
+            \.uid,
+            "A unique id; an object re-created with the same name gets a new one."
+        ),
+        .always(
+            "version",
+            \.version,
+            "The object's version, which increases with each edit; use it in `If-Match`.",
+            as: 3
+        ),
+        .always("rev", \.revision, "The job list revision that last changed the object."),
+        .always("created", \.created, "When it was created."),
         .always("updated", \.updated, "When it was last changed."),
         .always("updated_by", \.author, "Who last changed it.", as: "ada"),
-        .applySet(\.applySet, "The set of manifests that it is in, if it is in one."),
+        .applySet(\.applySet, "The manifest set that the object belongs to, if any."),
     ])
 }
 
@@ -65,9 +79,9 @@ package struct DeletedView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("name", \.name, "What it was called.", as: "report"),
+        .always("name", \.name, "The name of the deleted object.", as: "report"),
         .always("deleted", \.isDeleted, "Always true.", as: true),
-        .optional("rev", \.revision, "The revision of the list that has deleted it."),
+        .optional("rev", \.revision, "The job list revision that includes the deletion."),
         .dryRun(\.isDryRun),
     ])
 }
@@ -84,14 +98,14 @@ package struct TrialQuery: Payload {
     package init(isDryRun: Bool) { self.isDryRun = isDryRun }
 
     package static let table = FieldTable<Self>([
-        .defaulted(name, \.isDryRun, "Change nothing, and answer what would happen.")
+        .defaulted(name, \.isDryRun, "Report what would happen, without changing anything.")
     ])
 }
 
 extension Field where Owner: Payload {
     /// The field `tenant` of a response.
     package static func tenant(_ path: Path<String>) -> Self {
-        .always("tenant", path, "Whose it is.", as: "default")
+        .always("tenant", path, "The tenant that it belongs to.", as: "default")
     }
 
     /// The field `set`.
@@ -106,6 +120,6 @@ extension Field where Owner: Payload {
 
     /// The field `dry_run` of the response to a change.
     package static func dryRun(_ path: Path<Bool>) -> Self {
-        .defaulted(TrialQuery.name, path, "True if this was a trial, and nothing is changed.")
+        .defaulted(TrialQuery.name, path, "True if this was a dry run, and nothing was changed.")
     }
 }

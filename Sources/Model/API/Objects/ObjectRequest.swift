@@ -28,15 +28,34 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
     package static var table: FieldTable<Self> {
         FieldTable(
             [
-                .optional("kind", \.kind, "The path says it; it is passed over.", format: .orNone),
-                .optional("name", \.name, "Needed where the path has none.", format: .orNone),
-                .applySet(\.applySet, "Only `/v1/apply` changes it; it is passed over."),
-                .sentSpec(\.spec, "All that it is to be."),
-                .optional("tenant", \.tenant, "If it is given, it has to be that of the request."),
-                .optional("version", \.version, "For a PUT without `If-Match`.", format: .orNone),
+                .optional(
+                    "kind",
+                    \.kind,
+                    "Ignored; the path determines the kind.",
+                    format: .orNone
+                ),
+                .optional(
+                    "name",
+                    \.name,
+                    "The object's name; required unless the path contains it.",
+                    format: .orNone
+                ),
+                .applySet(\.applySet, "Ignored; only `/v1/apply` changes the set."),
+                .sentSpec(\.spec, "The object's complete spec."),
+                .optional(
+                    "tenant",
+                    \.tenant,
+                    "The object's tenant; if given, it must match the request's tenant."
+                ),
+                .optional(
+                    "version",
+                    \.version,
+                    "The expected version, for a PUT without `If-Match`.",
+                    format: .orNone
+                ),
             ],
             ObjectDocument.readOnlyFields.map { name in
-                .optional(name, \.readOnly[name], "The cluster writes this; it is passed over.")
+                .optional(name, \.readOnly[name], "Set by the cluster; ignored in requests.")
             }
         )
     }
@@ -53,7 +72,12 @@ package struct SpecRequest<Spec: NamedSpec>: Payload {
     package static var schemaName: String? { Spec.subject.typeName + "SpecRequest" }
 
     package static var table: FieldTable<Self> {
-        FieldTable([.sentSpec(\.spec, "For a PATCH, only what changes; `null` removes a field.")])
+        FieldTable([
+            .sentSpec(
+                \.spec,
+                "The spec, or for a PATCH only the fields to change; `null` removes a field."
+            )
+        ])
     }
 }
 

@@ -22,7 +22,7 @@ package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
             .fields(of: \.head),
             [
                 .storedSpec(\.spec),
-                .optional("status", \.status, "What the cluster has to say of it, if anything."),
+                .optional("status", \.status, "The object's current status, if it has one."),
             ]
         )
     }
@@ -39,10 +39,11 @@ package struct ObjectStatus: Payload {
         .defaulted(
             ObjectDocument.missingSecrets,
             \.missingSecrets,
-            "The fields whose sealed values this cluster lacks; it is of no use without them.",
+            "The fields whose encrypted values this cluster lacks; the object is unusable without "
+                + "them.",
             as: ["url"]
         ),
-        .optional("value_set", \.valueChangedAt, "When its sealed value was last another one."),
+        .optional("value_set", \.valueChangedAt, "When the encrypted value last changed."),
     ])
 }
 
@@ -58,12 +59,16 @@ package struct PoolStatus: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("running", \.running, "How many runs of its jobs are under way."),
-        .always("waiting", \.waiting, "How many starts of its jobs wait, timers aside."),
+        .always("running", \.running, "The number of runs in progress in the pool."),
+        .always(
+            "waiting",
+            \.waiting,
+            "The number of starts waiting in the pool, excluding timers."
+        ),
         .optional(
             "timers_due_since",
             \.timersDueSince,
-            "Of the timer of its jobs that has waited longest to start."
+            "The due time of the pool's longest-waiting timer."
         ),
     ])
 }
@@ -85,8 +90,8 @@ package struct AnyObjectView: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
         [
-            .defaulted("spec", \.spec, "That of its kind."),
-            .optional("status", \.status, "What statuses of all kinds may say."),
+            .defaulted("spec", \.spec, "The object's spec, whose schema depends on its kind."),
+            .optional("status", \.status, "The status fields common to all kinds."),
         ]
     )
 }
@@ -99,7 +104,7 @@ extension ObjectHead {
 extension Field where Owner: Payload {
     /// The field `spec` of a response, whose property is `null` by default.
     static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {
-        .defaulted("spec", path, "As it is stored; left out if nothing of it can be read.")
+        .defaulted("spec", path, "The stored spec; omitted if it is entirely unreadable.")
     }
 
     /// The field `unreadable` of a response.
@@ -107,7 +112,8 @@ extension Field where Owner: Payload {
         .optional(
             "unreadable",
             path,
-            "Why this master cannot read all of the spec, as when a later release has written it.",
+            "Why this master cannot fully read the spec, for example because a newer release wrote "
+                + "it.",
             as: "#/spec/colour: there is no field colour"
         )
     }

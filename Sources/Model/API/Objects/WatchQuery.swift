@@ -15,9 +15,13 @@ package struct WatchQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("watch", \.isWatching, "Answer a feed of changes instead of a page."),
-        .optional("since", \.since, "The `rev` behind which the feed goes on.", as: "1.4172"),
-        .optional("mode", \.mode, "Every change, which is the default, or only the newest state."),
+        .defaulted("watch", \.isWatching, "Stream changes instead of returning a page."),
+        .optional("since", \.since, "The `rev` after which the feed resumes.", as: "1.4172"),
+        .optional(
+            "mode",
+            \.mode,
+            "Whether to send every change (the default) or only the latest state."
+        ),
     ])
 }
 
@@ -30,6 +34,10 @@ package struct ListRevisionView: Payload {
     package init(_ revision: Revision) { self.revision = revision }
 
     package static let table = FieldTable<Self>([
-        .always("rev", \.revision, "That of the list; a watch goes on from it by `since`.")
+        .always(
+            "rev",
+            \.revision,
+            "The job list revision; pass it as `since` to watch for later changes."
+        )
     ])
 }

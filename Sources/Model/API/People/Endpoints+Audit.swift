@@ -23,7 +23,7 @@ package struct HeadView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("head", \.head, "The highest id that was looked at; `after` goes on from there.")
+        .always("head", \.head, "The highest id examined; pass it as `after` to get newer entries.")
     ])
 }
 
@@ -42,20 +42,25 @@ package struct AuditQuery: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
         [
-            .defaulted("by", \.actors, "Who did it.", as: ["ada"]),
+            .defaulted("by", \.actors, "Return only actions by these users.", as: ["ada"]),
             .defaulted(
                 "action",
                 \.actions,
-                "What was done, or its noun.",
+                "Return only these actions; a noun such as `token` matches all of its actions.",
                 as: ["job.pause", "token"]
             ),
-            .defaulted("subject", \.subjects, "To what.", as: ["report"]),
-            .optional("from", \.from, "Then or later."),
-            .optional("to", \.to, "Then or earlier."),
+            .defaulted(
+                "subject",
+                \.subjects,
+                "Return only actions on these subjects.",
+                as: ["report"]
+            ),
+            .optional("from", \.from, "Return only entries at or after this time."),
+            .optional("to", \.to, "Return only entries at or before this time."),
             .optional(
                 "after",
                 \.after,
-                "An earlier answer's `head`.",
+                "Return only entries after this id, the `head` of an earlier response.",
                 format: .integer(in: 0...Int.max)
             ),
         ]
@@ -78,15 +83,20 @@ package struct AuditEntryView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "Grows with every entry."),
-        .always("at", \.time, "When."),
-        .always("by", \.actor, "Who.", as: "ada"),
-        .always("address", \.address, "From where.", as: "192.0.2.7"),
-        .always("via", \.via, "How they were signed in.", as: "password"),
-        .always("master", \.master, "The member that has done it.", as: "m1"),
-        .always("action", \.action, "What was done.", as: "job.pause"),
-        .always("subject", \.subject, "To what.", as: "report"),
-        .always("tenant", \.tenant, "Whose that is; `*` for the cluster's own.", as: "shop"),
-        .always("diff", \.diff, "What has changed, a line each.", as: ["timeout: 1h → 2h"]),
+        .always("id", \.id, "The entry's id, which increases with every entry."),
+        .always("at", \.time, "When the action took place."),
+        .always("by", \.actor, "Who performed the action.", as: "ada"),
+        .always("address", \.address, "The client's address.", as: "192.0.2.7"),
+        .always("via", \.via, "How the caller authenticated.", as: "password"),
+        .always("master", \.master, "The member that handled the request.", as: "m1"),
+        .always("action", \.action, "The action performed.", as: "job.pause"),
+        .always("subject", \.subject, "The target of the action.", as: "report"),
+        .always(
+            "tenant",
+            \.tenant,
+            "The subject's tenant; `*` for cluster-wide actions.",
+            as: "shop"
+        ),
+        .always("diff", \.diff, "The changes, one per line.", as: ["timeout: 1h → 2h"]),
     ])
 }

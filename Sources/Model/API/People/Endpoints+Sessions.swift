@@ -13,24 +13,24 @@ extension Endpoints {
     package static let sessions = Endpoint<Nothing, Nothing, Nothing, SessionListing>(
         .get,
         "/v1/sessions",
-        "Lists one's sessions"
+        "Lists the caller's sessions"
     )
     package static let signOut = Endpoint<Nothing, SignOutQuery, Nothing, Nothing>(
         .delete,
         "/v1/sessions",
-        "Signs out here, or everywhere",
+        "Signs out of this session, or of all sessions",
         statuses: [204]
     )
     package static let endSession = Endpoint<String, Nothing, Nothing, Nothing>(
         .delete,
         "/v1/sessions/{id}",
-        "Ends one of one's sessions",
+        "Ends one of the caller's sessions",
         statuses: [204]
     )
     package static let linkSession = Endpoint<Nothing, Nothing, Nothing, LinkView>(
         .post,
         "/v1/sessions:link",
-        "Makes a link that signs in once with this token's rights",
+        "Creates a single-use sign-in link with this token's permissions",
         statuses: [201]
     )
     package static let ownSession = Endpoint<Nothing, Nothing, Nothing, CallerView>(
@@ -41,17 +41,17 @@ extension Endpoints {
     package static let whoami = Endpoint<Nothing, Nothing, Nothing, CallerView>(
         .get,
         "/v1/whoami",
-        "Tells who the caller is, and their roles"
+        "Shows the caller's identity and roles"
     )
     package static let changeProfile = Endpoint<Nothing, Nothing, ProfileRequest, CallerView>(
         .patch,
         "/v1/whoami",
-        "Changes one's mail, language or zone"
+        "Changes the caller's email address, language or time zone"
     )
     package static let changePassword = Endpoint<Nothing, Nothing, PasswordRequest, Nothing>(
         .put,
         "/v1/whoami/password",
-        "Changes one's password, and ends one's other sessions",
+        "Changes the caller's password, and ends their other sessions",
         statuses: [204]
     )
 }
@@ -72,11 +72,21 @@ package struct SessionView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("id", \.id, "By which it is ended; it signs nobody in.", as: exampleID),
+        .always(
+            "id",
+            \.id,
+            "The session's id, used to end it; it cannot be used to sign in.",
+            as: exampleID
+        ),
         .always("created", \.created, "When it began."),
-        .always("expires", \.expires, "When it ends by itself."),
-        .always("address", \.address, "From where it was begun.", as: "192.0.2.7"),
-        .always("browser", \.browser, "As that names itself.", as: "Firefox"),
+        .always("expires", \.expires, "When the session expires."),
+        .always(
+            "address",
+            \.address,
+            "The address from which the user signed in.",
+            as: "192.0.2.7"
+        ),
+        .always("browser", \.browser, "The browser's self-reported name.", as: "Firefox"),
     ])
 }
 
@@ -103,20 +113,40 @@ package struct CallerView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("name", \.name, "As the audit log has it.", as: "ada"),
-            .always("kind", \.kind, "What has signed in."),
-            .always("tenant", \.tenant, "The tenant that the request is about.", as: "shop"),
-            .always("role", \.role, "In that tenant."),
+            .always(
+                "name",
+                \.name,
+                "The caller's name, as it appears in the audit log.",
+                as: "ada"
+            ),
+            .always("kind", \.kind, "The kind of caller."),
+            .always("tenant", \.tenant, "The tenant that the request applies to.", as: "shop"),
+            .always("role", \.role, "The caller's role in that tenant."),
         ],
         .fields(of: \.rights),
         [
-            .always("app", \.app, "The one application that a token reaches.", as: .null),
-            .always("expires", \.expires, "When a token runs out."),
-            .always("session", \.session, "That of this request.", as: SessionView.exampleID),
-            .optional("mail", \.mail, "Of a user: their address.", as: "ada@example.org"),
-            .optional("language", \.language, "Of a user: that of their console.", as: "en"),
-            .optional("zone", \.zone, "Of a user: where they see times.", as: "Europe/Berlin"),
-            .optional("subject", \.subject, "Of a user: who they are to the provider.", as: .null),
+            .always("app", \.app, "For a token: the application that it is limited to.", as: .null),
+            .always("expires", \.expires, "For a token: when it expires."),
+            .always(
+                "session",
+                \.session,
+                "The id of the current session.",
+                as: SessionView.exampleID
+            ),
+            .optional("mail", \.mail, "For a user: their email address.", as: "ada@example.org"),
+            .optional("language", \.language, "For a user: their console language.", as: "en"),
+            .optional(
+                "zone",
+                \.zone,
+                "For a user: the time zone in which times are shown.",
+                as: "Europe/Berlin"
+            ),
+            .optional(
+                "subject",
+                \.subject,
+                "For a user: their identity at the single sign-on provider.",
+                as: .null
+            ),
         ]
     )
 }
@@ -134,9 +164,19 @@ package struct SignInRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("name", \.name, "A user's name.", as: "ada"),
-        .optional("password", \.password, "Theirs; with a `code`, the new one.", as: "PASSWORD"),
-        .optional("token", \.token, "In place of name and password.", as: "rota_TOKEN"),
-        .optional("code", \.code, "From a link.", as: "CODE"),
+        .optional(
+            "password",
+            \.password,
+            "The user's password; with `code`, the new password to set.",
+            as: "PASSWORD"
+        ),
+        .optional(
+            "token",
+            \.token,
+            "A token to use instead of name and password.",
+            as: "rota_TOKEN"
+        ),
+        .optional("code", \.code, "The code from a sign-in link.", as: "CODE"),
     ])
 }
 
@@ -147,7 +187,7 @@ package struct SignOutQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("all", \.isEverywhere, "End all sessions, and not only that of this request.")
+        .defaulted("all", \.isEverywhere, "End all sessions, not only the current one.")
     ])
 }
 
@@ -159,7 +199,7 @@ package struct PasswordRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("old_password", \.old, "The present one.", as: "OLD PASSWORD"),
-        .defaulted("password", \.new, "The new one.", as: "NEW PASSWORD"),
+        .defaulted("old_password", \.old, "The current password.", as: "OLD PASSWORD"),
+        .defaulted("password", \.new, "The new password.", as: "NEW PASSWORD"),
     ])
 }

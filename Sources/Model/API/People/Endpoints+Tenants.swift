@@ -20,17 +20,17 @@ extension Endpoints {
     package static let replaceTenant = Endpoint<String, Nothing, TenantRequest, TenantView>(
         .put,
         "/v1/tenants/{tenant}",
-        "Replaces a tenant's settings; quotas need an admin of the cluster"
+        "Replaces a tenant's settings; changing quotas requires a cluster admin"
     )
     package static let patchTenant = Endpoint<String, Nothing, TenantPatchRequest, TenantView>(
         .patch,
         "/v1/tenants/{tenant}",
-        "Changes some of them, and makes the tenant if need be"
+        "Changes some of a tenant's settings, creating the tenant if needed"
     )
     package static let removeTenant = Endpoint<String, Nothing, Nothing, DeletedView>(
         .delete,
         "/v1/tenants/{tenant}",
-        "Removes a tenant without jobs and people, and all else of it"
+        "Removes a tenant that has no jobs or users, with all of its other data"
     )
 }
 
@@ -50,7 +50,7 @@ package struct TenantView: Payload {
             .always(
                 "used",
                 \.used,
-                "Of each quota that it has, and of `jobs`, `running` and `tokens`.",
+                "The usage of each configured quota, and of `jobs`, `running` and `tokens`.",
                 as: ["jobs": 12]
             )
         ])
@@ -65,9 +65,14 @@ package struct TenantView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "Always `tenant`.", as: "tenant"),
-        .always("name", \.name, "As the parameter `tenant` takes it.", as: "shop"),
-        .always("spec", \.spec, "Its settings."),
-        .always("status", \.status, "What it uses."),
+        .always(
+            "name",
+            \.name,
+            "The tenant's name, as used in the parameter `tenant`.",
+            as: "shop"
+        ),
+        .always("spec", \.spec, "The tenant's settings."),
+        .always("status", \.status, "The tenant's resource usage."),
     ])
 }
 
@@ -78,7 +83,7 @@ package struct TenantPatchRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("spec", \.spec, "Its settings.", as: ["description": "The web shop"])
+        .defaulted("spec", \.spec, "The tenant's settings.", as: ["description": "The web shop"])
     ])
 }
 
@@ -95,10 +100,10 @@ package struct TenantRequest: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .optional("kind", \.kind, "It is ignored."),
-            .optional("name", \.name, "It is ignored."),
+            .optional("kind", \.kind, "Ignored in requests."),
+            .optional("name", \.name, "Ignored in requests."),
         ],
         .fields(of: \.settings),
-        [.optional("status", \.status, "It is ignored.")]
+        [.optional("status", \.status, "Ignored in requests.")]
     )
 }

@@ -8,19 +8,19 @@ extension Endpoints {
     package static let tokens = Endpoint<Nothing, PageQuery, Nothing, TokenListing>(
         .get,
         "/v1/tokens",
-        "Lists tokens, without their texts",
+        "Lists tokens, without their secret values",
         headers: [onlyTenantHeader]
     )
     package static let createToken = Endpoint<Nothing, Nothing, TokenRequest, TokenView>(
         .post,
         "/v1/tokens",
-        "Makes a token, and shows it this once",
+        "Creates a token, whose value is shown only once",
         statuses: [201]
     )
     package static let removeToken = Endpoint<String, Nothing, Nothing, DeletedView>(
         .delete,
         "/v1/tokens/{id}",
-        "Takes a token back",
+        "Revokes a token",
         headers: [onlyTenantHeader]
     )
 }
@@ -43,8 +43,8 @@ package struct TokenView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("at", \.time, "When."),
-            .always("address", \.address, "From where.", as: "192.0.2.7"),
+            .always("at", \.time, "When the token was used."),
+            .always("address", \.address, "The client's address.", as: "192.0.2.7"),
         ])
     }
 
@@ -76,16 +76,21 @@ package struct TokenView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "Always `token`.", as: "token"),
-        .always("id", \.id, "By which it is taken back.", as: "7d1e40b9c2a5"),
-        .always("name", \.name, "Whom or what it is for.", as: "deploys"),
+        .always("id", \.id, "The token's id, used to revoke it.", as: "7d1e40b9c2a5"),
+        .always("name", \.name, "A name for the token's owner or purpose.", as: "deploys"),
         .always("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop"),
-        .always("role", \.role, "What it may do."),
-        .always("app", \.app, "The one application that it reaches.", as: "billing"),
-        .always("expires", \.expires, "When it runs out."),
-        .always("created", \.created, "When it was made."),
-        .always("created_by", \.author, "Who has made it.", as: "ada"),
-        .always("last_used", \.lastUse, "Its last use that was noted."),
-        .optional("token", \.text, "Only when it is made: the token itself.", as: "rota_TOKEN"),
+        .always("role", \.role, "The token's role."),
+        .always("app", \.app, "The application that the token is limited to.", as: "billing"),
+        .always("expires", \.expires, "When the token expires."),
+        .always("created", \.created, "When the token was created."),
+        .always("created_by", \.author, "The user who created the token.", as: "ada"),
+        .always("last_used", \.lastUse, "The token's last recorded use."),
+        .optional(
+            "token",
+            \.text,
+            "The token's secret value; returned only when it is created.",
+            as: "rota_TOKEN"
+        ),
     ])
 }
 
@@ -121,7 +126,7 @@ package struct TokenRequest: Payload {
         Field.defaulted(
             "name",
             \.name,
-            "Whom or what it is for.",
+            "A name for the token's owner or purpose.",
             as: "deploys",
             format: .text(bytes: StoredBodyCheck.tokenNameBytes)
         )
@@ -130,13 +135,13 @@ package struct TokenRequest: Payload {
         .optional(
             "role",
             \.role,
-            "What it may do; by default `reader`.",
+            "The token's role; `reader` by default.",
             format: OpenEnum.format(among: Role.tokenRoles, advice: Role.choicesText)
         ),
         Field.optional(
             "app",
             \.app,
-            "Limits it to an application's work, or to the jobs `APP` and `APP/…`.",
+            "Limits the token to one application's workers, or to the jobs `APP` and `APP/…`.",
             as: "billing",
             format: shortText
         )

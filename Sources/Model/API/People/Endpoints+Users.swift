@@ -14,7 +14,7 @@ extension Endpoints {
     package static let onlyTenantHeader = FieldDescription(
         "Rota-Only-Tenant",
         .word(["1"]),
-        help: "Keeps an admin of the cluster to the tenant that the parameter `tenant` names."
+        help: "Restricts a cluster admin's request to the tenant in the parameter `tenant`."
     )
 
     package static let users = Endpoint<Nothing, PageQuery, Nothing, UserListing>(
@@ -26,7 +26,7 @@ extension Endpoints {
     package static let addUser = Endpoint<Nothing, Nothing, NewUserRequest, UserView>(
         .post,
         "/v1/users",
-        "Adds a user, and answers the link that invites them",
+        "Adds a user, and returns their invitation link",
         statuses: [201]
     )
     package static let user = Endpoint<String, Nothing, Nothing, UserView>(
@@ -42,12 +42,12 @@ extension Endpoints {
     package static let removeUser = Endpoint<String, UserRemovalQuery, Nothing, RemovedUserView>(
         .delete,
         "/v1/users/{user}",
-        "Removes a user, and lists the tokens that they have made"
+        "Removes a user, and lists the tokens that they created"
     )
     package static let linkUser = Endpoint<String, Nothing, Nothing, LinkView>(
         .post,
         "/v1/users/{user}:link",
-        "Makes a link by which they choose a new password",
+        "Creates a password reset link for a user",
         statuses: [201]
     )
     package static let signUserOut = Endpoint<String, Nothing, Nothing, Nothing>(
@@ -74,8 +74,12 @@ package struct RightsView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("roles", \.roles, "By tenant.", as: ["shop": "operator"]),
-        .always("cluster_role", \.clusterRole, "Counts in every tenant, and for the cluster."),
+        .always("roles", \.roles, "The role in each tenant.", as: ["shop": "operator"]),
+        .always(
+            "cluster_role",
+            \.clusterRole,
+            "The cluster-wide role, which also applies in every tenant."
+        ),
     ])
 }
 
@@ -107,33 +111,39 @@ package struct UserView: Payload {
     package static let table = FieldTable<Self>(
         [
             .always("kind", \.kind, "Always `user`.", as: "user"),
-            .always("name", \.name, "By which they sign in.", as: "ada"),
-            .always("mail", \.mail, "Their address.", as: "ada@example.org"),
-            .always("language", \.language, "That of their console.", as: "en"),
-            .always("zone", \.zone, "The zone in which they see times.", as: "Europe/Berlin"),
+            .always("name", \.name, "The user's sign-in name.", as: "ada"),
+            .always("mail", \.mail, "The user's email address.", as: "ada@example.org"),
+            .always("language", \.language, "The user's console language.", as: "en"),
+            .always(
+                "zone",
+                \.zone,
+                "The time zone in which the user sees times.",
+                as: "Europe/Berlin"
+            ),
         ],
         .fields(of: \.rights),
         [
             .always(
                 "subject",
                 \.subject,
-                "Who they are to the provider of single sign-on.",
+                "The user's identity at the single sign-on provider.",
                 as: .null
             ),
             .optional(
                 "link",
                 \.link,
-                "A new link by which they sign in once.",
+                "A new single-use sign-in link.",
                 as: LinkView.address
             ),
-            .optional("sessions", \.sessions, "Of a single user: their open sessions."),
+            .optional("sessions", \.sessions, "The user's open sessions; omitted in lists."),
             .defaulted(
                 "ended",
                 \.ended,
-                "After wider rights: which of `password`, `link` and `sessions` have ended.",
+                "Which of `password`, `link` and `sessions` were revoked because the user gained "
+                    + "permissions.",
                 as: ["link"]
             ),
-            .defaulted("unchanged", \.isUnchanged, "True if they were like this already."),
+            .defaulted("unchanged", \.isUnchanged, "True if the request changed nothing."),
         ]
     )
 }
@@ -147,7 +157,7 @@ package struct LinkView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("link", \.link, "To be opened in a browser.", as: address)
+        .always("link", \.link, "The link to open in a browser.", as: address)
     ])
 }
 
@@ -158,7 +168,11 @@ package struct UserRemovalQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("revoke_tokens", \.revokesTokens, "Take back the tokens that they have made.")
+        .defaulted(
+            "revoke_tokens",
+            \.revokesTokens,
+            "Also revoke the tokens that the user created."
+        )
     ])
 }
 
@@ -171,6 +185,6 @@ package struct RemovedUserView: Payload {
 
     package static let table = FieldTable<Self>(
         .fields(of: \.user),
-        [.always("tokens", \.tokens, "Those that they have made, whether taken back or not.")]
+        [.always("tokens", \.tokens, "The tokens that the user created, whether revoked or not.")]
     )
 }

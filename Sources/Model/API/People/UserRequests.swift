@@ -34,21 +34,21 @@ package struct ProfileRequest: Payload {
         .optional(
             "mail",
             \.mail,
-            "The user's address.",
+            "The user's email address.",
             as: "ada@example.org",
             format: address.orNull
         ),
         .optional(
             "language",
             \.language,
-            "That of the console: `en` or `zh`.",
+            "The console language: `en` or `zh`.",
             as: "en",
             format: text.only("en or zh") { MessageLanguage(rawValue: $0) != nil }.orNull
         ),
         .optional(
             "zone",
             \.zone,
-            "The zone in which times are shown.",
+            "The time zone in which times are shown.",
             as: "Europe/Berlin",
             format: text.orNull
         ),
@@ -89,8 +89,18 @@ package struct UserChangeRequest: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.profile),
         [
-            .optional("role", \.role, "In the request's tenant.", format: roles.orNull),
-            .optional("cluster_role", \.clusterRole, "In every tenant.", format: roles.orNull),
+            .optional(
+                "role",
+                \.role,
+                "The user's role in the request's tenant.",
+                format: roles.orNull
+            ),
+            .optional(
+                "cluster_role",
+                \.clusterRole,
+                "The user's role in every tenant.",
+                format: roles.orNull
+            ),
         ]
     )
 
@@ -105,7 +115,14 @@ package struct NewUserRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>(
-        [.defaulted("name", \.name, "Up to 100 of a-z, 0-9 and `. _ @ + -`.", as: "ada")],
+        [
+            .defaulted(
+                "name",
+                \.name,
+                "The user's name: up to 100 characters from a-z, 0-9 and `. _ @ + -`.",
+                as: "ada"
+            )
+        ],
         .fields(of: \.fields)
     )
 }

@@ -40,7 +40,12 @@ package struct CallbackRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("state", \.state, "What the run becomes.", as: "failed"),
-        .defaulted("message", \.message, "Why; 1,024 characters are kept.", as: "no such file"),
+        .always("state", \.state, "The run's final state.", as: "failed"),
+        .defaulted(
+            "message",
+            \.message,
+            "The reason for the outcome, truncated to 1,024 characters.",
+            as: "no such file"
+        ),
     ])
 }

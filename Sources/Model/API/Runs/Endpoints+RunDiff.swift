@@ -7,7 +7,7 @@ extension Endpoints {
     package static let runDiff = Endpoint<RunID, RunDiffQuery, Nothing, RunDiffView>(
         .get,
         "/v1/runs/{id}/diff",
-        "Compares a run with the last good one before it, or with another"
+        "Compares a run with the last successful run before it, or with another run"
     )
 }
 
@@ -18,7 +18,11 @@ package struct RunDiffQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("with", \.other, "A run of the same job, in place of the last good one.")
+        .optional(
+            "with",
+            \.other,
+            "A run of the same job to compare with, instead of the last successful one."
+        )
     ])
 }
 
@@ -37,15 +41,25 @@ package struct RunDiffView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("kind", \.kind, "What sort of value it is.", as: "parameter"),
-            .always("name", \.name, "Empty for the version and the node.", as: "day"),
+            .always("kind", \.kind, "The kind of value that differs.", as: "parameter"),
+            .always(
+                "name",
+                \.name,
+                "The value's name; empty for the version and the node.",
+                as: "day"
+            ),
             .always(
                 "before",
                 \.before,
-                "The other run's; null: none, or no longer known.",
+                "The value in the other run; null if unset or no longer known.",
                 as: "mon"
             ),
-            .always("after", \.after, "This run's, likewise.", as: "tue"),
+            .always(
+                "after",
+                \.after,
+                "The value in this run; null if unset or no longer known.",
+                as: "tue"
+            ),
         ])
     }
 
@@ -58,14 +72,23 @@ package struct RunDiffView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("other", \.other, "What it is compared with; null if there is no such run."),
-        .always("changes", \.changes, "What differs in what they were given, and have set."),
-        .always("edits", \.edits, "What differs in their specs.", as: ["timeout: 10m → 20m"]),
-        .always("lines", \.lines, "The last 50 lines that the other log lacks, numbers aside."),
+        .always("other", \.other, "The run used for comparison; null if there is none."),
+        .always("changes", \.changes, "The differences in the runs' inputs and results."),
+        .always(
+            "edits",
+            \.edits,
+            "The differences between the runs' job specs.",
+            as: ["timeout: 10m → 20m"]
+        ),
+        .always(
+            "lines",
+            \.lines,
+            "The last 50 lines that are not in the other run's log, ignoring numbers."
+        ),
         .always(
             "lines_complete",
             \.hasAllLines,
-            "False if there are more, or a log was not read in full."
+            "False if more lines differ, or a log was not read in full."
         ),
     ])
 }

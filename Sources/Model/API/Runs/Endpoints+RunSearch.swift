@@ -7,7 +7,7 @@ extension Endpoints {
     package static let searchRuns = Endpoint<Nothing, RunSearchQuery, Nothing, RunSearchView>(
         .get,
         "/v1/runs:search",
-        "Finds a text in the logs of runs, newest first; not in those of timers",
+        "Searches run logs for a string, newest first, excluding timer runs",
         [.listsAllTenants]
     )
 }
@@ -26,7 +26,7 @@ package struct RunSearchQuery: Payload {
             .defaulted(
                 "letters",
                 \.caseMode,
-                "With `any`, capitals make no difference.",
+                "Case sensitivity; `any` ignores case.",
                 as: "any"
             ),
         ],
@@ -46,8 +46,8 @@ package struct RunSearchView: Payload {
 
         package static let table = FieldTable<Self>([
             .always("run", \.run, "The run."),
-            .always("hits", \.hits, "The first three lines with the text."),
-            .always("count", \.count, "How many lines have it."),
+            .always("hits", \.hits, "The first three matching lines."),
+            .always("count", \.count, "The number of matching lines."),
         ])
     }
 
@@ -61,11 +61,24 @@ package struct RunSearchView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The runs whose logs have the text, newest first."),
-        .always("next", \.next, "The cursor to go on with, also if nothing was found.", as: .null),
-        .always("searched", \.searched, "How many runs were looked at.", as: 200),
-        .always("reached", \.reached, "When the oldest of them was started."),
-        .always("unread", \.unread, "How many of their logs are gone, or on a node that is away."),
-        .always("partial", \.partial, "Of how many logs only a part is kept, and was searched."),
+        .always("items", \.items, "The runs whose logs match, newest first."),
+        .always(
+            "next",
+            \.next,
+            "The cursor for continuing the search, even if nothing was found yet.",
+            as: .null
+        ),
+        .always("searched", \.searched, "The number of runs searched.", as: 200),
+        .always("reached", \.reached, "The start time of the oldest run searched."),
+        .always(
+            "unread",
+            \.unread,
+            "The number of logs that were deleted or are on an unreachable node."
+        ),
+        .always(
+            "partial",
+            \.partial,
+            "The number of truncated logs, which could be searched only in part."
+        ),
     ])
 }

@@ -24,23 +24,23 @@ extension Endpoints {
     package static let killRun = Endpoint<RunID, Nothing, KillRequest, RunView>(
         .post,
         "/v1/runs/{id}:kill",
-        "Ends a run"
+        "Kills a run"
     )
     package static let retryRun = Endpoint<RunID, RetryQuery, Nothing, StartView>(
         .post,
         "/v1/runs/{id}:retry",
-        "Gives a run's instant its next attempt",
+        "Retries a run, as a new attempt for the same scheduled time",
         statuses: [201]
     )
     package static let planRetry = Endpoint<RunID, RetryPlanQuery, Nothing, RetryPlanView>(
         .get,
         "/v1/runs/{id}/retry-plan",
-        "Says what a retry would run"
+        "Shows what a retry would run"
     )
     package static let markRun = Endpoint<RunID, Nothing, MarkRequest, RunView>(
         .post,
         "/v1/runs/{id}:mark",
-        "Records that a step was done by hand, and lets its chain go on",
+        "Marks a step as done manually, so that its chain continues",
         statuses: [201]
     )
 }
@@ -58,7 +58,7 @@ package struct TrimmingView: Payload {
         .optional(
             "trimmed_by",
             \.setting,
-            "On the last page of one job's runs: the setting by which older ones are gone.",
+            "On the last page of a job's runs: the retention setting that removed older runs.",
             as: "keep.runs=100"
         )
     ])
@@ -79,11 +79,16 @@ package struct RunFilterQuery: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
         [
-            .optional("node", \.node, "Only those of this node."),
-            .defaulted("state", \.states, "Only those in one of these.", as: ["failed", "lost"]),
-            .optional("instant", \.scheduledTime, "Only those that were due then."),
-            .optional("from", \.from, "Only those that were due then or later."),
-            .optional("to", \.to, "Only those that were due then or earlier."),
+            .optional("node", \.node, "Return only runs on this node."),
+            .defaulted(
+                "state",
+                \.states,
+                "Return only runs in one of these states.",
+                as: ["failed", "lost"]
+            ),
+            .optional("instant", \.scheduledTime, "Return only runs with this scheduled time."),
+            .optional("from", \.from, "Return only runs scheduled at or after this time."),
+            .optional("to", \.to, "Return only runs scheduled at or before this time."),
         ]
     )
 }
@@ -100,7 +105,11 @@ package struct RunsQuery: Payload {
     package static let table = FieldTable<Self>(
         [
             .onlyJob(\.job), .jobTerms(\.terms),
-            .defaulted("said", \.wantsLastLines, "Add the last line of the first 50 failures."),
+            .defaulted(
+                "said",
+                \.wantsLastLines,
+                "Include the last output line for the first 50 failed runs."
+            ),
         ],
         .fields(of: \.filter)
     )
@@ -113,18 +122,23 @@ package struct KillRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("grace", \.grace, "Between TERM and KILL, instead of the job's own.")
+        .optional("grace", \.grace, "The grace period between TERM and KILL, overriding the job's.")
     ])
 }
 
 extension Field where Owner: Payload {
     /// The parameter `filter` of endpoints that cover many jobs.
     static func jobTerms(_ path: Path<String>) -> Self {
-        .defaulted("filter", path, "Only of jobs that match, as in `/v1/jobs`.", as: "label:etl")
+        .defaulted(
+            "filter",
+            path,
+            "Include only jobs that match this filter, as in `/v1/jobs`.",
+            as: "label:etl"
+        )
     }
 
     /// The parameter `job` of a list.
     package static func onlyJob(_ path: Path<String?>) -> Self {
-        .optional("job", path, "Only this job's.", as: "report")
+        .optional("job", path, "Return only results for this job.", as: "report")
     }
 }

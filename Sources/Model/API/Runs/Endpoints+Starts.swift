@@ -11,19 +11,19 @@ extension Endpoints {
         statuses: [201],
         rejecting: [
             "environment":
-                "a run has the environment of its job; write it there, or start a job of its own"
+                "a run uses its job's environment; set it in the job, or create a separate job"
         ]
     )
     package static let runUnsaved = Endpoint<Nothing, Nothing, UnsavedRunRequest, StartView>(
         .post,
         "/v1/runs",
-        "Runs a spec once, and keeps no job",
+        "Runs a spec once, without saving it as a job",
         statuses: [201]
     )
     package static let triggers = Endpoint<Nothing, TriggersQuery, Nothing, TriggerListing>(
         .get,
         "/v1/triggers",
-        "Lists starts that wait",
+        "Lists waiting starts",
         [.listsAllTenants]
     )
     package static let cancelTriggers = Endpoint<String, BatchQuery, Nothing, CancelledView>(
@@ -63,7 +63,12 @@ package struct StartRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("parameters", \.parameters, "Their values by name.", as: ["day": "2026-12-01"])
+        .optional(
+            "parameters",
+            \.parameters,
+            "The parameter values, by name.",
+            as: ["day": "2026-12-01"]
+        )
     ])
 }
 
@@ -74,7 +79,7 @@ package struct UnsavedRunRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .defaulted("spec", \.spec, "That of a job; when it is due, and its retries, are ignored.")
+        .defaulted("spec", \.spec, "The job spec to run; its schedule and retries are ignored.")
     ])
 }
 
@@ -91,12 +96,17 @@ package struct StartView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("trigger", \.trigger, "The id under which it waits.", as: 17),
+        .always("trigger", \.trigger, "The id of the waiting start.", as: 17),
         .job(\.job),
-        .optional("instant", \.scheduledTime, "The instant that its run will have.").markedRequired,
-        .always("attempt", \.attempt, "The attempt that its run will be."),
+        .optional("instant", \.scheduledTime, "The scheduled time that the run will have.")
+            .markedRequired,
+        .always("attempt", \.attempt, "The attempt number that the run will have."),
         .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
-        .defaulted("warnings", \.warnings, "Names an earlier run that may still be alive."),
+        .defaulted(
+            "warnings",
+            \.warnings,
+            "Warnings about an earlier run that may still be running."
+        ),
     ])
 }
 
@@ -120,17 +130,17 @@ package struct TriggerView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("id", \.id, "By which it is cancelled.", as: 17),
+            .always("id", \.id, "The start's id, used to cancel it.", as: 17),
             .job(\.job),
             .tenant(\.tenant),
             .always("state", \.state, "Always `waiting`.", as: .of(waiting)),
-            .always("instant", \.scheduledTime, "The instant that its run will have."),
-            .always("attempt", \.attempt, "The attempt that its run will be."),
+            .always("instant", \.scheduledTime, "The scheduled time that the run will have."),
+            .always("attempt", \.attempt, "The attempt number that the run will have."),
         ],
         .fields(of: \.origin),
         [
-            .always("not_before", \.notBefore, "When it may start at the earliest."),
-            .always("waits", \.waits, "What it waits for.", as: "for a node"),
+            .always("not_before", \.notBefore, "The earliest time at which the run may start."),
+            .always("waits", \.waits, "Why the start is waiting.", as: "for a node"),
             .coded("waits", \.wait),
         ]
     )
@@ -146,7 +156,7 @@ package struct RestView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("more", \.hasMore, "Whether there are more than these.")
+        .always("more", \.hasMore, "Whether more items exist than were returned.")
     ])
 }
 
@@ -167,7 +177,7 @@ package struct BatchQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .limit(\.limit, "At most so many starts; without it, all.")
+        .limit(\.limit, "The maximum number of starts to cancel; all by default.")
     ])
 }
 
@@ -179,7 +189,7 @@ package struct CancelledView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "Those that are taken back."),
-        .optional("left", \.left, "For a job: how many still wait.", as: 0),
+        .always("items", \.items, "The cancelled starts."),
+        .optional("left", \.left, "For a job: the number of starts still waiting.", as: 0),
     ])
 }

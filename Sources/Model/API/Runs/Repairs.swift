@@ -25,7 +25,7 @@ package struct RetryPlanQuery: Payload {
         .defaulted(
             "graph",
             \.includesChain,
-            "All that has failed in the run's chain, as `tree:retry` has it."
+            "Include all failed jobs in the run's chain, as `tree:retry` does."
         ),
     ])
 }
@@ -42,10 +42,14 @@ package struct RetryPlanView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instant", \.scheduledTime, "The instant that all runs would have."),
-        .always("jobs", \.jobs, "The jobs that would start at once.", as: ["load"]),
-        .optional("attempt", \.attempt, "Of a single job: which attempt it would be.", as: 2),
-        .optional("parts", \.shards, "Of a single job: how many parts would run, if not all."),
+        .always("instant", \.scheduledTime, "The scheduled time that all runs would have."),
+        .always("jobs", \.jobs, "The jobs that would start immediately.", as: ["load"]),
+        .optional("attempt", \.attempt, "For a single job: the new attempt's number.", as: 2),
+        .optional(
+            "parts",
+            \.shards,
+            "For a single job: the number of shards that would run, if not all."
+        ),
         .always(
             "following",
             \.following,
@@ -55,7 +59,7 @@ package struct RetryPlanView: Payload {
         .always(
             "paused",
             \.paused,
-            "The jobs that would be passed over, since they are paused.",
+            "The jobs that would be skipped because they are paused.",
             as: ["mail"]
         ),
     ])
@@ -79,26 +83,31 @@ package struct MarkRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("state", \.end, "How it is to count.").markedRequired,
+        .optional("state", \.end, "The state to record.").markedRequired,
         .rejectingNull(
             .optional(
                 "job",
                 \.job,
-                "Another job of the run's chain, at the run's instant.",
+                "Another job in the run's chain to mark instead, for the same scheduled time.",
                 as: "load"
             )
         ),
-        .optional("reason", \.reason, "Why; the new run keeps it.", as: "loaded by hand"),
+        .optional(
+            "reason",
+            \.reason,
+            "The reason, stored with the new run record.",
+            as: "loaded by hand"
+        ),
         .defaulted(
             "results",
             \.results,
-            "What it hands on to the jobs after it.",
+            "The results to pass to downstream jobs.",
             as: ["rows": "1200"]
         ),
         .defaulted(
             "force",
             \.isForced,
-            "Also if another instant has been in its serial chain since."
+            "Mark the step even if its serial chain has since run another scheduled time."
         ),
     ])
 }
@@ -108,7 +117,7 @@ extension Field where Owner: Payload {
         .defaulted(
             "again",
             path,
-            "Also if it has succeeded, with all its parts and the jobs after it."
+            "Rerun even after a success, including all shards and downstream jobs."
         )
     }
 }

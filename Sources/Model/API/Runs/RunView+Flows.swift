@@ -17,8 +17,12 @@ extension RunView {
         package static let table = FieldTable<Self>(
             .fields(of: \.counts),
             [
-                .always("state", \.state, "That of the whole; the worst, once all have ended."),
-                .always("failed_run", \.failedRun, "A part that has not gone well."),
+                .always(
+                    "state",
+                    \.state,
+                    "The overall state: the worst state of any shard, once all have finished."
+                ),
+                .always("failed_run", \.failedRun, "The run id of an unsuccessful shard."),
             ]
         )
     }
@@ -42,10 +46,20 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("question", \.question, "Its job's description.", as: "Ship 4.2.1?"),
-            .always("by", \.approvers, "Who may answer; empty: every operator.", as: ["ada"]),
-            .always("deadline", \.deadline, "Until when it waits."),
-            .always("otherwise", \.otherwise, "What happens then."),
+            .always(
+                "question",
+                \.question,
+                "The question to approve, which is the job's description.",
+                as: "Ship 4.2.1?"
+            ),
+            .always(
+                "by",
+                \.approvers,
+                "The users who may decide; empty means any operator.",
+                as: ["ada"]
+            ),
+            .always("deadline", \.deadline, "The deadline for the decision."),
+            .always("otherwise", \.otherwise, "The action taken if the deadline passes."),
         ])
     }
 
@@ -66,9 +80,9 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("by", \.author, "Who.", as: "ada"),
-            .always("state", \.state, "How it counts."),
-            .always("run", \.run, "The record of the mark."),
+            .always("by", \.author, "Who marked the run.", as: "ada"),
+            .always("state", \.state, "The state that was recorded."),
+            .always("run", \.run, "The id of the run that records the mark."),
         ])
     }
 
@@ -87,8 +101,13 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("name", \.name, "As the task has printed it.", as: "rows"),
-            .always("why", \.why, "What is said of it.", as: .of(ResultLoss.length.reason.text)),
+            .always("name", \.name, "The result's name, as the task printed it.", as: "rows"),
+            .always(
+                "why",
+                \.why,
+                "Why the result was dropped.",
+                as: .of(ResultLoss.length.reason.text)
+            ),
             .coded("why", \.reason),
         ])
     }

@@ -89,47 +89,56 @@ package struct RunView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("id", \.id, "Begins with its time, so that ids sort by age."),
+            .always("id", \.id, "The run's id; it starts with a timestamp, so ids sort by age."),
             .job(\.job),
             .tenant(\.tenant),
-            .always("instant", \.scheduledTime, "When it was due."),
-            .always("attempt", \.attempt, "1, and one more for each retry."),
-            .always("shard", \.shard, "Which part of how many.", as: "1/1"),
+            .always("instant", \.scheduledTime, "The run's scheduled time."),
+            .always("attempt", \.attempt, "The attempt number, starting at 1."),
+            .always("shard", \.shard, "The shard number and the shard count.", as: "1/1"),
         ],
         .fields(of: \.origin),
         [
-            .always("fence", \.fence, "Grows with every run of its job.", as: 41),
+            .always(
+                "fence",
+                \.fence,
+                "The fencing token, which increases with every run of the job.",
+                as: 41
+            ),
             .always("rev", \.revision, "The revision of the job that it runs."),
             .always("node", \.node, "The node that has claimed it."),
-            .always("state", \.state, "What has become of it.", as: "failed"),
+            .always("state", \.state, "The run's state.", as: "failed"),
             .always("claimed", \.claimed, "When it was started."),
             .always("finished", \.finished, "When it ended."),
-            .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
+            .always("duration_ms", \.durationMilliseconds, "The run's duration.", as: 1_250),
             .always("exit", \.exit, "How its task ended."),
-            .always("reason", \.reason, "Why it ended so, if that needs saying.", as: ""),
+            .always("reason", \.reason, "The reason for the outcome, if any.", as: ""),
             .coded("reason", \.ending),
-            .always("kill", \.kill, "The order to end it."),
+            .always("kill", \.kill, "The request to kill the run, if any."),
             .always("lost", \.isLost, "Whether its node's session is gone."),
         ],
         [
             .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
-            .optional("successor", \.successor, "The run that has taken its Pod over."),
+            .optional("successor", \.successor, "The run that took over this run's Pod."),
             .optional(
                 "unconfirmed",
                 \.unconfirmedEnd,
-                "Of a single run: why it may still be at work."
+                "Why the run's work may still be running; omitted in lists."
             ),
             .optional(
                 "trace_id",
                 \.traceID,
-                "Of a single run: the id of its trace.",
+                "The run's trace id; omitted in lists.",
                 as: "5b8aa5a2d2c872e8321cf37308d69df2"
             ),
-            .optional("progress", \.progress, "Of a single run: what `::progress` has said."),
+            .optional(
+                "progress",
+                \.progress,
+                "The progress printed with `::progress`; omitted in lists."
+            ),
             .defaulted(
                 "results",
                 \.results,
-                "Of a single run: what `::set` has said.",
+                "The results printed with `::set`; omitted in lists.",
                 as: ["rows": "1200"]
             ),
         ],
@@ -137,33 +146,43 @@ package struct RunView: Payload {
             .defaulted(
                 "dropped",
                 \.dropped,
-                "Of a single run: results that do not reach the next job."
+                "The results that were not passed to downstream jobs; omitted in lists."
             ),
             .defaulted(
                 "parameters",
                 \.parameters,
-                "Of a single run: the values that it was given.",
+                "The run's parameter values; omitted in lists.",
                 as: ["day": "2026-12-01"]
             ),
             .defaulted(
                 "given",
                 \.givenResults,
-                "Of a single run: other jobs' results that it was given.",
+                "The results received from other jobs; omitted in lists.",
                 as: ["load.rows": "1200"]
             ),
             .defaulted(
                 "start_parameters",
                 \.startParameters,
-                "Of a single run: what its chain was started with.",
+                "The parameters that the chain was started with; omitted in lists.",
                 as: ["day": "2026-12-01"]
             ),
-            .optional("said", \.lastLine, "If asked for: its last line.", as: "no such file"),
-            .optional("parts", \.shards, "Of a part: how all parts of its instant stand."),
-            .optional("approval", \.approval, "What it waits for, while it waits for a person."),
+            .optional(
+                "said",
+                \.lastLine,
+                "The run's last output line, if requested.",
+                as: "no such file"
+            ),
+            .optional(
+                "parts",
+                \.shards,
+                "For a shard: the status of all shards of its scheduled time."
+            ),
+            .optional("approval", \.approval, "The approval that the run is waiting for, if any."),
             .optional(
                 "marked",
                 \.mark,
-                "Who has done its instant by hand; lists have it only for that record."
+                "Who manually marked this scheduled time as done; in lists, only on the mark's own "
+                    + "record."
             ),
         ]
     )
@@ -213,9 +232,13 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("by", \.author, "Who has ordered it.", as: "ada"),
-            .always("at", \.ordered, "When."),
-            .always("grace", \.grace, "Between TERM and KILL; null: the job's own."),
+            .always("by", \.author, "Who requested the kill.", as: "ada"),
+            .always("at", \.ordered, "When the kill was requested."),
+            .always(
+                "grace",
+                \.grace,
+                "The grace period between TERM and KILL; null means the job's setting."
+            ),
         ])
     }
 
@@ -234,9 +257,14 @@ extension RunView {
         }
 
         package static let table = FieldTable<Self>([
-            .always("cause", \.cause, "Who has not confirmed the end."),
-            .always("detail", \.detail, "The same as a sentence.", as: .of(sample.detail)),
-            .always("hint", \.hint, "What to do about it.", as: .of(sample.hint)),
+            .always("cause", \.cause, "Why the end of the run is unconfirmed."),
+            .always(
+                "detail",
+                \.detail,
+                "A human-readable explanation of `cause`.",
+                as: .of(sample.detail)
+            ),
+            .always("hint", \.hint, "The suggested next step.", as: .of(sample.hint)),
         ])
 
         private static let sample = Self(.nodeSilent, on: NodeName("web1"))
@@ -256,7 +284,7 @@ extension RunView {
 
         package static let table = FieldTable<Self>([
             .always("percent", \.percent, "From 0 to 100.", as: 40),
-            .always("text", \.text, "What it is at.", as: "copying"),
+            .always("text", \.text, "A description of the current step.", as: "copying"),
         ])
     }
 }
@@ -277,7 +305,17 @@ package struct CauseView: Payload {
     package var cause: Cause? { Cause(word: word, detail: detail) }
 
     package static let table = FieldTable<Self>([
-        .always("cause", \.word, "Such as `schedule`, `manual`, `retry` or `after`.", as: "manual"),
-        .always("cause_detail", \.detail, "Who has asked, or the run that is retried.", as: "ada"),
+        .always(
+            "cause",
+            \.word,
+            "Why the run starts, such as `schedule`, `manual`, `retry` or `after`.",
+            as: "manual"
+        ),
+        .always(
+            "cause_detail",
+            \.detail,
+            "The user who requested the run, or the run being retried.",
+            as: "ada"
+        ),
     ])
 }

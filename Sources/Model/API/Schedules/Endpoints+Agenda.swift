@@ -7,7 +7,7 @@ extension Endpoints {
     package static let agenda = Endpoint<Nothing, AgendaQuery, Nothing, AgendaView>(
         .get,
         "/v1/agenda",
-        "Lists what will start in a stretch of time, and the pauses that are planned"
+        "Lists the starts and planned pauses in a time range"
     )
 }
 
@@ -20,8 +20,16 @@ package struct AgendaQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("from", \.from, "The beginning; now by default. What is over is left out."),
-        .optional("to", \.to, "The first instant beyond: a day later, and at most 31."),
+        .optional(
+            "from",
+            \.from,
+            "The start of the range; now by default. Past starts are omitted."
+        ),
+        .optional(
+            "to",
+            \.to,
+            "The end of the range, exclusive: 1 day later by default, 31 at most."
+        ),
         .jobTerms(\.terms),
     ])
 }
@@ -41,25 +49,30 @@ package struct AgendaView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("job", \.job, "Its name.", as: "report"),
-            .always(zoneField, \.timeZone, "That of its schedule.", as: "Europe/Berlin"),
-            .always("starts", \.starts, "How often it will start."),
-            .always("instants", \.scheduledTimes, "The first 50 of those starts."),
+            .always("job", \.job, "The job's name.", as: "report"),
+            .always(
+                zoneField,
+                \.timeZone,
+                "The time zone of the job's schedule.",
+                as: "Europe/Berlin"
+            ),
+            .always("starts", \.starts, "The number of starts in the range."),
+            .always("instants", \.scheduledTimes, "The first 50 scheduled times."),
             .always(
                 "taken_out",
                 \.suppressedStarts,
-                "How many more there would be without pauses."
+                "The number of starts that pauses suppress."
             ),
             .always(
                 "usual_ms",
                 \.usualMilliseconds,
-                "The median of the good ones among its last ten runs.",
+                "The median duration of the successful runs among the last ten.",
                 as: 1_250
             ),
             .always(
                 "followers",
                 \.downstreamJobs,
-                "The jobs that run after it if all succeeds.",
+                "The downstream jobs that run if every run succeeds.",
                 as: ["mail"]
             ),
         ])
@@ -75,10 +88,10 @@ package struct AgendaView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("from", \.from, "When it begins, or has begun for the first of them."),
-            .always("until", \.until, "When it ends."),
-            .always("reason", \.reason, "Why.", as: "moving the disk"),
-            .always("jobs", \.jobs, "The jobs that have it, by name.", as: ["report"]),
+            .always("from", \.from, "When the pause begins, or began for the first of its jobs."),
+            .always("until", \.until, "When the pause ends."),
+            .always("reason", \.reason, "The reason that was given.", as: "moving the disk"),
+            .always("jobs", \.jobs, "The names of the paused jobs.", as: ["report"]),
         ])
     }
 
@@ -89,12 +102,20 @@ package struct AgendaView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "At most 1,000, by their first start; those with none last."),
-        .always("pauses", \.pauses, "All with an end to come, but for those of windows."),
+        .always(
+            "items",
+            \.items,
+            "Up to 1,000 jobs, ordered by first start; jobs with no start come last."
+        ),
+        .always(
+            "pauses",
+            \.pauses,
+            "The pauses that end in the future, except maintenance windows."
+        ),
         .always(
             "complete",
             \.isComplete,
-            "False if something is left out for want of time or room."
+            "False if a time or size limit truncated the result."
         ),
     ])
 }

@@ -7,7 +7,7 @@ extension Endpoints {
     package static let scheduledTimesOfJob = Endpoint<String, InstantsQuery, Nothing, InstantsView>(
         .get,
         "/v1/jobs/{name}/next",
-        "Tells when a job is due"
+        "Lists a job's scheduled times"
     )
     package static let upcoming = Endpoint<Nothing, UpcomingQuery, Nothing, UpcomingView>(
         .get,
@@ -17,7 +17,7 @@ extension Endpoints {
     package static let load = Endpoint<Nothing, StartLoadQuery, Nothing, StartLoadView>(
         .get,
         "/v1/load",
-        "Counts the coming starts in n parts of some minutes each"
+        "Counts the upcoming starts in n equal intervals"
     )
 }
 
@@ -30,9 +30,15 @@ package struct InstantsQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("n", \.count, "At most so many; 10 by default.", as: 5, format: .pageSize),
-        .optional("from", \.from, "The first moment that counts; now by default."),
-        .optional("to", \.to, "The last moment that counts."),
+        .optional(
+            "n",
+            \.count,
+            "The maximum number of times; 10 by default.",
+            as: 5,
+            format: .pageSize
+        ),
+        .optional("from", \.from, "The earliest time to include; now by default."),
+        .optional("to", \.to, "The latest time to include."),
     ])
 }
 
@@ -46,10 +52,10 @@ package struct InstantsView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The instants of its schedule, whether it is paused or not."),
+        .always("items", \.items, "The job's scheduled times, even if it is paused."),
         .scheduleDescription(\.scheduleDescription),
-        .optional(zoneField, \.timeZone, "That of its schedule, if it has one.", as: "UTC"),
-        .always("paused", \.pause, "Its pause, if one lasts."),
+        .optional(zoneField, \.timeZone, "The time zone of the job's schedule, if any.", as: "UTC"),
+        .always("paused", \.pause, "The job's current pause, if any."),
     ])
 }
 
@@ -66,13 +72,19 @@ package struct UpcomingQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .limit(\.limit, "At most so many starts; 20 by default."),
-        .optional("q", \.text, "Only of jobs that have this text in their name.", as: "report"),
-        .optional("label", \.label, "Only of jobs with this label.", as: "nightly"),
-        .optional("node", \.node, "Only those at which this node goes first."),
-        .optional("until", \.until, "Only those that are due then or earlier."),
-        .defaulted("each", \.listsEveryStart, "Every start of a job, and not only its next."),
-        .optional("per_job", \.perJob, "At most so many of each job.", as: 3, format: .pageSize),
+        .limit(\.limit, "The maximum number of starts; 20 by default."),
+        .optional("q", \.text, "Only jobs whose name contains this text.", as: "report"),
+        .optional("label", \.label, "Only jobs with this label.", as: "nightly"),
+        .optional("node", \.node, "Only starts for which this node is the first choice."),
+        .optional("until", \.until, "Only starts due at or before this time."),
+        .defaulted("each", \.listsEveryStart, "List every start of each job, not only the next."),
+        .optional(
+            "per_job",
+            \.perJob,
+            "The maximum number of starts per job.",
+            as: 3,
+            format: .pageSize
+        ),
     ])
 }
 
@@ -92,12 +104,17 @@ package struct UpcomingView: Payload {
 
         package static let table = FieldTable<Self>([
             .job(\.job),
-            .always("instant", \.scheduledTime, "When it is due."),
+            .always("instant", \.scheduledTime, "The scheduled time."),
             .scheduleDescription(\.scheduleDescription),
             .timeZone(\.timeZone),
-            .always("node", \.node, "The node that goes first; null if none can run it."),
-            .always("nodes", \.nodes, "The first five that can run it, in their order."),
-            .always("not", \.ineligibility, "Why none of the nodes can run it, or empty.", as: ""),
+            .always("node", \.node, "The preferred node; null if no node can run the job."),
+            .always("nodes", \.nodes, "The first five eligible nodes, in order of preference."),
+            .always(
+                "not",
+                \.ineligibility,
+                "Why no node can run the job; empty if one can.",
+                as: ""
+            ),
         ])
     }
 
@@ -109,10 +126,10 @@ package struct UpcomingView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The soonest first."),
-        .always("jobs", \.jobs, "How many jobs the master has looked at so far."),
-        .always("complete", \.isComplete, "False if jobs not yet looked at may come before these."),
-        .always("now", \.respondedAt, "When the master has answered."),
+        .always("items", \.items, "The upcoming starts, soonest first."),
+        .always("jobs", \.jobs, "The number of jobs that the master has indexed so far."),
+        .always("complete", \.isComplete, "False if jobs not yet indexed may start before these."),
+        .always("now", \.respondedAt, "The time of the master's response."),
     ])
 }
 
@@ -125,9 +142,14 @@ package struct StartLoadQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("from", \.from, "When the first part begins; now by default."),
-        .defaulted("minutes", \.minutes, "How long a part is.", format: .integer(in: 1...1_440)),
-        .defaulted("n", \.count, "How many parts there are.", format: .pageSize),
+        .optional("from", \.from, "The start of the first interval; now by default."),
+        .defaulted(
+            "minutes",
+            \.minutes,
+            "The length of each interval.",
+            format: .integer(in: 1...1_440)
+        ),
+        .defaulted("n", \.count, "The number of intervals.", format: .pageSize),
     ])
 }
 
@@ -142,9 +164,14 @@ package struct StartLoadView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("from", \.from, "When it begins."),
-            .always("starts", \.starts, "How many starts are due in it."),
-            .always("jobs", \.jobs, "The first of the jobs that start in it.", as: ["report"]),
+            .always("from", \.from, "The start of the interval."),
+            .always("starts", \.starts, "The number of starts due in the interval."),
+            .always(
+                "jobs",
+                \.jobs,
+                "The first few jobs that start in the interval.",
+                as: ["report"]
+            ),
         ])
     }
 
@@ -154,7 +181,7 @@ package struct StartLoadView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "The parts, in the order of time."),
+        .always("items", \.items, "The intervals, in chronological order."),
         .always("complete", \.isComplete, "False if there was no time to count all jobs."),
     ])
 }

@@ -22,7 +22,7 @@ package struct LanguageQuery: Payload {
     package var language: Language { word?.known ?? .english }
 
     package static let table = FieldTable<Self>([
-        .optional("language", \.word, "That of a schedule's words; English by default.")
+        .optional("language", \.word, "The language of schedule descriptions; English by default.")
     ])
 }
 
@@ -49,17 +49,22 @@ package struct ScheduleRequest: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .optional(JobSpec.scheduleField, \.schedule, "As in a job.", format: .schedules)
-                .markedRequired,
-            .defaulted(zoneField, \.timeZone, "The zone in which it is read."),
-            .optional("n", \.count, "How many instants to tell: 10 by default, 1000 at most."),
+            .optional(
+                JobSpec.scheduleField,
+                \.schedule,
+                "The schedule, written as in a job.",
+                format: .schedules
+            )
+            .markedRequired,
+            .defaulted(zoneField, \.timeZone, "The time zone of the schedule."),
+            .optional("n", \.count, "The number of times to list: 10 by default, 1000 at most."),
             .optional(
                 "after",
                 \.after,
-                "Tell the instants after this one, instead of those from now on.",
+                "List the scheduled times after this time; now by default.",
                 format: String.wireFormat.described(as: .instant)
             ),
-            .optional("seed", \.seed, "A job's uid, from which `H` and the jitter follow."),
+            .optional("seed", \.seed, "A job's uid, which determines `H` and the jitter."),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }
     )
@@ -92,13 +97,18 @@ package struct ScheduleView: Payload {
 
     package static let table = FieldTable<Self>([
         .scheduleDescription(\.scheduleDescription),
-        .always("sentence", \.sentence, "The same in full.", as: "at 06:30 every day, UTC"),
+        .always(
+            "sentence",
+            \.sentence,
+            "The full description of the schedule.",
+            as: "at 06:30 every day, UTC"
+        ),
         .timeZone(\.timeZone),
-        .always("never", \.isNeverDue, "True if it names no date that exists."),
-        .always("warnings", \.warnings, "What it says that is probably not meant.", as: []),
+        .always("never", \.isNeverDue, "True if the schedule matches no existing date."),
+        .always("warnings", \.warnings, "Likely mistakes in the schedule.", as: []),
         .coded("warnings", \.codedWarnings),
-        .always("notes", \.notes, "What coming changes of the clocks do to it.", as: []),
-        .always("items", \.items, "The instants at which it is due next."),
+        .always("notes", \.notes, "How upcoming clock changes affect the schedule.", as: []),
+        .always("items", \.items, "The next scheduled times."),
     ])
 }
 
@@ -108,7 +118,12 @@ let zoneField = JobSpec.name(of: \.timeZone)
 extension Field where Owner: Payload {
     /// The field `words` of a response about a schedule.
     static func scheduleDescription(_ path: Path<String>) -> Self {
-        .always("words", path, "When it is due, for people.", as: "at 06:30 every day")
+        .always(
+            "words",
+            path,
+            "A human-readable description of the schedule.",
+            as: "at 06:30 every day"
+        )
     }
 
     /// The field `preview`, which shows how a saved job's schedule was interpreted.
@@ -118,7 +133,7 @@ extension Field where Owner: Payload {
 
     /// The time zone field of a response about a schedule.
     static func timeZone(_ path: Path<String>) -> Self {
-        .always(zoneField, path, "The zone in which its schedule is read.", as: "Europe/Berlin")
+        .always(zoneField, path, "The time zone of the schedule.", as: "Europe/Berlin")
     }
 }
 

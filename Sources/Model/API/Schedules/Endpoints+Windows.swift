@@ -12,13 +12,13 @@ extension Endpoints {
     package static let addWindow = Endpoint<Nothing, TrialQuery, WindowRequest, WindowView>(
         .post,
         "/v1/windows",
-        "Plans a maintenance window, for all its jobs or for none",
+        "Plans a maintenance window, atomically for all its jobs",
         statuses: [201]
     )
     package static let endWindow = Endpoint<String, WindowEndQuery, Nothing, WindowView>(
         .delete,
         "/v1/windows/{id}",
-        "Takes a window back, or ends it now"
+        "Cancels a maintenance window, or ends it now"
     )
 }
 
@@ -35,7 +35,7 @@ package struct WindowEndQuery: Payload {
         .defaulted(
             "give_up",
             \.abandonsCatchUp,
-            "Catch up no further jobs; backfills that have begun go on."
+            "Catch up no further jobs; running backfills continue."
         )
     ])
 }
@@ -52,12 +52,22 @@ package struct WindowRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("jobs", \.jobs, "Names; a last `*` stands for any rest.", as: ["db/*"]),
-        .optional("from", \.from, "When it begins, within a year; now by default."),
-        .always("until", \.until, "When it ends; what is due then starts."),
-        .defaulted("reason", \.reason, "Why.", as: "moving the disk", format: .text(bytes: 200)),
-        .defaulted("catch_up", \.catchesUp, "Run afterwards what it has taken out."),
-        .defaulted("silence", \.silencesAlerts, "Also silence the jobs and nodes that fit `jobs`."),
+        .always("jobs", \.jobs, "Job names; a trailing `*` matches any suffix.", as: ["db/*"]),
+        .optional("from", \.from, "When the window begins, within a year; now by default."),
+        .always("until", \.until, "When the window ends; a job due at that time starts."),
+        .defaulted(
+            "reason",
+            \.reason,
+            "The reason for the window.",
+            as: "moving the disk",
+            format: .text(bytes: 200)
+        ),
+        .defaulted("catch_up", \.catchesUp, "Catch up the skipped runs after the window."),
+        .defaulted(
+            "silence",
+            \.silencesAlerts,
+            "Also silence the jobs and nodes that match `jobs`."
+        ),
     ])
 }
 
@@ -85,20 +95,25 @@ package struct WindowView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("id", \.id, "By which it is taken back; empty in a dry run.", as: "5be0c1d2a7"),
-            .always("state", \.state, "How far it has come."),
-            .always("by", \.author, "Who has planned it.", as: "ada"),
-            .always("starts", \.starts, "How many it took out when it was planned."),
+            .always("id", \.id, "The window's id; empty in a dry run.", as: "5be0c1d2a7"),
+            .always("state", \.state, "The window's current phase."),
+            .always("by", \.author, "Who planned the window.", as: "ada"),
+            .always("starts", \.starts, "The number of starts it suppresses, counted at creation."),
             .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
-            .optional("paused", \.paused, "Its jobs; only when it is planned.", as: ["db/dump"]),
-            .defaulted("warnings", \.warnings, "What it does to other jobs; only then too."),
+            .optional(
+                "paused",
+                \.paused,
+                "The paused jobs; returned only on creation.",
+                as: ["db/dump"]
+            ),
+            .defaulted("warnings", \.warnings, "Effects on other jobs; returned only on creation."),
             .optional(
                 "behind",
                 \.jobsToCatchUp,
                 "The jobs still to be caught up.",
                 as: ["db/dump"]
             ),
-            .optional("obstacle", \.catchUpFailure, "Why the last try at that was refused."),
+            .optional("obstacle", \.catchUpFailure, "Why the last catch-up attempt was rejected."),
         ],
         .fields(of: \.plan)
     )

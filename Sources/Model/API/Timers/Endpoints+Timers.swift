@@ -12,7 +12,7 @@ extension Endpoints {
     package static let changeTimers = Endpoint<String, Nothing, TimerBatchRequest, TimerBatchView>(
         .post,
         "/v1/jobs/{name}/timers:batch",
-        "Sets, cancels and retries many timers, each with its own answer",
+        "Sets, cancels and retries many timers, with a result for each",
         [.keepsPayloads]
     )
     package static let timer = Endpoint<TimerPath, Nothing, Nothing, TimerView>(
@@ -40,7 +40,7 @@ extension Endpoints {
     package static let hook = Endpoint<HookPath, Nothing, Nothing, HookView>(
         .post,
         "/hooks/{owner}/{job}",
-        "Takes a signed request for a job of the tenant `owner`",
+        "Accepts a signed webhook request for a job of the tenant `owner`",
         statuses: [202, 200],
         [.readsRawBody]
     )
@@ -82,7 +82,7 @@ package struct TimersQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>(
-        [.optional("state", \.state, "Only those in this state.")],
+        [.optional("state", \.state, "Only timers in this state.")],
         .fields(of: \.page)
     )
 }
@@ -100,7 +100,7 @@ package struct TimerRequest: Payload {
         case after(Duration)
 
         package static var wireFormat: Format<Self> {
-            .parsed(.scalar(bytes: 64), advice: #"an instant, or a duration such as "2h""#) {
+            .parsed(.scalar(bytes: 64), advice: #"a timestamp, or a duration such as "2h""#) {
                 text in
                 Instant(rfc3339: text).map(Self.at) ?? DurationText.parse(text).map(Self.after)
             } text: { latest in
@@ -122,24 +122,34 @@ package struct TimerRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("at", \.at, "When it is due; a time that is past is due now."),
-        .optional("in", \.delay, "Or in how long, by the store's clock.", as: "30m"),
+        .optional("at", \.at, "When the timer is due; a past time means now."),
+        .optional(
+            "in",
+            \.delay,
+            "A delay instead of `at`, measured by the store's clock.",
+            as: "30m"
+        ),
         .optional(
             "payload",
             \.payload,
-            "Any JSON of 64 KiB at most; the task gets it as it is written.",
+            "Any JSON up to 64 KiB; the task receives it unchanged.",
             as: ["order": 4711]
         ),
-        .optional("parameters", \.parameters, "The job's, by name.", as: ["day": "2026-12-01"]),
+        .optional(
+            "parameters",
+            \.parameters,
+            "The job's parameters, by name.",
+            as: ["day": "2026-12-01"]
+        ),
         .optional(
             "if_exists",
             \.existing,
-            "Whether a timer with this key stays, as by default, or gives way."
+            "Whether to keep (the default) or replace an existing timer with this key."
         ),
         .optional(
             "not_after",
             \.latest,
-            "With `replace`: the latest time, which further replacements do not move.",
+            "With `replace`: a deadline beyond which replacements cannot postpone the timer.",
             as: "2h"
         ),
     ])
@@ -166,8 +176,8 @@ package struct TimerItem: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("key", \.key, "The timer's.", as: "4711").markedRequired,
-            .defaulted("op", \.operation, "What is done to it; the other fields are for `set`."),
+            .always("key", \.key, "The timer's key.", as: "4711").markedRequired,
+            .defaulted("op", \.operation, "The operation; the other fields apply to `set`."),
         ],
         .fields(of: \.request)
     )
@@ -185,7 +195,7 @@ package struct TimerBatchRequest: Payload {
         .always(
             "items",
             \.items,
-            "Up to \(limit), which are made in their order.",
+            "Up to \(limit) changes, applied in order.",
             as: [["key": "4711", "in": "30m"]]
         ).markedRequired
     ])

@@ -14,7 +14,12 @@ package struct TimerCounts: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("counts", \.counts, "How many the job has in each state.", as: ["waiting": 1200])
+        .always(
+            "counts",
+            \.counts,
+            "The number of the job's timers in each state.",
+            as: ["waiting": 1200]
+        )
     ])
 }
 
@@ -40,34 +45,43 @@ package struct TimerView: Payload {
 
     package static let table = FieldTable<Self>([
         .job(\.job),
-        .always("key", \.key, "The caller's name for it.", as: "4711"),
-        .always("state", \.state, "Where it stands."),
+        .always("key", \.key, "The timer's key, chosen by the caller.", as: "4711"),
+        .always("state", \.state, "The timer's current state."),
         .always("due", \.due, "The time that it was set for."),
         .always(
             "at",
             \.at,
-            "While it waits: when it may start. Else: since when it is in its state."
+            "When a waiting timer may start; otherwise, when it entered its state."
         ),
-        .optional("not_after", \.latest, "The time beyond which no replacement moves it."),
-        .optional("next_due", \.nextDue, "Of the replacement that follows the run under way."),
-        .optional("payload", \.payload, "What its task gets.", as: ["order": 4711]),
+        .optional("not_after", \.latest, "The latest time to which a replacement can postpone it."),
+        .optional(
+            "next_due",
+            \.nextDue,
+            "The due time of the replacement that follows the current run."
+        ),
+        .optional("payload", \.payload, "The payload that the task receives.", as: ["order": 4711]),
         .optional(
             "payload_text",
             \.payloadText,
-            "The payload as it was sent, if `payload` is written otherwise.",
+            "The payload as it was sent, if `payload` is formatted differently.",
             as: #"{"order": 4711.0}"#
         ),
         .defaulted(
             "parameters",
             \.parameters,
-            "Those that it was given.",
+            "The parameters set on the timer.",
             as: ["day": "2026-12-01"]
         ),
-        .always("attempts", \.attempts, "How many it has had since it was set.", as: 1),
-        .always("run", \.run, "The newest of them."),
-        .always("verdict", \.verdict, "What has become of it, or what it waits for.", as: "done"),
+        .always("attempts", \.attempts, "The number of attempts since the timer was set.", as: 1),
+        .always("run", \.run, "The timer's latest run."),
+        .always(
+            "verdict",
+            \.verdict,
+            "The timer's outcome, or what it is waiting for.",
+            as: "done"
+        ),
         .coded("verdict", \.reasons),
-        .optional("runs", \.runs, "Of a single timer: its last five runs, the oldest first."),
+        .optional("runs", \.runs, "The last five runs, oldest first; omitted in lists."),
     ])
 }
 
@@ -90,19 +104,19 @@ package struct TimerChangeView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("key", \.key, "The timer's.", as: "4711"),
+        .always("key", \.key, "The timer's key.", as: "4711"),
         .always(
             "result",
             \.result,
-            "Of a cancel: `cancelled` if it will never start, and `started` if it has."
+            "The outcome. Cancelling gives `cancelled`, or `started` if the timer already has."
         ),
-        .always("state", \.state, "Where the timer stands now; null if there is none."),
+        .always("state", \.state, "The timer's current state; null if it does not exist."),
         .always("due", \.due, "The time that it is set for."),
         .always("run", \.run, "Its newest run, if it has started."),
         .defaulted(
             "warnings",
             \.warnings,
-            "Names an earlier run that may still be alive, or a payload that was made compact."
+            "Warnings that an earlier run may still be running, or that the payload was compacted."
         ),
     ])
 }
@@ -114,7 +128,7 @@ package struct TimerBatchView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "One for each change, in their order.")
+        .always("items", \.items, "One result per change, in request order.")
     ])
 }
 
@@ -134,6 +148,6 @@ package struct HookView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("result", \.result, "Only `accepted` starts the job."),
-        .always("timer", \.key, "The key of its timer.", as: "evt_1"),
+        .always("timer", \.key, "The key of the timer that starts the job.", as: "evt_1"),
     ])
 }

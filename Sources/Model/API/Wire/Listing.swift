@@ -32,7 +32,7 @@ package struct Listing<Item: Payload, More: Payload>: Payload {
     package static var table: FieldTable<Self> {
         FieldTable(
             [
-                .always("items", \.items, "Those of this page."),
+                .always("items", \.items, "The items on this page."),
                 .always("next", \.next, "The cursor of the next page; null at the end.", as: .null),
             ],
             .fields(of: \.more)
@@ -67,14 +67,16 @@ package struct PageQuery: Payload {
 
     package static let table = FieldTable<Self>([
         .limit(\.limit),
-        .defaulted("cursor", \.rawCursor, "The last page's `next`.", as: ""),
+        .defaulted("cursor", \.rawCursor, "The `next` value of the previous page.", as: ""),
     ])
 }
 
 extension Field where Owner: Payload {
     /// The parameter `limit` of a list.
-    package static func limit(_ path: Path<Int?>, _ help: String = "At most so many items.") -> Self
-    {
+    package static func limit(
+        _ path: Path<Int?>,
+        _ help: String = "The maximum number of items."
+    ) -> Self {
         .optional("limit", path, help, as: 50, format: .integer(in: 1...PageLimits.items))
     }
 }

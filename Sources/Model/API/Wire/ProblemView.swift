@@ -25,10 +25,20 @@ package struct ProblemView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("pointer", \.pointer, "Where it is in the body.", as: "#/spec/timeout"),
+            .always(
+                "pointer",
+                \.pointer,
+                "The error's location in the request body.",
+                as: "#/spec/timeout"
+            ),
             .always("detail", \.detail, "What is wrong.", as: "this is 5; write a duration"),
-            .optional("code", \.code, "As a refusal has it.", as: "wrong-value"),
-            .optional("values", \.values, "Likewise.", as: ["value": "5", "advice": "a duration"]),
+            .optional("code", \.code, "The error's reason code.", as: "wrong-value"),
+            .optional(
+                "values",
+                \.values,
+                "The values that the message names.",
+                as: ["value": "5", "advice": "a duration"]
+            ),
         ])
     }
 
@@ -86,28 +96,37 @@ package struct ProblemView: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("type", \.kind, "The kind of refusal; programs go by this."),
-            .always("title", \.title, "The same in words.", as: "Not found"),
-            .always("status", \.status, "That of the answer.", as: 404),
+            .always("type", \.kind, "The machine-readable problem type."),
+            .always("title", \.title, "A human-readable name for the type.", as: "Not found"),
+            .always("status", \.status, "The HTTP status of the response.", as: 404),
             .always("detail", \.detail, "What happened.", as: "There is no job reprot."),
             .reasonCode(\.code),
             .reasonValues(\.values),
             .defaulted("hint", \.hint, "What to write or type next.", as: "rota job list"),
-            .defaulted("errors", \.errors, "The faults in the body, up to 100."),
-            .defaulted("request_id", \.requestID, "Only a proxy adds it.", as: "b71c"),
+            .defaulted("errors", \.errors, "The errors in the request body, up to 100."),
+            .defaulted(
+                "request_id",
+                \.requestID,
+                "The request id, if a proxy adds one.",
+                as: "b71c"
+            ),
         ],
         [
-            .optional("retry_after", \.retryAfter, "After how many seconds to ask again."),
-            .optional("new_tenant", \.newTenant, "The tenant that was not made.", as: "shop"),
-            .optional("tenant", \.tenant, "The tenant that it is about.", as: "shop"),
+            .optional(
+                "retry_after",
+                \.retryAfter,
+                "The number of seconds to wait before retrying."
+            ),
+            .optional("new_tenant", \.newTenant, "The tenant that was not created.", as: "shop"),
+            .optional("tenant", \.tenant, "The affected tenant.", as: "shop"),
             .optional("quota", \.quota, "The quota that is used up.", as: "jobs"),
-            .optional("limit", \.limit, "What that quota allows."),
-            .optional("used", \.used, "How much of it is used."),
+            .optional("limit", \.limit, "The quota's limit."),
+            .optional("used", \.used, "The quota's current usage."),
             .optional("current", \.current, "With 412: the object as it is now."),
             .optional("current_version", \.currentVersion, "With 412: its version."),
-            .optional("head", \.head, "Of a feed: the newest revision."),
-            .optional("lacking", \.membersWithoutKey, "The members that do not have a key yet."),
-            .optional("sealing", \.membersUsingKey, "The members that still seal with a key."),
+            .optional("head", \.head, "For a change feed: the latest revision."),
+            .optional("lacking", \.membersWithoutKey, "The members that do not have the key yet."),
+            .optional("sealing", \.membersUsingKey, "The members that still encrypt with the key."),
         ]
     )
 }

@@ -11,7 +11,7 @@ package final class QueryProblems: Catalogue {
     package let cursorInvalid = ProblemType<String>(
         "cursor-invalid",
         .badRequest,
-        "cursor={cursor} is none; take next of the last page."
+        "cursor={cursor} is not a valid cursor; use the previous page's next value."
     )
     package let unknownValue = ProblemType<String, String, [String]>(
         "no-such-word",
@@ -22,16 +22,16 @@ package final class QueryProblems: Catalogue {
     package let notABoolean = ProblemType<String, String>(
         "not-a-flag",
         .badRequest,
-        "{parameter}={value} is no yes or no; write {parameter}=1, or leave it out."
+        "{parameter}={value} is not a Boolean; write {parameter}=1, or leave it out."
     )
     package let notANumber = ProblemType<String, String, Int?, Int?>(
         "not-a-number",
         .badRequest,
-        "{parameter}={value} is no whole number[[ from {min} to {max}]]."
+        "{parameter}={value} is not a whole number[[ from {min} to {max}]]."
     )
     package let notATimestamp = ProblemType<String?, String>(
         "not-an-instant",
         .badRequest,
-        "[[{parameter}=]]{value} is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."
+        "[[{parameter}=]]{value} is not a timestamp; write RFC 3339, as in 2026-12-01T06:00:00Z."
     )
 }

@@ -14,7 +14,7 @@ package struct ReasonView: Payload {
     package static let table = FieldTable<Self>([
         .reasonCode(\.code),
         .reasonValues(\.values),
-        .always("text", \.text, "The sentence in English.", as: "node web1 was lost"),
+        .always("text", \.text, "The message in English.", as: "node web1 was lost"),
     ])
 }
 
@@ -35,12 +35,12 @@ extension Reason: WireValue {
 extension Field where Owner: Payload {
     /// The field `code` of a reason.
     static func reasonCode(_ path: Path<String>) -> Self {
-        .always("code", path, "One of those in the reference of reasons.", as: "node-lost")
+        .always("code", path, "The reason code, as listed in the reference.", as: "node-lost")
     }
 
     /// The field `values` of a reason.
     static func reasonValues(_ path: Path<[String: Value]>) -> Self {
-        .always("values", path, "What the sentence names.", as: ["node": "web1"])
+        .always("values", path, "The values of the message's placeholders.", as: ["node": "web1"])
     }
 
     /// The field that gives the sentence in the field `name` as a structured reason.

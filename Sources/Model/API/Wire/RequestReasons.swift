@@ -10,15 +10,15 @@ extension Reasons {
 package final class RequestReasons: Catalogue {
     package let rangeInvalid = PlainSentence(
         "range-invalid",
-        "this is no range; write two offsets, the lesser first"
+        "this is not a valid range; write two offsets, the smaller first"
     )
     package let messageEmpty = PlainSentence("message-empty", "write a template, or title and text")
     package let tokenNameInvalid = PlainSentence(
         "token-name-invalid",
-        "say in one line whom the token is for"
+        "give the token a one-line name that says who uses it"
     )
     package let workerTokenNeedsApp = PlainSentence(
         "worker-token-needs-app",
-        "a worker's token is for one app of one tenant; name them"
+        "a worker token is limited to one app of one tenant; specify both"
     )
 }

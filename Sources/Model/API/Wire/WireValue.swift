@@ -22,7 +22,7 @@ extension WireValue {
 extension String: WireValue {
     /// Accepts any string; the code that uses it must enforce any limits.
     package static var wireFormat: Format<Self> {
-        .parsed(.text(bytes: .max), advice: "text, in quotes") {
+        .parsed(.text(bytes: .max), advice: "a string, in quotes") {
             $0
         } text: {
             $0

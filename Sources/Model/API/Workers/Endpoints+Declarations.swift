@@ -7,7 +7,7 @@ package import Vocabulary
 extension Endpoints {
     package static let declareJobs = Endpoint<
         Nothing, DeclarationQuery, DeclarationRequest, DeclarationView
-    >(.post, "/v1/apply", "Makes the jobs of an app what its code says")
+    >(.post, "/v1/apply", "Applies the jobs that an app declares in its code")
 }
 
 /// The application and build that declare the jobs.
@@ -22,7 +22,7 @@ package struct DeclarationQuery: Payload {
         .defaulted(
             "build",
             \.build,
-            "Only the greatest that lives counts.",
+            "The build number; only the highest running build takes effect.",
             as: 417,
             format: .integer(in: 0...1 << 53)
         ),
@@ -48,8 +48,17 @@ package struct DeclarationRequest: Payload {
     ])
 
     private static let job = Shape.mapping([
-        FieldDescription("name", .text(bytes: .max), .required, help: "Unique in the tenant."),
-        FieldDescription("spec", JobSpec.subject.specInAPI, help: "As far as code may say it."),
+        FieldDescription(
+            "name",
+            .text(bytes: .max),
+            .required,
+            help: "The job's name, unique in the tenant."
+        ),
+        FieldDescription(
+            "spec",
+            JobSpec.subject.specInAPI,
+            help: "The job's spec, limited to the fields that code may set."
+        ),
     ])
 }
 
@@ -75,12 +84,16 @@ package struct DeclarationView: Payload {
         }
 
         package static let table = FieldTable<Self>([
-            .always("name", \.name, "That of the job.", as: "close-month"),
-            .always("action", \.action, "A job that code no longer names is paused."),
+            .always("name", \.name, "The job's name.", as: "close-month"),
+            .always(
+                "action",
+                \.action,
+                "The action taken; a job that is no longer declared is paused."
+            ),
             .always(
                 "kept",
                 \.kept,
-                "Fields in which the value of a person or of another process stays.",
+                "The fields that keep a value set by a user or by another process.",
                 as: ["schedule"]
             ),
             .warnings(\.warnings),
@@ -99,7 +112,7 @@ package struct DeclarationView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .always("results", \.results, "One for each job."),
-        .optional("superseded_by", \.supersededBy, "A greater build that counts instead.", as: 418),
+        .always("results", \.results, "One result per job."),
+        .optional("superseded_by", \.supersededBy, "A newer build that takes precedence.", as: 418),
     ])
 }

@@ -17,7 +17,7 @@ extension Endpoints {
     package static let reportWork = Endpoint<Nothing, Nothing, ReportRequest, LeasesView>(
         .post,
         "/v1/work:report",
-        "Tells how all runs of a worker stand",
+        "Reports the status of all of a worker's runs",
         [.readsRawBody]
     )
 }
@@ -33,9 +33,14 @@ package struct WorkerHead: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("app", \.app, "The application that its token is for.", as: "billing"),
-        .always("worker", \.name, "`HOST/PID/RANDOM`, never used again.", as: "web3/2117/8f3c"),
-        .defaulted("build", \.build, "Greater for newer code.", as: 417),
+        .always("app", \.app, "The application that the worker's token is for.", as: "billing"),
+        .always(
+            "worker",
+            \.name,
+            "The worker's name, `HOST/PID/RANDOM`; never reused.",
+            as: "web3/2117/8f3c"
+        ),
+        .defaulted("build", \.build, "The build number; higher for newer code.", as: 417),
     ])
 }
 
@@ -52,13 +57,23 @@ package struct PollRequest: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.worker),
         [
-            .always("handlers", \.handlers, "What it can run.", as: ["close-month"]),
-            .defaulted("free", \.free, "How many runs it can take now; 1,000 count.", as: 4),
-            .optional("slots", \.slots, "How many it can have at once; only shown.", as: 8),
+            .always(
+                "handlers",
+                \.handlers,
+                "The handlers that the worker can run.",
+                as: ["close-month"]
+            ),
+            .defaulted(
+                "free",
+                \.free,
+                "The number of runs it can accept now; capped at 1,000.",
+                as: 4
+            ),
+            .optional("slots", \.slots, "Its maximum concurrent runs; for display only.", as: 8),
             .defaulted(
                 "wait_ms",
                 \.waitMilliseconds,
-                "How long to wait for a run; 60,000 count.",
+                "How long to wait for a run; capped at 60,000.",
                 as: 30_000
             ),
         ]
@@ -91,19 +106,29 @@ package struct OffersView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("run", \.run, "By which reports name it."),
-            .always("fence", \.fence, "Grows with every run of its job.", as: 42),
+            .always("run", \.run, "The run id, to be used in reports."),
+            .always(
+                "fence",
+                \.fence,
+                "The fencing token; increases with every run of the job.",
+                as: 42
+            ),
             .job(\.job),
-            .always("handler", \.handler, "What is to run.", as: "close-month"),
-            .always("instant", \.scheduledTime, "When it was due."),
-            .always("attempt", \.attempt, "1, and one more for each retry."),
-            .always("shard", \.shard, "Which part of how many.", as: "1/1"),
-            .always("key", \.key, "The same for all attempts at it.", as: "UID/INSTANT"),
-            .always("payload", \.payload, "What the job gives its handler.", as: ["month": "last"]),
+            .always("handler", \.handler, "The handler to run.", as: "close-month"),
+            .always("instant", \.scheduledTime, "The scheduled time."),
+            .always("attempt", \.attempt, "The attempt number, starting at 1."),
+            .always("shard", \.shard, "The shard's number and the shard count.", as: "1/1"),
+            .always(
+                "key",
+                \.key,
+                "An idempotency key, the same for all attempts.",
+                as: "UID/INSTANT"
+            ),
+            .always("payload", \.payload, "The payload for the handler.", as: ["month": "last"]),
             .optional(
                 "payload_text",
                 \.payloadText,
-                "The payload as text; that of a timer is as it was sent.",
+                "The payload as a string; a timer's payload is exactly as it was sent.",
                 as: #"{"month": "last"}"#
             ),
             .optional(
@@ -112,8 +137,8 @@ package struct OffersView: Payload {
                 "The scheduled time in the job's zone, without jitter.",
                 as: "2026-12-01T02:00:00+01:00"
             ),
-            .optional("time_zone", \.timeZone, "The name of that zone.", as: "Europe/Berlin"),
-            .optional("timer", \.timer, "The key of the timer whose run it is.", as: "4711"),
+            .optional("time_zone", \.timeZone, "The job's time zone.", as: "Europe/Berlin"),
+            .optional("timer", \.timer, "The key of the timer that started the run.", as: "4711"),
             .optional(
                 "traceparent",
                 \.traceparent,
@@ -123,7 +148,7 @@ package struct OffersView: Payload {
             .optional(
                 "deaf",
                 \.ifUnresponsive,
-                "End the process if the handler outlasts its grace."
+                "Exit the process if a cancelled handler exceeds its grace period."
             ),
         ])
     }
@@ -133,7 +158,7 @@ package struct OffersView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("runs", \.offers, "Empty if none has come in time.")
+        .always("runs", \.offers, "The offered runs; empty if the wait timed out.")
     ])
 }
 
@@ -152,23 +177,33 @@ package struct ReportRequest: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("run", \.run, "That of the offer."),
-            .always("fence", \.fence, "That of the offer.", as: 42),
-            .always("state", \.state, "`started` asks whether it may begin.", as: "failed"),
+            .always("run", \.run, "The run id from the offer."),
+            .always("fence", \.fence, "The fencing token from the offer.", as: 42),
+            .always(
+                "state",
+                \.state,
+                "The run's state; `started` requests permission to begin.",
+                as: "failed"
+            ),
             .defaulted(
                 "why",
                 \.reason,
-                "The reason of a skip or failure.",
+                "The reason for a skip or failure.",
                 as: "the ledger is locked"
             ),
             .optional(
                 "retry_ms",
                 \.retryMilliseconds,
-                "Of a failure: the delay of the next attempt, or -1 for none.",
+                "After a failure: the delay before the next attempt, or -1 for no retry.",
                 as: 60_000
             ),
             .defaulted("text", \.text, "New output.", as: "::progress 40 pages\n"),
-            .defaulted("at", \.offset, "Where that begins, in bytes of UTF-8.", as: 120),
+            .defaulted(
+                "at",
+                \.offset,
+                "The offset of `text` in the output, in UTF-8 bytes.",
+                as: 120
+            ),
         ])
     }
 
@@ -181,8 +216,13 @@ package struct ReportRequest: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.worker),
         [
-            .defaulted("leaving", \.isLeaving, "Nothing more is to be offered.", as: true),
-            .defaulted("runs", \.runs, "All that it has, or was offered."),
+            .defaulted(
+                "leaving",
+                \.isLeaving,
+                "True if the worker accepts no more offers.",
+                as: true
+            ),
+            .defaulted("runs", \.runs, "All runs that the worker holds or was offered."),
         ]
     )
 }
@@ -200,11 +240,25 @@ package struct LeasesView: Payload {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("go", \.mayContinue, "Whether the run is the worker's; if not, it forgets it."),
-            .optional("cancel", \.cancellation, "Why the handler is to stop.", as: "killed by ada"),
-            .optional("grace_ms", \.graceMilliseconds, "How long it has for that.", as: 10_000),
-            .optional("lease_ms", \.leaseMilliseconds, "Its own, if that is longer.", as: 5_900),
-            .defaulted("taken", \.isResultAccepted, "True if this very report has ended the run."),
+            .always(
+                "go",
+                \.mayContinue,
+                "Whether the worker owns the run; if not, it must discard it."
+            ),
+            .optional("cancel", \.cancellation, "Why the handler must stop.", as: "killed by ada"),
+            .optional(
+                "grace_ms",
+                \.graceMilliseconds,
+                "How long the handler has to stop.",
+                as: 10_000
+            ),
+            .optional(
+                "lease_ms",
+                \.leaseMilliseconds,
+                "The run's lease, if longer than the worker's.",
+                as: 5_900
+            ),
+            .defaulted("taken", \.isResultAccepted, "True if this report ended the run."),
         ])
     }
 
@@ -218,14 +272,19 @@ package struct LeasesView: Payload {
         .always(
             "beat_ms",
             \.heartbeatMilliseconds,
-            "When to report again at the latest.",
+            "The maximum time until the next report.",
             as: 1_800
         ),
-        .always("lease_ms", \.leaseMilliseconds, "From when the report was sent.", as: 5_400),
+        .always(
+            "lease_ms",
+            \.leaseMilliseconds,
+            "The lease, counted from when the report was sent.",
+            as: 5_400
+        ),
         .always(
             "runs",
             \.instructions,
-            "By run; nobody can tell just now of one that is left out.",
+            "Instructions by run id; a run is omitted if its status is currently unknown.",
             as: ["01JD8ZQ4V0R6T3N5K7M9P2XWYB": ["go": true]]
         ),
     ])

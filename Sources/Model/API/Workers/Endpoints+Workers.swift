@@ -17,17 +17,17 @@ extension Endpoints {
     package static let resumeApp = Endpoint<String, Nothing, Nothing, AppView>(
         .post,
         "/v1/apps/{app}:resume",
-        "Takes that pause back"
+        "Resumes a paused app"
     )
     package static let drainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
         .post,
         "/v1/workers/{id}:drain",
-        "Has the workers of a host take no more runs"
+        "Stops offering runs to a host's workers"
     )
     package static let undrainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
         .post,
         "/v1/workers/{id}:undrain",
-        "Has them take runs again"
+        "Resumes offering runs to a host's workers"
     )
 }
 
@@ -42,7 +42,7 @@ package struct WorkersQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>(
-        [.optional("app", \.app, "Only this application's.", as: "billing")],
+        [.optional("app", \.app, "Only workers of this application.", as: "billing")],
         .fields(of: \.page)
     )
 }
@@ -79,15 +79,20 @@ package struct WorkerView: Payload {
     package static let table = FieldTable<Self>([
         .always("kind", \.kind, "A worker, an executor of XXL-JOB, or a host that is drained."),
         .always("app", \.app, "Its application; empty for a drain.", as: "billing"),
-        .always("name", \.name, "Of an executor, its address.", as: "web3/2117/8f3c"),
-        .always("state", \.state, "What it is doing."),
+        .always("name", \.name, "The name; for an executor, its address.", as: "web3/2117/8f3c"),
+        .always("state", \.state, "The current state."),
         .optional("build", \.build, "The build of a worker's code.", as: 417),
-        .optional("node", \.node, "The node that has heard a worker last."),
-        .optional("handlers", \.handlers, "What a worker can run.", as: ["close-month"]),
-        .optional("runs", \.runs, "Those that a worker has under way."),
-        .optional("slots", \.slots, "How many it can have at once, if it says so.", as: 8),
+        .optional("node", \.node, "The node that the worker last contacted."),
+        .optional(
+            "handlers",
+            \.handlers,
+            "The handlers that the worker can run.",
+            as: ["close-month"]
+        ),
+        .optional("runs", \.runs, "The worker's active runs."),
+        .optional("slots", \.slots, "Its maximum concurrent runs, if reported.", as: 8),
         .defaulted("app_paused", \.isAppPaused, "Whether its application is paused.", as: true),
-        .optional("seen", \.lastSeen, "When it was heard last."),
+        .optional("seen", \.lastSeen, "When it was last seen."),
     ])
 }
 
@@ -99,7 +104,7 @@ package struct AppView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("name", \.name, "That of the application.", as: "billing"),
+        .always("name", \.name, "The application's name.", as: "billing"),
         .always("jobs", \.jobs, "The names of all its jobs.", as: ["close-month"]),
     ])
 }
@@ -112,7 +117,7 @@ package struct WorkerHostView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("name", \.name, "That of the host, or of one worker.", as: "web3"),
-        .always("workers", \.workers, "Those on it, with the runs that they still have."),
+        .always("name", \.name, "The name of the host, or of one worker.", as: "web3"),
+        .always("workers", \.workers, "The host's workers, with their remaining runs."),
     ])
 }

@@ -20,7 +20,7 @@ extension PoolSpec: Document {
             "limit",
             \.limit,
             .integer(in: 0...100_000),
-            help: "How many runs of its jobs may be under way at once; 0 holds all of them.",
+            help: "The maximum number of concurrent runs in the pool; 0 makes all runs wait.",
             example: 4
         )
         .required(write: "how many may run at once"),
@@ -30,13 +30,13 @@ extension PoolSpec: Document {
             .parsed(
                 .phrase(forms: ["N/s", "N/m", "N/h"], pattern: "^[0-9]+/[smh]$"),
                 advice:
-                    "1 to \(StartRate.counts.upperBound) a second, minute or hour, as in 500/s",
+                    "1 to \(StartRate.counts.upperBound) per second, minute or hour, as in 500/s",
                 parse: StartRate.init,
                 text: \.description
             ),
             help:
-                "How many runs of its jobs may start in any second, minute or hour, in the "
-                + "whole cluster.",
+                "The maximum number of starts per second, minute or hour in the pool, across the "
+                + "cluster.",
             example: "500/s"
         ),
         Field(

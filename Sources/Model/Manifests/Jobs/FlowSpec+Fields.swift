@@ -15,8 +15,8 @@ extension FlowSpec: Document {
             .predecessors,
             [.declarableByCode],
             help: """
-                The jobs that must have succeeded first: a name, or a list. `{JOB: failed}` and \
-                `{JOB: ended}` wait for other ends.
+                The jobs that must succeed first: a name, or a list. `{JOB: failed}` and `{JOB: \
+                ended}` wait for other outcomes.
                 """,
             example: "load"
         )
@@ -30,7 +30,7 @@ extension FlowSpec: Document {
             \.within,
             .duration(in: Limits.flowWait),
             [.declarableByCode],
-            help: "How long an instant of the job's own schedule waits for the jobs in `after`."
+            help: "How long a scheduled run waits for the jobs in `after`."
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
         .adjusted("Only with `after`.") { if $0.flow.after.isEmpty { $1.starts = [] } }
@@ -40,7 +40,10 @@ extension FlowSpec: Document {
             \.isSerial,
             .flag,
             [.declarableByCode],
-            help: "Of a chain's first job: the whole chain works on one instant at a time.",
+            help: """
+                Makes the whole chain finish one scheduled time before the next. Set it on the \
+                first job.
+                """,
             example: true
         )
         .honored(by: [.schedule, .manual], tasks: .all)
@@ -52,12 +55,12 @@ extension FlowSpec: Document {
             \.cooldown,
             .duration(in: Limits.cooldown),
             [.declarableByCode],
-            help: "How long after the end of a run the next one starts at the earliest.",
+            help: "The minimum delay between the end of one run and the start of the next.",
             example: "10m"
         )
         .known(as: "fixed_delay")
         .honored(by: [.schedule], tasks: .allBut(.ping))
-        .adjusted("Only without `after`, and with the `overlap` `forbid` or `queue`.") {
+        .adjusted("Only without `after`, and with `overlap` set to `forbid` or `queue`.") {
             if !$0.canCoolDown { $1.starts = [] }
         }
         .rejectedElsewhere {
@@ -69,8 +72,8 @@ extension FlowSpec: Document {
             .duration(in: .zero...outageGraceLimit),
             [.declarableByCode],
             help: """
-                How long a task goes on in any case while its node cannot reach the store. If its \
-                node dies, the run is taken over later by as much.
+                The minimum time that a task keeps running while its node cannot reach the store. \
+                If the node dies, failover is delayed by the same amount.
                 """,
             example: "5m"
         )
@@ -81,8 +84,8 @@ extension FlowSpec: Document {
             .sharding,
             [.declarableByCode],
             help: """
-                Into how many parts each instant is divided: a number, one for each of the `nodes` \
-                or `executors`, or as many as a result says.
+                The number of shards per scheduled time: a number, `nodes` or `executors` for one \
+                on each, or an upstream job's result.
                 """,
             example: 4
         )
@@ -95,7 +98,7 @@ extension FlowSpec: Document {
             \.pool,
             .text(bytes: Limits.tagBytes),
             [.declarableByCode],
-            help: "The pool in which each of its runs needs a place.",
+            help: "The pool in which each run needs a slot.",
             example: "warehouse"
         )
         .honored(by: .all, tasks: .all),
@@ -104,10 +107,10 @@ extension FlowSpec: Document {
             \.priority,
             .integer(in: -1_000...1_000),
             [.declarableByCode],
-            help: "Of the runs that wait for a pool, the higher goes first."
+            help: "The priority of runs waiting for a pool slot; higher starts first."
         )
         .honored(by: .all, tasks: .all)
-        .adjusted("Only with `pool`. No place is kept free for a timer with a priority above 0.") {
+        .adjusted("Only with `pool`. No slot is reserved for a timer with a priority above 0.") {
             if $0.flow.priority > 0 { $1.starts = .allBut(.timer, .webhook) }
             if $0.flow.pool == nil { $1.starts = [] }
         }
@@ -119,8 +122,8 @@ extension FlowSpec: Document {
             .parameters,
             [.declarableByCode],
             help: """
-                Values that a start can give, by name. Shell tasks get them as variables, and \
-                templates as `{{parameters.NAME}}`.
+                Named values that can be set when the job is started. Shell tasks get them as \
+                variables, and templates as `{{parameters.NAME}}`.
                 """,
             example: ["day": ["type": "date", "default": "2026-12-01"]]
         )

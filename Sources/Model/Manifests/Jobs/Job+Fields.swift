@@ -7,14 +7,14 @@ extension Job: Document {
     package static let blank = Self(spec: .blank)
 
     package static let table = FieldTable<Self>([
-        Field("spec", \.spec, .document, [.scheduling], help: "What people wrote.").required(),
-        Field("pause", \.pause, .document, [.scheduling], help: "Why it is paused, if it is."),
+        Field("spec", \.spec, .document, [.scheduling], help: "The user-defined spec.").required(),
+        Field("pause", \.pause, .document, [.scheduling], help: "The job's current pause, if any."),
         Field(
             "planned_pauses",
             \.plannedPauses,
             .list(of: .document, count: Job.plannedPauseLimit),
             [.scheduling],
-            help: "The pauses that are still to begin, the earliest first."
+            help: "The future pauses, earliest first."
         ),
         Field(
             "eras",
@@ -23,7 +23,7 @@ extension Job: Document {
             [.scheduling],
             help: "The schedules and pauses that were in force before, oldest first."
         ),
-        Field("links", \.links, .links, help: "Its neighbours in its graph.")
+        Field("links", \.links, .links, help: "The job's upstream and downstream jobs.")
             .encoded { !$0.links.isEmpty },
         .applySet(\.applySet),
     ])
@@ -45,14 +45,14 @@ extension Pause: Document {
             "until",
             \.until,
             .instant,
-            help: "When it ends by itself. Without this, it lasts until somebody resumes the job.",
+            help: "When the pause expires. If omitted, it lasts until the job is resumed.",
             example: "2036-01-01T00:00:00Z"
         ),
         Field(
             "parts",
             \.storedParts,
             .list(of: .document, count: 64),
-            help: "The pauses that it is made of, unless it is a single pause by a user."
+            help: "The individual pauses, unless this is a single pause by a user."
         ),
     ])
 
@@ -64,22 +64,22 @@ extension Pause.Part: Document {
     package static let blank = Self(reason: "")
 
     package static let table = FieldTable<Self>([
-        Field("owner", \.owner.kind, .enumeration, help: "Who has paused the job."),
+        Field("owner", \.owner.kind, .enumeration, help: "Who paused the job."),
         Field(
             "name",
             \.owner.name,
             .text(bytes: Limits.reasonBytes),
-            help: "Which app or window.",
+            help: "The name of the app or window.",
             example: "billing"
         ),
         Field(
             "reason",
             \.reason,
             .text(bytes: Limits.reasonBytes),
-            help: "Why.",
+            help: "Why the job is paused.",
             example: "new disks"
         ),
-        Field("until", \.until, .instant, help: "When it ends by itself."),
+        Field("until", \.until, .instant, help: "When the pause expires."),
         Field("catches_up", \.catchesUp, .flag, help: "Whether skipped times run afterwards."),
     ])
 }
@@ -95,9 +95,15 @@ extension Era: Document {
                 .text(bytes: Limits.scheduleBytes),
                 help: "The schedule."
             ),
-            Field("time_zone", \.timeZone, .text(bytes: Limits.tagBytes), help: "Its zone."),
+            Field(
+                "time_zone",
+                \.timeZone,
+                .text(bytes: Limits.tagBytes),
+                help: "The schedule's time zone."
+            ),
             Field("paused", \.isPaused, .flag, help: "Whether the job was paused."),
-            Field("until", \.until, .instant, help: "The era's last instant.").required(),
+            Field("until", \.until, .instant, help: "The last time at which this schedule applied.")
+                .required(),
             Field("keeps_delay", \.keepsDelay, .flag, help: "Whether its times keep their jitter."),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }
@@ -115,13 +121,13 @@ extension JobLinks: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("after", \.after, uids, help: "The jobs that it comes after."),
-        Field("followers", \.followers, uids, help: "The jobs that come after it."),
+        Field("after", \.after, uids, help: "The upstream jobs."),
+        Field("followers", \.followers, uids, help: "The downstream jobs."),
         Field(
             "firsts",
             \.chainRoots,
             uids,
-            help: "For each job before it, the first of that chain."
+            help: "The first job in each upstream job's chain."
         ),
     ])
 

@@ -7,42 +7,48 @@ extension JobParameter: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("type", \.kind, .enumeration, help: "What its values have to be.").encoded { _ in true
+        Field("type", \.kind, .enumeration, help: "The parameter's type.").encoded { _ in true
         },
         Field(
             "description",
             \.description,
             .text(bytes: valueBytes),
-            help: "What it means, for whoever starts the job.",
+            help: "A description for whoever starts the job.",
             example: "The day to close."
         ),
         Field(
             "default",
             \.defaultValue,
             .anyScalar,
-            help: "Its value where a start gives none. Without it, every start has to.",
+            help: "The default value. Without one, the parameter is required.",
             example: "eu"
         ),
         Field(
             "choices",
             \.choices,
             .choices,
-            help: "The only values that it takes.",
+            help: "The allowed values.",
             example: ["eu", "us"]
         ),
         Field(
             "pattern",
             \.pattern,
             .text(bytes: valueBytes).checked(checkPattern),
-            help: "A regular expression that the whole of a value has to match.",
+            help: "A regular expression that the entire value must match.",
             example: "[a-z]+"
         ),
-        Field("min", \.minimum, .integer(in: .min ... .max), help: "The least number.", example: 1),
+        Field(
+            "min",
+            \.minimum,
+            .integer(in: .min ... .max),
+            help: "The minimum value.",
+            example: 1
+        ),
         Field(
             "max",
             \.maximum,
             .integer(in: .min ... .max),
-            help: "The greatest number.",
+            help: "The maximum value.",
             example: 31,
             narrowed: { .integer(in: ($0.minimum ?? .min) ... .max) }
         ),
@@ -145,7 +151,7 @@ extension Format<[String: String]> {
 extension Format<String> {
     fileprivate static var anyScalar: Self {
         Self(.scalar(bytes: JobParameter.valueBytes)) { value, location in
-            if value.scalarText == nil { location.reportInvalid(value, write: "a text") }
+            if value.scalarText == nil { location.reportInvalid(value, write: "a string") }
             return value.scalarText
         } write: {
             .string($0)
@@ -172,7 +178,7 @@ extension Place {
     /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
     fileprivate func sortedMembers(of value: Value) -> [(key: String, value: Value)]? {
         if value.object == nil {
-            reportInvalid(value, write: "a mapping by the names of parameters")
+            reportInvalid(value, write: "a mapping keyed by parameter name")
         }
         return value.object?.sorted { $0.key < $1.key }
     }

@@ -7,12 +7,12 @@ extension RetryPolicy: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("limit", \.limit, count, help: "How often a failed run is tried again, at most."),
+        Field("limit", \.limit, count, help: "The maximum number of retries of a failed run."),
         Field(
             "backoff",
             \.backoff,
             .duration(in: Limits.backoff),
-            help: "The first delay is up to this long. It doubles with each attempt."
+            help: "The maximum delay before the first retry. It doubles with each attempt."
         )
         .then { policy, _ in policy.backoffLimit = policy.defaultBackoffLimit },
         Field(
@@ -58,7 +58,7 @@ extension NodeSelector: Document {
             \.tags,
             .map(of: .looseText(bytes: Limits.tagBytes), count: Limits.tags) { name, _ in
                 let isName = (1...Limits.tagBytes).contains(name.utf8.count)
-                return isName ? nil : "a tag's name has 1 to \(Limits.tagBytes) bytes"
+                return isName ? nil : "a tag's name must have 1 to \(Limits.tagBytes) bytes"
             },
             help: "A node has to have each of these tags, with the same value.",
             example: ["zone": "eu"]
@@ -67,7 +67,7 @@ extension NodeSelector: Document {
             "nodes",
             \.nodes,
             nodeNames,
-            help: "A node has to be one of these.",
+            help: "The nodes that may run the job.",
             example: ["n1", "n2"]
         ),
     ])
@@ -90,7 +90,7 @@ extension Retention: Document {
             "log",
             \.logBytes,
             .size(in: Limits.logBytes, suchAs: "1MB"),
-            help: "The room for one run's log. Of a longer one, the beginning and the end are kept."
+            help: "The size limit of one run's log. A longer log keeps its beginning and end."
         ),
     ])
 }

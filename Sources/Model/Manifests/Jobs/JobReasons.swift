@@ -10,16 +10,19 @@ extension Reasons {
 package final class JobReasons: Catalogue {
     package let parameterNeeded = Sentence<String>(
         "parameter-needed",
-        "{name} has no default; give it, as in -p {name}=VALUE"
+        "{name} has no default; set it with -p {name}=VALUE"
     )
-    package let tooManyParameters = Sentence<Int>("too-many-parameters", "write at most {limit}")
+    package let tooManyParameters = Sentence<Int>(
+        "too-many-parameters",
+        "too many parameters; write at most {limit}"
+    )
     package let backoffLimitTooLow = Sentence<String>(
         "backoff-limit-too-low",
         "this is less than backoff; write {least} or more"
     )
     package let routeNotSelected = Sentence<String>(
         "route-not-selected",
-        "where.nodes leaves {member} out, so nobody could run this; write one of the two"
+        "where.nodes excludes {member}, so no node could run the job; set only route or where.nodes"
     )
     package let shardsNeedExecutor = PlainSentence(
         "shards-need-executor",
@@ -27,23 +30,23 @@ package final class JobReasons: Catalogue {
     )
     package let withinNotApplicable = PlainSentence(
         "within-not-here",
-        "only a job with both schedule and after waits so; remove this"
+        "this requires both schedule and after; remove it"
     )
     package let calendarOfFollower = PlainSentence(
         "calendar-of-follower",
-        "this job has the instants of its first job; write it there"
+        "this job follows the schedule of its chain's first job; set the calendar there"
     )
     package let needsSchedule = PlainSentence(
         "needs-schedule",
-        "this is for a job with a schedule; give it one, or remove this"
+        "this requires a schedule; add one, or remove this field"
     )
     package let boundsEmpty = PlainSentence(
         "bounds-empty",
-        "the schedule is never due from first_day to last_day; write other days"
+        "the schedule is never due from first_day to last_day; change these dates"
     )
     package let cooldownNotApplicable = PlainSentence(
         "cooldown-not-here",
-        "a cooldown needs overlap forbid or queue, and goes with neither after nor timers"
+        "cooldown requires overlap: forbid or queue, and cannot be combined with after or timers"
     )
     package let serialOfFollower = PlainSentence(
         "serial-of-follower",
@@ -51,18 +54,18 @@ package final class JobReasons: Catalogue {
     )
     package let serialNeedsOverlap = PlainSentence(
         "serial-needs-overlap",
-        "serial goes with the overlap forbid or queue; write one of them"
+        "serial requires overlap: forbid or queue; set one of them"
     )
     package let resultNeverSet = Sentence<String>(
         "result-never-set",
         """
-        {name} can never have a value; write a result's name in small letters, digits, dots, \
-        dashes and underscores
+        {name} can never have a value; a result's name may contain only lowercase letters, digits, \
+        dots, dashes and underscores
         """
     )
     package let priorityNeedsPool = PlainSentence(
         "priority-needs-pool",
-        "this counts inside a pool; write pool as well"
+        "priority only applies within a pool; set pool as well"
     )
     package let parameterNeedsDefault = Sentence<String>(
         "parameter-needs-default",
@@ -70,27 +73,27 @@ package final class JobReasons: Catalogue {
     )
     package let inputUndeclared = Sentence<String, String>(
         "input-undeclared",
-        "{{{name}}} is asked for and not here; add it to {field}"
+        "{{{name}}} is used but not declared; add it to {field}"
     )
     package let inputInScript = PlainSentence(
         "input-in-script",
-        "a result or parameter never becomes part of a script; hand it over in environment"
+        "a result or parameter cannot be inserted into a script; pass it in environment"
     )
     package let inputInCommand = PlainSentence(
         "input-in-command",
-        "a result or parameter never becomes part of a command; hand it over in environment"
+        "a result or parameter cannot be inserted into a command; pass it in environment"
     )
     package let inputInStatement = PlainSentence(
         "input-in-statement",
-        "a result or parameter is only ever bound; write ? and put it into parameters"
+        "a result or parameter cannot be inserted into SQL; write ? and add it to parameters"
     )
     package let secretsOfApp = PlainSentence(
         "secrets-of-app",
-        "an application has secrets of its own; remove these"
+        "an application manages its own secrets; remove these"
     )
     package let secretUndeclared = Sentence<String, String>(
         "secret-undeclared",
-        "{{secret.{name}}} is asked for and not here; write {name}: secret:{secret}"
+        "{{secret.{name}}} is used but not declared; write {name}: secret:{secret}"
     )
     package let twoTimeZones = Sentence<String, String>(
         "two-time-zones",
@@ -105,44 +108,43 @@ package final class JobReasons: Catalogue {
     )
     package let dstWithoutClock = Sentence<String>(
         "dst-without-clock",
-        """
-        {word} does not go by a wall clock that skips and repeats; remove dst, or write the \
-        fields of a cron expression
-        """
+        "{word} is not affected by daylight saving time; remove dst, or use a cron expression"
     )
     package let neverDue = Sentence<String>(
         "never-due",
         """
         {schedule} is never due; write dates that exist, or leave the schedule out to start the \
-        job by hand
+        job manually
         """
     )
     package let scheduleListInvalid = PlainSentence(
         "schedule-list-invalid",
-        #"write a text, or 1 to 16 entries such as {cron: "0 9 * * *"}"#
+        #"write a string, or 1 to 16 entries such as {cron: "0 9 * * *"}"#
     )
     package let secretValueEmpty = PlainSentence(
         "secret-value-empty",
         "this is empty; leave it out to keep the value"
     )
-    package let notAMapping = PlainSentence("not-a-mapping", "this is no mapping")
+    package let notAMapping = PlainSentence("not-a-mapping", "this is not a mapping")
     package let storedTokenNameInvalid = Sentence<Int>(
         "stored-token-name-invalid",
-        "a token's name has 1 to {limit} bytes, and no line breaks or other control characters"
+        """
+        a token's name must have 1 to {limit} bytes, and no line breaks or other control characters
+        """
     )
     package let zoneInEntry = PlainSentence(
         "zone-in-entry",
-        "an entry is one schedule; write the zone of all as time_zone"
+        "an entry must be a single schedule without a zone; set time_zone for all entries"
     )
     package let calendarUseEmpty = PlainSentence(
         "calendar-use-empty",
-        "this names no calendar; write only with one, or except with a list of some"
+        "no calendar is given; set calendar.only to a name, or calendar.except to a list of names"
     )
     package let calendarTooLarge = Sentence<Int>(
         "calendar-too-large",
         """
-        with this the calendar has more than {limit} entries; write ranges such as \
-        2026-02-15..2026-02-23, or drop years that are over
+        the calendar has more than {limit} entries; write ranges such as 2026-02-15..2026-02-23, \
+        or remove past years
         """
     )
     package let nameNeedsTimers = Sentence<String>(
@@ -151,11 +153,11 @@ package final class JobReasons: Catalogue {
     )
     package let timersOfOtherTask = Sentence<String>(
         "timers-of-other-task",
-        "timers start shell, http, sql and worker tasks, and this is {kind}"
+        "timers can only start shell, http, sql and worker tasks, not {kind}"
     )
     package let timersInChain = PlainSentence(
         "timers-in-chain",
-        "a job with timers has no after, serial or shards; leave those out"
+        "a job with timers cannot use after, serial or shards; remove them"
     )
     package let routeOfTimers = PlainSentence(
         "route-of-timers",
@@ -163,7 +165,7 @@ package final class JobReasons: Catalogue {
     )
     package let overlapOfTimers = PlainSentence(
         "overlap-of-timers",
-        "timers run side by side; to limit them, give the job a pool"
+        "timers run concurrently; to limit them, give the job a pool"
     )
     package let deadlineOfTimers = PlainSentence(
         "deadline-of-timers",
@@ -171,7 +173,7 @@ package final class JobReasons: Catalogue {
     )
     package let hookFieldNeedsToken = PlainSentence(
         "hook-field-needs-token",
-        "header and key are for verify: token; leave them out"
+        "header and key only apply with verify: token; remove them"
     )
     package let daysNeedCalendar = Sentence<String>(
         "days-need-calendar",

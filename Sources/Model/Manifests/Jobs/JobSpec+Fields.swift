@@ -49,7 +49,7 @@ extension JobSpec: Document {
             \.owner,
             .text(bytes: Limits.ownerBytes),
             [.tenantDefault, .declarableByCode],
-            help: "Who looks after it. Lists and policies can go by this.",
+            help: "Who is responsible for the job. Lists and policies can filter by it.",
             example: "ada@example.com"
         )
         .honored(by: .all, tasks: .all),
@@ -58,7 +58,7 @@ extension JobSpec: Document {
             \.labels,
             .strings(count: Manifests.Limits.labels, bytes: Limits.labelBytes),
             [.declarableByCode],
-            help: "Words to find it by, in lists and policies.",
+            help: "Labels for selecting the job in lists and policies.",
             example: ["billing", "nightly"]
         )
         .honored(by: .all, tasks: .all),
@@ -72,8 +72,8 @@ extension JobSpec: Document {
                 .schedules,
                 [.scheduling, .declarableByCode],
                 help: """
-                    When it is due: cron text, a sentence, `@every 5m` or `@at TIME`, or a list \
-                    of such. Without it the job starts by hand, or `after` others.
+                    When the job is due: a cron expression, a sentence, `@every 5m`, `@at TIME`, \
+                    or a list of these. If omitted, it starts manually or `after` other jobs.
                     """,
                 example: "30 6 * * 1-5"
             )
@@ -85,7 +85,7 @@ extension JobSpec: Document {
                 \.timeZone,
                 .text(bytes: Manifests.Limits.tagBytes),
                 schedulingTraits,
-                help: "The zone in which the schedule is read, by its name in the tz database.",
+                help: "The schedule's time zone, as named in the tz database.",
                 example: "Europe/Berlin"
             )
             .known(as: "tz")
@@ -104,7 +104,7 @@ extension JobSpec: Document {
             .secrets(besides: [:]),
             [.writableInApp],
             help: """
-                Its secrets, each one of the tenant's or a file on every node. Shell tasks get \
+                The job's secrets, each a tenant secret or a file on every node. Shell tasks get \
                 them as variables, HTTP and SQL tasks as `{{secret.NAME}}`.
                 """,
             example: ["TOKEN": "file:/etc/rota/secrets/token"],
@@ -112,7 +112,7 @@ extension JobSpec: Document {
         )
         .checked(checkSecrets)
         .honored(by: .all, tasks: [.shell, .container, .http, .sql])
-        .adjusted("Also by `message` with `sql`.") {
+        .adjusted("Also applies to `message` with `sql`.") {
             if $0.task.sqlTask != nil { $1.tasks.insert(.message) }
         }
         .rejectedElsewhere { spec in
@@ -125,8 +125,8 @@ extension JobSpec: Document {
             .flag,
             [.declarableByCode],
             help: """
-                Makes every text of its `environment`, `payload` or `param` a template. Otherwise \
-                only those are that name a parameter, a result or a timer.
+                Expands every string in `environment`, `payload` or `param` as a template. By \
+                default, only strings that refer to a parameter, result or timer are expanded.
                 """,
             example: true
         )
@@ -136,7 +136,7 @@ extension JobSpec: Document {
             \.timeout,
             .duration(in: Manifests.Limits.timeout),
             [.tenantDefault, .declarableByCode],
-            help: "How long a run may take before it is ended. Without it, as long as it likes.",
+            help: "How long a run may take before it is killed. No limit by default.",
             example: "1h"
         )
         .honored(by: .all, tasks: .allBut(.approval, .ping)),
@@ -148,7 +148,9 @@ extension JobSpec: Document {
             help: "The time between TERM and KILL when a run is ended."
         )
         .honored(by: .all, tasks: .allBut(.http, .message, .approval, .ping))
-        .adjusted("Also by `http` with `async`, and by `message` with `sql`.") { spec, scope in
+        .adjusted("Also applies to `http` with `async`, and to `message` with `sql`.") {
+            spec,
+            scope in
             if spec.task.httpTask?.isAsynchronous == true || spec.task.sqlTask != nil {
                 scope.tasks.insert(spec.task.kind)
             }
@@ -158,7 +160,7 @@ extension JobSpec: Document {
             \.retries,
             .document,
             [.tenantDefault, .declarableByCode],
-            help: "How often a failed run is tried again, and after which delays.",
+            help: "How many times a failed run is retried, and with what delays.",
             example: 3
         )
         .known(as: "retry")
@@ -170,9 +172,9 @@ extension JobSpec: Document {
             .overlap,
             [.tenantDefault, .declarableByCode],
             help: """
-                What happens to a run that is due while another is under way. It is skipped \
-                (`forbid`), waits (`queue`), runs too (`allow`), or has the other killed \
-                (`replace`). `allow(N)` lets up to N run at once, \
+                What happens to a run that is due while another is running. It is skipped \
+                (`forbid`), waits (`queue`), runs too (`allow`), or kills the other (`replace`). \
+                `allow(N)` lets up to N run at once, \
                 \(Manifests.Limits.overlappingRuns.upperBound) at most.
                 """,
             example: "allow(3)"
@@ -180,7 +182,7 @@ extension JobSpec: Document {
         .known(as: "concurrency")
         .encoded { $0.overlap != .forbid || $0.forbidsOverlapOfTimers }
         .honored(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
-        .adjusted("A follower does not obey `replace`. Timers always run as under `allow`.") {
+        .adjusted("A downstream job ignores `replace`. Timers always behave as with `allow`.") {
             if case .allow(nil) = $0.overlap { $1.starts = .all }
             if $0.overlap == .replace { $1.starts.remove(.follower) }
         }
@@ -198,8 +200,8 @@ extension JobSpec: Document {
             .misfire,
             schedulingTraits,
             help: """
-                What becomes of instants that nobody started in time. The newest runs (`latest`), \
-                none (`skip`), or up to N, the oldest first (`all(N)`). N is at most \
+                Which missed scheduled times are run: the newest (`latest`), none (`skip`), or up \
+                to N, oldest first (`all(N)`). N is at most \
                 \(Manifests.Limits.catchUpRuns.upperBound).
                 """,
             example: "all(100)"
@@ -213,12 +215,12 @@ extension JobSpec: Document {
             .duration(in: Manifests.Limits.startDeadline),
             schedulingTraits,
             help: """
-                An instant that has not started after this long counts as missed. So does one that \
-                is 5s late when a newer one is due.
+                How late a run may start before its scheduled time counts as missed. It also \
+                counts as missed if it is 5s late and a newer one is due.
                 """
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
-        .adjusted("With `shards: nodes`, by every start.") {
+        .adjusted("With `shards: nodes`, applies to every kind of start.") {
             if $0.flow.shards == .nodes { $1.starts = .all }
         }
         .rejectedElsewhere {
@@ -230,7 +232,7 @@ extension JobSpec: Document {
             \.catchUpWindow,
             .duration(in: Manifests.Limits.catchUpWindow),
             schedulingTraits,
-            help: "Missed instants that are older than this never run."
+            help: "Missed scheduled times older than this never run."
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
@@ -240,7 +242,7 @@ extension JobSpec: Document {
             .nodeLoss,
             [.tenantDefault, .declarableByCode],
             help: """
-                What becomes of a run whose node died. It stays `lost`, or starts again elsewhere \
+                What happens to a run whose node died. It stays `lost`, or starts again elsewhere \
                 up to N times (`retry(N)`), and may then do its work twice. N is at most \
                 \(Manifests.Limits.nodeLossRetries.upperBound).
                 """,
@@ -253,7 +255,9 @@ extension JobSpec: Document {
             .enumeration(advice: { _ in #""hold" or "skip""# }),
             schedulingTraits,
             help:
-                "Whether instants that are due while the store is away wait for it, or are skipped."
+                """
+                Whether runs that are due while the store is unavailable wait for it or are skipped.
+                """
         )
         .honored(by: [.schedule], tasks: .allBut(.ping))
         .advisingTimers(Reasons.warnings.expireTimersByDeadline()),
@@ -271,13 +275,14 @@ extension JobSpec: Document {
             .route,
             schedulingTraits,
             help: """
-                Which of those nodes goes first. Others cover for it, except with `node=NAME`.
+                Which eligible node is preferred. Others take over if needed, except with \
+                `node=NAME`.
                 """,
             example: "sticky"
         )
         .checked(checkRoute)
         .honored(by: .all, tasks: .all)
-        .adjusted("Timers and webhooks do not obey `sticky` and `round-robin`.") {
+        .adjusted("Timers and webhooks do not support `sticky` or `round-robin`.") {
             if [.sticky, .roundRobin].contains($0.route) { $1.starts = .allBut(.timer, .webhook) }
         }
         .rejectedElsewhere { _ in Reasons.jobs.routeOfTimers() },
@@ -289,7 +294,7 @@ extension JobSpec: Document {
             help: "How much of its history is kept."
         )
         .honored(by: .all, tasks: .all)
-        .adjusted("Of timers and webhooks, it limits only the logs.") {
+        .adjusted("For timers and webhooks, it limits only the logs.") {
             if $0.keep.runs != blank.keep.runs || $0.keep.age != blank.keep.age {
                 $1.starts = .allBut(.timer, .webhook)
             }
@@ -300,11 +305,11 @@ extension JobSpec: Document {
             \.mailTo,
             .names().checked(checkMailboxes),
             [.writableInApp],
-            help: "Who is mailed what a run has printed, if anything, as under cron.",
+            help: "The addresses to which a run's output, if any, is mailed, as in cron.",
             example: "ops@example.com"
         )
         .honored(by: .all, tasks: .allBut(.message, .approval))
-        .adjusted("Also by `message` with `sql`.") {
+        .adjusted("Also applies to `message` with `sql`.") {
             if $0.task.sqlTask != nil { $1.tasks.insert(.message) }
         },
     ]

@@ -16,7 +16,7 @@ extension ScheduleRules: Document {
             \.jitter,
             .duration(in: Limits.jitter),
             traits,
-            help: "The longest delay of its instants. Each job gets its own fixed delay.",
+            help: "The maximum delay added to scheduled times. Each job gets its own fixed delay.",
             example: "5m"
         )
         .known(as: "random_delay", "splay")
@@ -26,7 +26,7 @@ extension ScheduleRules: Document {
             \.clockChanges,
             .document,
             traits,
-            help: "What becomes of times that a change of the clocks skips or repeats."
+            help: "How to handle times that a daylight saving change skips or repeats."
         )
         .known(as: "clock_changes")
         .honored(by: [.schedule], tasks: .allBut(.ping)),
@@ -35,7 +35,7 @@ extension ScheduleRules: Document {
             \.calendar,
             .document,
             traits,
-            help: "The calendars that say on which days it may be due."
+            help: "The calendars that restrict the days on which the job is due."
         )
         .known(as: "calendars")
         .honored(by: [.schedule], tasks: .allBut(.ping))
@@ -46,7 +46,8 @@ extension ScheduleRules: Document {
             \.bounds.first,
             .bound,
             traits,
-            help: "It is not due before this day of its time zone, or before this exact time.",
+            help:
+                "The first day (in the job's time zone) or exact time at which the job may be due.",
             example: "2027-03-01"
         )
         .known(as: "starts_at", "start_date")
@@ -57,7 +58,8 @@ extension ScheduleRules: Document {
             \.bounds.last,
             .bound,
             traits,
-            help: "It is not due after this day of its time zone, or after this exact time.",
+            help:
+                "The last day (in the job's time zone) or exact time at which the job may be due.",
             example: "2027-10-31"
         )
         .known(as: "expires_at", "end_date")
@@ -69,7 +71,7 @@ extension ScheduleRules: Document {
             .enumeration,
             traits,
             help: """
-                From when an interval is counted: from `first_day`, or from 1970. Rota sets \
+                The point from which an interval is counted: `first_day`, or 1970. Rota sets \
                 `first-day` when a job gets an interval with a first day.
                 """
         )
@@ -108,8 +110,8 @@ extension ClockChangePolicy: Document {
             \.overlap,
             .enumeration,
             help: """
-                Which time round a repeated time fires. If not given: `both` for a schedule whose \
-                second, minute or hour begins with `*`, else `first`.
+                Which occurrence of a repeated time fires. If not given: `both` for a schedule \
+                whose second, minute or hour begins with `*`, else `first`.
                 """
         ),
     ])
@@ -123,21 +125,23 @@ extension CalendarUse: Document {
             "only",
             \.only,
             .text(bytes: Limits.tagBytes),
-            help: "It is due only on the days of this calendar.",
+            help: "The job is due only on the days of this calendar.",
             example: "workdays"
         ),
         Field(
             "except",
             \.except,
             .strings(count: exceptLimit, bytes: Limits.tagBytes),
-            help: "It is not due on the days, or in the periods, of these calendars.",
+            help: "The job is not due on the days, or in the periods, of these calendars.",
             example: ["freeze"]
         ),
         Field(
             "shift",
             \.shift,
             .enumeration,
-            help: "Moves an instant on or back to a day that is allowed, instead of leaving it out."
+            help: """
+                Moves a scheduled time to the next or previous allowed day, instead of skipping it.
+                """
         ),
     ])
     .checked { use, members in

@@ -12,16 +12,15 @@ extension TimerSpec: Document {
             \.keep,
             .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
             help:
-                "How long a timer's key starts nothing more once it is done, cancelled or "
-                + "expired."
+                "How long a done, cancelled or expired timer is kept, so that its key cannot start "
+                + "another run."
         ),
         Field(
             "deadline",
             \.deadline,
             .duration(in: .seconds(1)...(.seconds(400 * 86_400))),
             help:
-                "A timer that has not started so long after its time expires. Without it, "
-                + "none does.",
+                "How late a timer may start before it expires. By default, timers never expire.",
             example: "1h"
         ),
     ])
@@ -35,7 +34,7 @@ extension HookSpec: Document {
             "verify",
             \.scheme,
             .oneOfCases,
-            help: "How a request proves who has sent it.",
+            help: "How requests are authenticated.",
             example: "github"
         )
         .required(write: "github, stripe, standard or token"),
@@ -60,8 +59,8 @@ extension HookSpec: Document {
                 $0
             },
             help:
-                "With `token`: the header that has it. By default it follows `Bearer` in "
-                + "`Authorization`.",
+                "With `token`: the header that carries the token. By default, `Authorization: "
+                + "Bearer`.",
             example: "X-Gitlab-Token"
         ),
         Field(
@@ -69,8 +68,8 @@ extension HookSpec: Document {
             \.key,
             .part,
             help:
-                "With `token`: the header or JSON pointer that names a delivery. By "
-                + "default its body does.",
+                "With `token`: the header or JSON pointer that identifies a delivery. By default, "
+                + "the whole body.",
             example: "X-Gitlab-Event-UUID"
         ),
         Field(
@@ -78,8 +77,8 @@ extension HookSpec: Document {
             \.only,
             .conditions,
             help:
-                "Headers and JSON pointers with the values that a request must have. "
-                + "Others start nothing.",
+                "Headers and JSON pointers with the values that a request must have. Other "
+                + "requests are ignored.",
             example: ["/ref": "refs/heads/main"]
         ),
         Field(
@@ -93,7 +92,10 @@ extension HookSpec: Document {
             "payload",
             \.passesBody,
             .flag,
-            help: "Whether the task gets the body, which may then have 64 KiB. Without it, 1 MiB.",
+            help: """
+                Whether the task receives the request body. The body's limit is 64 KiB if so, else \
+                1 MiB.
+                """,
             example: false
         ),
     ])

@@ -11,9 +11,9 @@ package final class SentenceReasons: Catalogue {
     package let wordsNotUnderstood = Sentence<String>(
         "words-not-understood",
         """
-        "{words}" is not understood. Write cron text, or a sentence such as "weekdays at 9:30", \
-        "every 15 minutes from 9am to 5pm" or "last friday of the month at 18:00". A zone \
-        goes into time_zone, and a beginning into first_day
+        "{words}" is not understood. Write a cron expression, or a sentence such as "weekdays at \
+        9:30", "every 15 minutes from 9am to 5pm" or "last friday of the month at 18:00". Put a \
+        time zone in time_zone, and a start date in first_day
         """
     )
     package let clausesUnclear = PlainSentence(
@@ -43,7 +43,7 @@ package final class SentenceReasons: Catalogue {
     )
     package let sentenceTooLong = PlainSentence(
         "sentence-too-long",
-        "this sentence says more than one job can hold. Write fewer different times, or cron text"
+        "this schedule is too long for one job. Write fewer different times, or a cron expression"
     )
     package let nightUnclear = PlainSentence(
         "night-unclear",
@@ -55,8 +55,8 @@ package final class SentenceReasons: Catalogue {
     package let holidaysNeedCalendar = PlainSentence(
         "holidays-need-calendar",
         """
-        a schedule knows no holidays. Import them with rota calendar import FILE.ics --name \
-        holidays, and give the job calendar.except=holidays
+        holidays need a calendar. Import them with rota calendar import FILE.ics --name holidays, \
+        and give the job calendar.except=holidays
         """
     )
 }

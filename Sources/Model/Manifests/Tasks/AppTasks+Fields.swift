@@ -18,7 +18,9 @@ extension WorkerTask: Document {
                 \.payload,
                 .data.checked(checkPayload),
                 [.declarableByCode],
-                help: "What the handler is given. Its texts can be templates: see `fill_names`.",
+                help: """
+                    The data passed to the handler. Its strings can be templates: see `fill_names`.
+                    """,
                 example: ["region": "eu"]
             ),
             Field(
@@ -75,7 +77,7 @@ extension ExecutorTask: Document {
                     if text.namesInput { location.checkPublicTemplate(text) }
                 },
                 [.writableInApp],
-                help: "What the handler is given. It can be a template: see `fill_names`.",
+                help: "The argument passed to the handler. It can be a template: see `fill_names`.",
                 example: "full"
             ),
             Field(
@@ -83,14 +85,17 @@ extension ExecutorTask: Document {
                 \.pick,
                 .enumeration,
                 [.writableInApp],
-                help: "Which of the application's executors is asked first."
+                help: "Which of the application's executors is tried first."
             ),
             // An app's token may not set this, because the ID could belong to another job.
             Field(
                 "id",
                 \.id,
                 .integer(in: 1...Int(Int32.max)),
-                help: "The job's number for executors and scripts, if not one made from its uid.",
+                help: """
+                    The job's numeric id for executors and scripts. By default, derived from its \
+                    uid.
+                    """,
                 example: 42
             ),
         ]
@@ -111,7 +116,7 @@ extension FieldTable {
             app,
             .text(bytes: 127),
             traits,
-            help: "The application that carries it out.",
+            help: "The application that runs the task.",
             example: "billing"
         )
         let handlerField = Field(
@@ -148,7 +153,10 @@ extension PingTask: Document {
             "schedule",
             \.schedule,
             .pingSchedule,
-            help: "When pings are expected, as cron text in the job's zone, in place of `period`.",
+            help: """
+                When pings are expected, as a cron expression in the job's zone, instead of \
+                `period`.
+                """,
             example: "0 3 * * *"
         )
         .known(as: "cron")
@@ -156,14 +164,17 @@ extension PingTask: Document {
             guard task.schedule != nil, members.has(\.period) else { return }
             members.report(\.period, Reasons.tasks.periodAndSchedule())
         },
-        Field("grace", \.grace, intervalFormat, help: "How much later a ping may come.").encoded {
+        Field("grace", \.grace, intervalFormat, help: "How late a ping may arrive.").encoded {
             _ in true
         },
         Field(
             "uuid",
             \.uuid,
             .text(bytes: 36).checked(checkUUID),
-            help: "What its address ends in, a secret. If not given: the job's uid, which is none.",
+            help: """
+                The secret last segment of the ping URL. By default, the job's uid, which is not \
+                secret.
+                """,
             example: "0b6c1f1e-6d1a-4c53-9a0e-3f0d7c2b8a41"
         ),
     ])

@@ -28,7 +28,7 @@ extension ContainerTask: Document {
             "image",
             \.image,
             Format<ImageName>.image,
-            help: "The image, with a tag or a digest. Without a registry it is one of `docker.io`.",
+            help: "The image, with a tag or a digest. The default registry is `docker.io`.",
             example: "registry.example/report:1.4"
         )
         .required(write: "the name of an image"),
@@ -36,7 +36,7 @@ extension ContainerTask: Document {
             "argv",
             \.arguments,
             .containerArguments,
-            help: "The words in place of the image's `CMD`.",
+            help: "The arguments that replace the image's `CMD`.",
             example: ["report", "--full"]
         )
         .known(as: "args", "cmd", "command"),
@@ -44,7 +44,7 @@ extension ContainerTask: Document {
             "entrypoint",
             \.entrypoint,
             .containerArguments,
-            help: "The words in place of the image's `ENTRYPOINT`; its `CMD` is then left out.",
+            help: "The command that replaces the image's `ENTRYPOINT`; its `CMD` is then ignored.",
             example: ["/bin/sh", "-c"]
         ),
     ]
@@ -54,7 +54,7 @@ extension ContainerTask: Document {
             "directory",
             \.directory,
             .path,
-            help: "The folder of the container in which it starts. If not given: the image's.",
+            help: "The working directory in the container. By default, the image's.",
             example: "/app"
         )
         .known(as: "workdir", "working_dir"),
@@ -65,7 +65,7 @@ extension ContainerTask: Document {
             "mounts",
             \.mounts,
             .list(of: Format<Mount>.mount, count: Limits.mounts),
-            help: "Paths of the host that it sees, as `HOST:CONTAINER`; with `:ro` only to read.",
+            help: "Host paths to mount, as `HOST:CONTAINER`; add `:ro` for read-only.",
             example: ["/srv/in:/in:ro"]
         )
         .known(as: "volumes")
@@ -79,7 +79,10 @@ extension ContainerTask: Document {
             "network",
             \.network,
             .enumeration,
-            help: "A network of its own with a way out (`private`), its host's, or none."
+            help: """
+                The container's network: its own with outbound access (`private`), the host's, or \
+                none.
+                """
         ),
         limitsField(\.limits),
     ]

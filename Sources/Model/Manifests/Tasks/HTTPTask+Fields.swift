@@ -14,7 +14,7 @@ extension HTTPTask: Document {
             "url",
             \.url,
             .url,
-            help: "Whom it asks. After the host it is a template, but one without secrets.",
+            help: "The URL to request. After the host it is a template, which cannot use secrets.",
             example: "https://billing.example/v1/close/{{instant}}"
         )
         .required(write: "a URL"),
@@ -57,7 +57,8 @@ extension HTTPTask: Document {
             "fallbacks",
             \.fallbacks,
             .list(of: .origin, count: fallbackLimit),
-            help: "Other addresses of the service, tried in order while nothing has been sent.",
+            help:
+                "Other addresses of the service, tried in order if the request could not be sent.",
             example: ["https://billing-2.example:8443"]
         )
         .checked { task, members in
@@ -96,20 +97,21 @@ extension HTTPTask: Document {
             "expect_body",
             \.expectedBody,
             .text(bytes: Limits.patternBytes).checked(checkPattern),
-            help: "A regular expression that has to be found in the first MiB of the answer.",
+            help: "A regular expression that must match in the first MiB of the response.",
             example: #""state": *"done""#
         ),
         Field(
             "async",
             \.isAsynchronous,
             .flag,
-            help: "Whether a 202 only begins the work, which a call to `Rota-Callback` ends."
+            help:
+                "Whether a 202 response keeps the run open until the server calls `Rota-Callback`."
         ),
         Field(
             "skip",
             \.skipStatuses,
             .list(of: .integer(in: Limits.expectedStatus), count: Limits.expectedStatuses),
-            help: "The statuses by which the server says that there was nothing to do.",
+            help: "The statuses that mean there was nothing to do.",
             example: [304]
         ),
     ]
@@ -122,7 +124,7 @@ extension HTTPTask: Document {
         }
         guard isToken, !name.isEmpty, name.utf8.count <= Limits.tagBytes else {
             let shown = Value.string(name).forDisplay
-            return "\(shown) cannot name a header; write one such as X-Source"
+            return "\(shown) is not a valid header name; write one such as X-Source"
         }
         // A line break would smuggle in further headers.
         let isLine = text.unicodeScalars.allSatisfy {
@@ -156,7 +158,7 @@ extension HTTPFiles: Document {
             "authorities",
             \.authorities,
             .path,
-            help: "The authorities whose servers are trusted, as PEM, if not the system's.",
+            help: "A PEM file of certificate authorities to trust instead of the system's.",
             example: "/etc/rota/ca.pem"
         )
         .known(as: "ca"),
@@ -164,7 +166,7 @@ extension HTTPFiles: Document {
             "certificate",
             \.certificate,
             .path,
-            help: "The certificate that the request shows, as PEM.",
+            help: "The client certificate, as PEM.",
             example: "/etc/rota/me.pem"
         )
         .known(as: "cert"),
@@ -172,7 +174,7 @@ extension HTTPFiles: Document {
             "key",
             \.key,
             .path,
-            help: "The certificate's key. It has to be where the host allows secrets.",
+            help: "The certificate's key. It must be in a folder that the host allows for secrets.",
             example: "/etc/rota/secrets/me.key"
         )
         .checked { files, members in
@@ -212,14 +214,14 @@ private struct CredentialsDocument: Document {
             "password",
             \.password,
             .secretTemplate(bytes: Limits.headerBytes),
-            help: "The user's password, by the name of a secret.",
+            help: "The user's password, as a reference to a secret.",
             example: "{{secret.TOKEN}}"
         ),
         Field(
             "token",
             \.token,
             .secretTemplate(bytes: Limits.headerBytes),
-            help: "The token, by the name of a secret.",
+            help: "The token, as a reference to a secret.",
             example: "{{secret.TOKEN}}"
         ),
     ]

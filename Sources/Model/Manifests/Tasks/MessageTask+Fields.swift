@@ -19,14 +19,14 @@ extension MessageTask: Document {
             "template",
             \.template,
             .templateUse,
-            help: "A template's name, or a template in place.",
+            help: "A template's name, or an inline template.",
             example: ["title": "{{job}} has run"]
         ),
         Field(
             "to",
             \.recipients,
             .names().templates(),
-            help: "Who gets it, if not the channel's own `to`; these are templates.",
+            help: "The recipients, as templates. By default, the channel's `to`.",
             example: "ada@example.com"
         ),
         Field(
@@ -40,14 +40,17 @@ extension MessageTask: Document {
             "key",
             \.key,
             .text(bytes: 200).templates(),
-            help: "A recipient gets one message for each text that this comes to, over all runs.",
+            help: """
+                A deduplication key template: a recipient gets one message per value, across all \
+                runs.
+                """,
             example: "{{instant}}"
         ),
         Field(
             "private",
             \.isPrivate,
             .flag,
-            help: "Whether the log of messages leaves its text out."
+            help: "Whether the message log omits the text."
         ),
     ])
     .requiring([\.channel, \.template])
@@ -91,8 +94,8 @@ extension ApprovalTask: Document {
             \.approvers,
             .strings(count: 100, bytes: Limits.tagBytes),
             help: """
-                The users and tokens that may answer, and start the jobs after it by hand. If not \
-                given: every operator.
+                The users and tokens that may approve or refuse, and start downstream jobs \
+                manually. By default, every operator.
                 """,
             example: ["ada"]
         ),
@@ -100,13 +103,13 @@ extension ApprovalTask: Document {
             "deadline",
             \.deadline,
             .duration(in: Limits.flowWait),
-            help: "How long it waits for an answer."
+            help: "How long to wait for a decision."
         ),
         Field(
             "otherwise",
             \.otherwise,
             .enumeration,
-            help: "What counts if nobody has answered by then."
+            help: "The outcome if nobody decides before the deadline."
         ),
     ])
 }

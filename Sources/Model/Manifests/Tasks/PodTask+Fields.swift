@@ -23,7 +23,7 @@ extension PodTask: Document {
             "namespace",
             \.site.namespace,
             .kubernetesName,
-            help: "Where the Pod is created, if the host rule allows it to the tenant.",
+            help: "The Pod's namespace, which the host rule must allow for the tenant.",
             example: "shop"
         ),
     ]
@@ -33,7 +33,7 @@ extension PodTask: Document {
             "spec",
             \.spec,
             Format<Value>.data.checked(check),
-            help: "The Pod's `spec`, as Kubernetes takes it.",
+            help: "The Pod's `spec`, as in Kubernetes.",
             example: ["containers": [["name": "report", "image": "registry.example/report:1.4"]]]
         )
         .required(write: "the spec of a Pod"),
@@ -41,7 +41,7 @@ extension PodTask: Document {
             "container",
             \.container,
             .kubernetesName,
-            help: "The container whose log and end are the run's. If not given: the first.",
+            help: "The container that supplies the run's log and outcome. By default, the first.",
             example: "report"
         )
         .checked { task, members in
@@ -55,7 +55,7 @@ extension PodTask: Document {
             "start_within",
             \.startWithin,
             .duration(in: Limits.podWait),
-            help: "How long the Pod may wait, as for room or for its image.",
+            help: "How long the Pod may wait to start, such as for capacity or for its image.",
             example: "30m"
         ),
         environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),

@@ -16,7 +16,7 @@ extension ProgramTask where Self: Document {
             ) { name, _ in
                 ShellTask.validationError(ofVariable: name)
             },
-            help: "Its variables, besides those that begin with `ROTA_`.",
+            help: "The environment variables, in addition to those that begin with `ROTA_`.",
             example: ["LEVEL": "3"]
         )
         .known(as: "env")
@@ -27,7 +27,7 @@ extension ProgramTask where Self: Document {
             "input",
             path,
             .text(bytes: Limits.inputBytes),
-            help: "What it reads on standard input.",
+            help: "The task's standard input.",
             example: "yes"
         )
         .known(as: "stdin")
@@ -41,14 +41,14 @@ extension ProgramTask where Self: Document {
                 "the name of a user, such as backup",
                 where: ShellTask.isUser
             ),
-            help: "As whom it runs, if the host's rule allows that user.",
+            help: "The user to run as, which the host rule must allow.",
             example: "backup"
         )
         .known(as: "run_as", "username")
     }
 
     static func limitsField(_ path: Field<Self>.Path<TaskLimits>) -> Field<Self> {
-        Field("limits", path, .document, help: "How much of its node it may take.").known(
+        Field("limits", path, .document, help: "The task's resource limits.").known(
             as: "rlimits"
         )
     }
@@ -69,7 +69,7 @@ extension ProgramTask where Self: Document {
             "skip",
             path,
             .exitCodes,
-            help: "The exit codes by which it says that there was nothing to do.",
+            help: "The exit codes that mean there was nothing to do.",
             example: [3]
         )
     }

@@ -9,8 +9,8 @@ extension SQLTask: Document {
     package static let table = FieldTable<Self>(statementFields, executionFields)
 
     private static let connectionAdvice =
-        "ODBC's connection string, or the name of a data source"
-    private static let statementAdvice = "what the database is to do"
+        "an ODBC connection string, or the name of a data source"
+    private static let statementAdvice = "an SQL statement"
 
     private static let statementFields: [Field<Self>] = [
         Field(
@@ -20,7 +20,7 @@ extension SQLTask: Document {
                 Reasons.fields.textBlank(connectionAdvice)
             )
             .checked(checkConnection),
-            help: "ODBC's connection string without a password, or the name of a data source.",
+            help: "An ODBC connection string without a password, or the name of a data source.",
             example: "Driver=PostgreSQL Unicode;Server=db1;Database=shop"
         )
         .known(as: "dsn")
@@ -29,14 +29,14 @@ extension SQLTask: Document {
             "password",
             \.password,
             .secretTemplate(bytes: Limits.parameterBytes),
-            help: "The password, by the name of a secret.",
+            help: "The password, as a reference to a secret.",
             example: "{{secret.TOKEN}}"
         ),
         Field(
             "statement",
             \.statement,
             .text(bytes: Limits.statementBytes).notBlank(Reasons.fields.textBlank(statementAdvice)),
-            help: "What the database is to do. It is no template: values come by `?`.",
+            help: "The SQL statement. It is not a template: bind values with `?`.",
             example: "CALL close_day(?)"
         )
         .known(as: "query")
@@ -60,13 +60,16 @@ extension SQLTask: Document {
             "once",
             \.once,
             .flag,
-            help: "Whether a row in the same transaction makes the effect happen exactly once."
+            help: """
+                Makes the statement take effect exactly once, using a marker row in the same \
+                transaction.
+                """
         ),
         Field(
             "transaction",
             \.isTransaction,
             .flag,
-            help: "Whether the statement takes effect completely or not at all."
+            help: "Whether the statement runs in a transaction."
         )
         .checked { task, members in
             guard task.once, !task.isTransaction else { return }
@@ -86,7 +89,7 @@ extension SQLTask: Document {
             "skip",
             \.skip,
             .enumeration(advice: { $0.joined() }),
-            help: "With this, a run whose statement finds and changes no row counts as skipped."
+            help: "Counts a run as skipped if its statement returns no rows and changes none."
         ),
     ]
 
@@ -117,7 +120,7 @@ extension Format<String?> {
         return Self(.oneOf([.scalar(bytes: limit), .null])) { value, location in
             guard value != .null else { return .some(nil) }
             guard let text = value.scalarText else {
-                location.reportInvalid(value, write: "text, a number, true, false or null")
+                location.reportInvalid(value, write: "a string, a number, true, false or null")
                 return nil
             }
             guard text.utf8.count <= limit, !text.utf8.contains(0) else {

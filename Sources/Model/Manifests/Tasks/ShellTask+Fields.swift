@@ -26,7 +26,7 @@ extension ShellTask: Document {
             "command",
             \.command,
             .command,
-            help: "A line for the shell, or several.",
+            help: "The shell command; it may have several lines.",
             example: "/opt/backup.sh --full"
         )
         .known(as: "cmd")
@@ -35,7 +35,7 @@ extension ShellTask: Document {
             "argv",
             \.program,
             .program,
-            help: "A program's path and its arguments, which no shell takes apart.",
+            help: "A program's path and arguments, run without a shell.",
             example: ["/opt/backup.sh", "--full"]
         )
         .known(as: "args")
@@ -44,7 +44,7 @@ extension ShellTask: Document {
             "script",
             \.script,
             .script,
-            help: "A text with its `#!` line, which names the program that runs it.",
+            help: "A script, beginning with a `#!` line that names its interpreter.",
             example: "#!/bin/sh\necho hello\n"
         )
         .alternative(),
@@ -53,8 +53,8 @@ extension ShellTask: Document {
             \.files,
             .files,
             help: """
-                Texts by their names, which each run finds in a fresh folder, `$ROTA_FILES`. It \
-                starts there unless it has a `directory`.
+                File contents by name, written to a new folder, `$ROTA_FILES`, for each run. The \
+                task starts there unless `directory` is set.
                 """,
             example: ["conf/app.ini": "level = 3\n"]
         )
@@ -84,9 +84,9 @@ extension ShellTask: Document {
             \.directory,
             .directory,
             help: """
-                The folder in which it starts: a path, or `~` for the home folder of its user. If \
-                not given: `$ROTA_FILES` if it has a script or a file, else `/`, or the node's \
-                data folder if neither job nor node names a user.
+                The working directory: a path, or `~` for the user's home folder. If not given: \
+                `$ROTA_FILES` if the task has a script or a file, else `/`, or the node's data \
+                folder if neither job nor node names a user.
                 """,
             example: "/srv/backup"
         )
@@ -98,14 +98,14 @@ extension ShellTask: Document {
             "umask",
             \.umask,
             .umask,
-            help: "The bits that are taken from the modes of new files, as octal digits in quotes.",
+            help: "The file mode creation mask, as octal digits in quotes.",
             example: "027"
         ),
         Field(
             "nice",
             \.niceness,
             .integer(in: Manifests.Limits.niceness),
-            help: "How readily it gives way to other processes.",
+            help: "The nice value; higher means lower CPU priority.",
             example: 10
         )
         .known(as: "niceness"),
@@ -119,8 +119,8 @@ extension ShellTask: Document {
             \.leftovers,
             .enumeration,
             help: """
-                What becomes of processes that are still there when the command has ended. They \
-                are ended (`end`), waited for (`wait`), or go on by themselves (`leave`).
+                What happens to processes that outlive the command. They are killed (`end`), \
+                waited for (`wait`), or left running (`leave`).
                 """
         ),
         skipField(\.skipCodes),
@@ -147,7 +147,7 @@ extension TaskLimits: Document {
             "memory",
             \.memory,
             .size(in: Limits.taskMemory),
-            help: "The memory of the whole run; without cgroups, of each process.",
+            help: "The memory limit for the whole run; without cgroups, for each process.",
             example: "512MB"
         )
         .known(as: "mem"),
@@ -157,7 +157,7 @@ extension TaskLimits: Document {
             .duration(in: Limits.taskCPUTime).only("whole seconds, such as 30s") {
                 $0.components.attoseconds == 0
             },
-            help: "The processor time of each process, in whole seconds.",
+            help: "The CPU time limit for each process, in whole seconds.",
             example: "30s"
         )
         .known(as: "cpu_time"),
@@ -165,7 +165,7 @@ extension TaskLimits: Document {
             "processes",
             \.processes,
             .integer(in: Limits.taskProcesses),
-            help: "How many processes the run may have; without cgroups, its user.",
+            help: "The process limit for the run; without cgroups, for its user.",
             example: 64
         )
         .known(as: "nproc"),
@@ -181,7 +181,7 @@ extension TaskLimits: Document {
             "file_size",
             \.fileSize,
             .size(in: Limits.taskFileSize),
-            help: "How large a file may grow that it writes.",
+            help: "The maximum size of a file that the task writes.",
             example: "1GB"
         )
         .known(as: "fsize"),
@@ -211,7 +211,7 @@ extension Format<[String]> {
             read: { value, location in
                 guard let items = value.array, !items.isEmpty else {
                     let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
-                    location.reportInvalid(value, write: "a list of texts such as \(example)")
+                    location.reportInvalid(value, write: "a list of strings such as \(example)")
                     return nil
                 }
                 guard let arguments = list.read(value, location), arguments.count == items.count

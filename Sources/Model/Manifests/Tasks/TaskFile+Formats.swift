@@ -61,16 +61,16 @@ extension TaskFile {
     /// The reason why this file cannot run as a script, or `nil` if it can.
     fileprivate var scriptError: String? {
         guard text.unicodeScalars.first != "\u{FEFF}" else {
-            return "a byte order mark stands before its #!; save it as UTF-8 without one"
+            return "the script has a byte order mark before its #!; save it as UTF-8 without one"
         }
         guard isExecutable else {
             let isName = !text.contains(where: \.isWhitespace)
             let advice = isName ? ", or in a manifest write {file: PATH}" : ""
-            return "nothing says what runs this script; begin it with a line such as #!/bin/sh"
+            return "the script names no interpreter; begin it with a line such as #!/bin/sh"
                 + advice
         }
         guard !interpreter.contains(where: { $0.utf8.contains(UInt8(ascii: "\r")) }) else {
-            return "its #! line ends in CR LF, as on Windows; save it with LF as its line ends"
+            return "its #! line ends in CR LF, as on Windows; save it with LF line endings"
         }
         guard interpreter.first?.utf8.first == UInt8(ascii: "/") else {
             return "its #! line needs a path that starts with /, as in #!/usr/bin/env python3"

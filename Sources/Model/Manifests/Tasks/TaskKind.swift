@@ -16,13 +16,16 @@ package enum TaskKind: String, CaseIterable, Sendable {
     private var field: Field<JobSpec> {
         switch self {
         case .shell:
-            field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
+            field(\.task.shellTask, help: "Runs a command. A plain string is short for `command`.")
                 .known(as: "command")
                 .shortened(to: .field(ShellTask.name(of: \.command)))
         case .container:
-            field(\.task.containerTask, help: "Runs an image. A text alone is its `image`.")
-                .known(as: "image", "docker")
-                .shortened(to: .field(ContainerTask.name(of: \.image)))
+            field(
+                \.task.containerTask,
+                help: "Runs a container. A plain string is short for `image`."
+            )
+            .known(as: "image", "docker")
+            .shortened(to: .field(ContainerTask.name(of: \.image)))
         case .pod: field(\.task.podTask, help: "Runs a Pod in Kubernetes.")
         case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
         case .sql:
@@ -30,10 +33,10 @@ package enum TaskKind: String, CaseIterable, Sendable {
                 \.task.sqlTask,
                 unless: .message,
                 help:
-                    "Runs a statement on a database. Beside `message`, its rows fill the messages."
+                    "Runs a statement on a database. With `message`, its rows fill the messages."
             )
             .known(as: "database")
-        case .message: field(\.task.messageTask, help: "Writes to people through a channel.")
+        case .message: field(\.task.messageTask, help: "Sends messages through a channel.")
         case .approval:
             field(\.task.approvalTask, help: "Waits until a person approves or refuses.")
         case .worker:

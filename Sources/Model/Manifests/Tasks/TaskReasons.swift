@@ -10,11 +10,11 @@ extension Reasons {
 package final class TaskReasons: Catalogue {
     package let mountedTwice = Sentence<String>(
         "mounted-twice",
-        "two mounts lead to {path}; give each a path of its own"
+        "two mounts have the target {path}; give each a different path"
     )
     package let podWithoutContainers = PlainSentence(
         "pod-without-containers",
-        "this has no containers with names; write the spec of a Pod"
+        "this needs containers with valid names; write the spec of a Pod"
     )
     package let podFieldIndexed = PlainSentence(
         "pod-field-indexed",
@@ -26,7 +26,10 @@ package final class TaskReasons: Catalogue {
     )
     package let podHasNode = PlainSentence(
         "pod-has-node",
-        "a Pod with nodeName cannot be held back; write nodeSelector with kubernetes.io/hostname"
+        """
+        nodeName is not supported, as Rota cannot control when such a Pod starts; write \
+        nodeSelector with kubernetes.io/hostname
+        """
     )
     package let noSuchContainer = Sentence<String>(
         "no-such-container",
@@ -34,37 +37,37 @@ package final class TaskReasons: Catalogue {
     )
     package let secretsOfPod = PlainSentence(
         "secrets-of-pod",
-        "all who may read the Pod would see them; write secretKeyRef in its spec"
+        "anyone who can read the Pod would see these secrets; write secretKeyRef in its spec"
     )
     package let periodAndSchedule = PlainSentence(
         "period-and-schedule",
-        "there is a schedule as well; write one of the two"
+        "period and schedule are both set; write one of the two"
     )
     package let uuidHidden = PlainSentence(
         "uuid-hidden",
         """
-        this was hidden from a reader, and there is no job here whose uuid could stay; export it \
-        as an operator, or write a new one, as uuidgen prints it
+        the uuid was hidden on export, and there is no existing job to take it from; export as an \
+        operator, or generate a new one with uuidgen
         """
     )
     package let fileBesideManifest = PlainSentence(
         "file-beside-manifest",
-        "only rota apply reads a file beside a manifest; use that, or write the text itself"
+        "only rota apply resolves file references; use it, or write the content inline"
     )
     package let secretExposed = Sentence<String>(
         "secret-exposed",
-        "{{secret.{secret}}} would be seen here; write it where nobody looks"
+        "{{secret.{secret}}} would be exposed here; use it in a field that allows secrets"
     )
     package let credentialExposed = PlainSentence(
         "credential-exposed",
         """
-        everybody who sees the list would see this; write {{secret.NAME}}, and under secrets \
-        where nodes find it
+        anyone who can read the job would see this; write {{secret.NAME}}, and declare NAME under \
+        secrets
         """
     )
     package let fallbackUnencrypted = Sentence<String>(
         "fallback-unencrypted",
-        "{address} would get in the clear what the url gets encrypted; write https"
+        "the url uses https, but the fallback {address} is unencrypted; write https"
     )
     package let twoAuthorizations = PlainSentence(
         "two-authorizations",
@@ -72,20 +75,23 @@ package final class TaskReasons: Catalogue {
     )
     package let keyWithoutCertificate = PlainSentence(
         "key-without-certificate",
-        "a key goes with a certificate; write that too"
+        "key requires certificate; set both"
     )
     package let credentialsIncomplete = PlainSentence(
         "credentials-incomplete",
         "write user and password, or token alone"
     )
-    package let userHasColon = PlainSentence("user-has-colon", "a colon ends it; remove it")
+    package let userHasColon = PlainSentence(
+        "user-has-colon",
+        "a user name cannot contain a colon; remove it"
+    )
     package let hostVaries = PlainSentence(
         "host-varies",
-        "whom to ask may not differ from run to run; write the host out"
+        "the URL's host cannot be a template; write a fixed host"
     )
     package let credentialsInURL = PlainSentence(
         "credentials-in-url",
-        "a user or password here would be seen; write credentials instead"
+        "a user or password in the URL would be exposed; write credentials instead"
     )
     package let onceWithMessage = PlainSentence(
         "once-with-message",
@@ -97,23 +103,23 @@ package final class TaskReasons: Catalogue {
     )
     package let alertOnlyName = Sentence<String>(
         "name-of-alerts",
-        "only alerts have {{{name}}}; remove it"
+        "{{{name}}} is only available in alerts; remove it"
     )
     package let onceWithoutTransaction = PlainSentence(
         "once-without-transaction",
-        "without a transaction nothing is done once; remove one of the two"
+        "once requires a transaction; remove once or transaction: false"
     )
     package let sqlValueTooLong = Sentence<Int>(
         "sql-value-too-long",
-        "this may have {limit} bytes and no NUL; write less"
+        "a value can have at most {limit} bytes and no NUL; shorten it"
     )
     package let shellWithArgv = PlainSentence(
         "shell-with-argv",
-        "no shell runs argv; remove it, or write command"
+        "argv runs without a shell; remove shell, or write command"
     )
     package let shellWithScript = PlainSentence(
         "shell-with-script",
-        "a script's #! line says what runs it; remove this"
+        "a script's #! line sets its interpreter; remove shell"
     )
     package let commandEmpty = PlainSentence(
         "command-empty",
@@ -125,17 +131,17 @@ package final class TaskReasons: Catalogue {
     )
     package let noSuccessfulExit = PlainSentence(
         "no-successful-exit",
-        "no exit would be a success; write [0], or remove it"
+        "no exit code would count as success; write [0], or remove this field"
     )
     package let fileIsFolder = Sentence<String>(
         "file-is-folder",
-        #"this is also a folder of "{file}"; rename one of the two"#
+        #"this file's name is also a folder in "{file}"; rename one of the two"#
     )
     package let filesTooLarge = Sentence<Int, Int>(
         "files-too-large",
         """
-        script, files and names have {bytes} bytes together; at most {limit} are allowed. Install \
-        what is larger on the nodes
+        the script, files and file names total {bytes} bytes; at most {limit} are allowed. Install \
+        larger files on the nodes
         """
     )
 }

@@ -21,14 +21,14 @@ package final class GeneralProblems: Catalogue {
     package let roleTooLow = ProblemType<String, String, String>(
         "role-too-low",
         .notAllowed,
-        "{caller} is {role}; this needs {needed}."
+        "{caller} has the role {role}; this requires {needed}."
     )
     package let clusterRoleNeeded = ProblemType<String, String, String, String>(
         "cluster-role-needed",
         .notAllowed,
         """
-        {caller} is {role} in tenant {tenant}; this is everybody's, and needs {needed} of the \
-        whole cluster.
+        {caller} has the role {role} in tenant {tenant}; this concerns all tenants and requires \
+        the cluster role {needed}.
         """,
         hint: "Ask an admin of the cluster to do it, or to give you that role"
     )

@@ -12,9 +12,12 @@ package final class IneligibilityReasons: Catalogue {
     )
     package let nodeNotSelected = Sentence<String>(
         "node-not-selected",
-        "does not match where: {lack}"
+        "does not match the job's where field: {lack}"
     )
-    package let routeNamesOther = Sentence<NodeName>("route-names-other", "the route names {node}")
+    package let routeNamesOther = Sentence<NodeName>(
+        "route-names-other",
+        "the job's route pins it to {node}"
+    )
     package let nodeDraining = PlainSentence("node-draining", "is draining")
     package let nodeHasNoWorker = Sentence<String, Int?, String?>(
         "node-has-no-worker",
@@ -24,25 +27,28 @@ package final class IneligibilityReasons: Catalogue {
         "node-clock-off",
         "its clock is off[[ by {offset}]]"
     )
-    package let nodeRunnerSilent = PlainSentence("node-runner-silent", "its runner does not answer")
+    package let nodeRunnerSilent = PlainSentence(
+        "node-runner-silent",
+        "its runner is not responding"
+    )
     package let nodeRunsNoContainers = PlainSentence(
         "node-runs-no-containers",
-        "runs no containers (that takes podman, and an image line in its host rule)"
+        "cannot run containers (it needs podman, and an image line in its host rule)"
     )
     package let nodeLacksCluster = Sentence<String>(
         "node-lacks-cluster",
-        "does not reach the Kubernetes cluster {cluster} (see its host rule, and rota doctor)"
+        "cannot reach the Kubernetes cluster {cluster} (see its host rule, and rota doctor)"
     )
-    package let listTooOld = PlainSentence("list-too-old", "its list is too old to decide by")
+    package let listTooOld = PlainSentence("list-too-old", "its job list is out of date")
     package let nodeHasOtherZoneData = Sentence<String, String>(
         "node-has-other-zone-data",
-        "has tzdata {own} where {wanted} counts"
+        "has tzdata {own}, but the cluster uses {wanted}"
     )
     package let nodeOutdated = Sentence<String, String>(
         "node-outdated",
-        "has release {release}, and the job needs {needed}"
+        "runs release {release}, but the job needs {needed}"
     )
-    package let nodeSilent = PlainSentence("node-silent", "does not answer")
+    package let nodeSilent = PlainSentence("node-silent", "is not responding")
     package let nodeFailed = PlainSentence("node-failed", "is not alive")
     package let nodeLeft = PlainSentence("node-left", "has left")
 }

@@ -9,7 +9,7 @@ package final class ResultReasons: Catalogue {
     package let resultNameWrong = Sentence<Int>(
         "result-name-wrong",
         """
-        is dropped, since a result's name has at most {limit} small letters, digits, dots, \
+        is dropped, since a result's name must be at most {limit} lowercase letters, digits, dots, \
         dashes and underscores
         """
     )
@@ -36,12 +36,12 @@ package final class ResultReasons: Catalogue {
     package let shardResultsTooLarge = PlainSentence(
         "part-results-too-large",
         """
-        is not passed on, since the results of all parts have more than 16 KiB together, or \
-        256 KiB for all jobs after them
+        is not passed on, since the results of all shards exceed 16 KiB together, or 256 KiB \
+        across all downstream jobs
         """
     )
     package let resultExpired = PlainSentence(
         "result-forgotten",
-        "is not among what is still kept of that run"
+        "is not among the results still kept for that run"
     )
 }

@@ -6,10 +6,10 @@ extension Reasons {
 
 /// The faults that any document can have, and the wrappers that present a fault in a refusal.
 package final class ValidationReasons: Catalogue {
-    package let documentInvalid = PlainSentence("document-wrong", "The document is wrong.")
+    package let documentInvalid = PlainSentence("document-wrong", "The document is invalid.")
     package let moreErrors = Sentence<Int>(
         "more-faults",
-        "there are more than {limit} faults; mend these first"
+        "there are more than {limit} errors; fix these first"
     )
     package let singleError = Sentence<Reason>("one-fault", "{fault}.")
     package let atField = Sentence<String, Reason>("at-field", "{field}: {fault}")
@@ -23,6 +23,6 @@ package final class ValidationReasons: Catalogue {
     )
     package let unknownField = Sentence<String, String?, [String]>(
         "unknown-field",
-        #"there is no field "{field}": [[did you mean {near}?||it may have {known}||remove it]]"#
+        #"there is no field "{field}": [[did you mean {near}?||valid fields are {known}||remove it]]"#
     )
 }

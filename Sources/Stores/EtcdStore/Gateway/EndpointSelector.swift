@@ -26,7 +26,7 @@ struct EndpointSelector: Equatable, Sendable {
 
     /// Starts with the endpoint at index `first`, so that nodes spread over the members.
     init(_ names: [String], first: Int) {
-        precondition(!names.isEmpty, "a store has an endpoint")
+        precondition(!names.isEmpty, "a store needs at least one endpoint")
         endpoints = names.map { Endpoint(name: $0) }
         current = first % names.count
     }

@@ -107,7 +107,7 @@ extension EtcdGateway {
             from: revisions.lowerBound,
             within: Self.historyTimeout
         )
-        guard let call else { return .broken("nobody is signed in") }
+        guard let call else { return .broken("could not authenticate") }
         let (responses, continuation) = AsyncStream<WatchResponse>.makeStream()
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { [client] in
@@ -135,7 +135,7 @@ extension EtcdGateway {
                 let last = response.entries.last?.modified ?? 0
                 if last >= revisions.upperBound || states.count >= limit { return .states(states) }
             }
-            return .broken("the connection was closed after \(states.count) states")
+            return .broken("the connection was closed after \(states.count) entries")
         }
     }
 }

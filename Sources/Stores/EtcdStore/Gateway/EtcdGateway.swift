@@ -91,7 +91,7 @@ final class EtcdGateway: Sendable {
         _ effect: Effect,
         read: (inout GatewayScanner) throws(GatewayParseError) -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
-        var failure = GatewayError.notDone("no member of etcd was asked")
+        var failure = GatewayError.notDone("no etcd member was contacted")
         var hasToken = false
         var attempt = 0
         while attempt < settings.endpoints.count {
@@ -178,7 +178,9 @@ final class EtcdGateway: Sendable {
         do throws(GatewayParseError) {
             (header, result) = try read(&scanner)
         } catch {
-            throw .lost("\(endpoint) answered what is none of etcd's: \(error.expected) is missing")
+            throw .lost(
+                "\(endpoint) did not send a valid etcd response: expected \(error.expected)"
+            )
         }
         try validate(header, from: endpoint, since: before)
         if let date = response.header("date").flatMap(Instant.init(httpDate:)) {
@@ -202,8 +204,8 @@ final class EtcdGateway: Sendable {
         guard isOurs else {
             throw .refused(
                 """
-                \(endpoint) is of the etcd cluster \(header.cluster), the others are of \
-                \(cluster ?? 0). Name members of one cluster only
+                \(endpoint) belongs to the etcd cluster \(header.cluster), but the others belong \
+                to \(cluster ?? 0). List members of one cluster only
                 """
             )
         }
@@ -212,8 +214,8 @@ final class EtcdGateway: Sendable {
         guard revision >= before else {
             throw .lost(
                 """
-                \(endpoint) is at revision \(revision), behind \(before) which was seen \
-                before: it was restored, or lost its tail
+                \(endpoint) is at revision \(revision), but revision \(before) was already seen: \
+                it was restored, or lost its latest writes
                 """
             )
         }
@@ -283,7 +285,9 @@ final class EtcdGateway: Sendable {
                 if name == "token" { token = try scanner.text() }
             }
         }
-        guard !token.isEmpty else { throw .notDone("\(endpoint) signed \(user) in with no token") }
+        guard !token.isEmpty else {
+            throw .notDone("\(endpoint) authenticated \(user) but returned no token")
+        }
         state.withLock { $0.token = token }
         return token
     }

@@ -44,7 +44,8 @@ extension GatewayError {
             .forbiddenAddress:
             self = .notDone(why)
         case .malformedURL, .unsupportedScheme, .unsendable: self = .refused(why)
-        case .notTrusted: self = .refused("\(why). Name etcd's certificate authority by ?ca=FILE")
+        case .notTrusted:
+            self = .refused("\(why). Specify etcd's certificate authority with ?ca=FILE")
         case .unusableCertificate:
             self = .refused("\(why). Check that the files in the URL exist and belong together")
         case .tooLarge: self = .responseTooLarge(why)
@@ -52,8 +53,8 @@ extension GatewayError {
         case .broken where isEncrypted:
             self = .lost(
                 """
-                \(why). If this persists and etcd has --client-cert-auth, give a certificate that \
-                it trusts and that has not expired, by ?cert=FILE&key=FILE
+                \(why). If this persists and etcd has --client-cert-auth, use ?cert=FILE&key=FILE \
+                to give an unexpired certificate that it trusts
                 """
             )
         case .timedOut, .tooManyRedirects, .broken, .cancelled: self = .lost(why)
@@ -80,12 +81,12 @@ extension GatewayError {
 
     /// Classifies a response without JSON, from etcd's HTTP server, a proxy or another program.
     private static func plain(status: Int, body: [UInt8], from endpoint: String) -> Self {
-        var why = "\(endpoint) answered HTTP \(status)"
+        var why = "\(endpoint) returned HTTP \(status)"
         if status == 404 {
             return .refused(
                 """
-                \(why): it is no etcd with a v3 JSON gateway. If it is etcd 3.4 with a \
-                configuration file, write enable-grpc-gateway: true into that
+                \(why): it is not an etcd server with a v3 JSON gateway. For etcd 3.4 with a \
+                configuration file, add enable-grpc-gateway: true to that file
                 """
             )
         }
@@ -111,7 +112,9 @@ extension GatewayError {
         if mentions("requested lease not found") { return .noSuchLease }
         if mentions("lease already exists") { return .leaseExists }
         if mentions("request is too large", "message larger than max") {
-            return .tooLarge("\(detail). Do it in parts, or raise etcd's --max-request-bytes")
+            return .tooLarge(
+                "\(detail). Split the change into smaller ones, or raise etcd's --max-request-bytes"
+            )
         }
         if mentions("invalid auth token", "revision of auth store is old") {
             return .unauthenticated(detail)
@@ -126,8 +129,8 @@ extension GatewayError {
         if mentions("use of closed network connection", "connection closed") {
             return .notDone(
                 """
-                \(detail). If it wants certificates of its clients, its own must be good for that \
-                too (clientAuth beside serverAuth): its gateway calls it with that one
+                \(detail). If etcd requires client certificates, its own certificate must allow \
+                clientAuth as well as serverAuth, because its gateway connects with it
                 """
             )
         }
@@ -135,7 +138,7 @@ extension GatewayError {
         if mentions("too many requests") { return .notDone(detail) }
         if mentions("duplicate key", "too many operations", "key is not provided", "invalid range")
         {
-            return .refused("\(detail). This is a fault of Rota's; please report it")
+            return .refused("\(detail). This is a bug in Rota; please report it")
         }
         // "request timed out", "leader changed", "server stopped", and whatever else may come.
         return .lost(detail)

@@ -79,7 +79,7 @@ struct GatewayScanner {
             let (product, isLarge) = value.multipliedReportingOverflow(by: 10)
             let digit = UInt64(bytes[position] - UInt8(ascii: "0"))
             let (sum, isLarger) = product.addingReportingOverflow(digit)
-            guard !isLarge, !isLarger else { throw parseError("a number of 64 bits") }
+            guard !isLarge, !isLarger else { throw parseError("a 64-bit number") }
             value = sum
             position += 1
         }
@@ -88,7 +88,7 @@ struct GatewayScanner {
             throw parseError("the end of a number")
         }
         guard isNegative else { return value }
-        guard value <= UInt64(Int64.max) else { throw parseError("a number of 64 bits") }
+        guard value <= UInt64(Int64.max) else { throw parseError("a 64-bit number") }
         return UInt64(bitPattern: -Int64(value))
     }
 
@@ -127,7 +127,7 @@ struct GatewayScanner {
             }
         }
         position = bytes.count
-        throw parseError("the end of a text")
+        throw parseError("the end of a string")
     }
 
     // MARK: Skipping

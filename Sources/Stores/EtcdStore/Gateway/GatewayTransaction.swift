@@ -125,7 +125,7 @@ extension EtcdTransaction {
     ///
     /// Unconditional nested transactions always run, so grouping changes nothing but the count.
     static func grouped(_ operations: [KeyOperation], width: Int) -> [KeyOperation] {
-        precondition(width >= 2, "no tree is \(width) wide")
+        precondition(width >= 2, "the width must be at least 2, not \(width)")
         guard operations.count > width else { return operations }
         var groups = operations
         // The tree's levels share the budget, so its branches are narrower the deeper it is.

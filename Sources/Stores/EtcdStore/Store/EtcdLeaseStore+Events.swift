@@ -98,14 +98,14 @@ extension EtcdLeaseStore {
             else { return nil }
             let next = EventPosition(epoch: position.epoch, commit: compactedAt)
             return try await events(after: next, limit: limit)
-        case .broken(let why): throw .unavailable("etcd did not tell its history: \(why)")
+        case .broken(let why): throw .unavailable("could not read etcd's history: \(why)")
         }
     }
 
     /// Extracts the epoch from a read of the job list's head.
     func epoch(_ response: RangeResponse) throws(StoreError) -> UInt32 {
         var slice = slice()
-        try decoding("the list's head") { () throws(UnreadableValue) in
+        try decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, response)
         }
         return slice.head.epoch

@@ -265,7 +265,7 @@ extension EtcdLeaseStore {
         let nonce = random.next()
         var isOurs = false
         var batch = Self.completionsPerWrite
-        return try await withTurn("end of \(session)") { turn throws(StoreError) in
+        return try await withTurn("closing session \(session)") { turn throws(StoreError) in
             while true {
                 var slice = try await load(openRunsOf: session, limit: batch)
                 let states = try await read([

@@ -9,7 +9,7 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
         try await ready()
-        return try await withTurn("steering a chain") { turn throws(StoreError) in
+        return try await withTurn("updating a chain") { turn throws(StoreError) in
             while true {
                 let first = try await read([.one(keys.counters)])
                 var slice = slice()

@@ -13,7 +13,7 @@ extension EtcdLeaseStore {
             EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.absent)])
         )
         var slice = slice()
-        let head = try decoding("the list's head") { () throws(UnreadableValue) in
+        let head = try decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, response.ranges.first ?? RangeResponse())
             return slice.head.head
         }
@@ -74,8 +74,9 @@ extension EtcdLeaseStore {
         guard found.schema <= IdentityValue.schema else {
             throw .incompatible(
                 """
-                store: the etcd prefix \(settings.prefix) is a store of a newer release (schema \
-                \(found.schema), this one knows \(IdentityValue.schema)). Update this program
+                store: the etcd prefix \(settings.prefix) was written by a newer release (schema \
+                \(found.schema); this release supports \(IdentityValue.schema)). Update this \
+                program
                 """
             )
         }
@@ -86,8 +87,8 @@ extension EtcdLeaseStore {
     private func foreignDataError(_ key: EtcdKey) -> StoreError {
         .incompatible(
             """
-            store: the etcd prefix \(settings.prefix) holds keys of something else, such as \
-            \(key.description.prefix(80)). Name another prefix
+            store: the etcd prefix \(settings.prefix) contains keys that are not Rota's, such as \
+            \(key.description.prefix(80)). Use another prefix
             """
         )
     }
@@ -106,7 +107,7 @@ extension EtcdLeaseStore {
         try await endAllSessions(at: now)
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.decoding("the list's head") { () throws(UnreadableValue) in
+        try self.decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.responses[0])
         }
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
@@ -189,7 +190,7 @@ extension EtcdLeaseStore {
             var slice = slice()
             slice.model.counters.sessions = try decodeCount(reading.responses[2].entries.first)
             slice.add(keys.sessionCount, reading.responses[2])
-            try self.decoding("the list's head") { () throws(UnreadableValue) in
+            try self.decoding("the job list's head") { () throws(UnreadableValue) in
                 try slice.add(head: keys.head, reading.responses[0])
                 try slice.add(counters: keys.counters, reading.responses[1])
             }
@@ -212,7 +213,7 @@ extension EtcdLeaseStore {
             )
             if try await send(transaction).isSuccess { return }
             attempt += 1
-            try await backOff(attempt, "the list's head")
+            try await backOff(attempt, "the job list's head")
         }
     }
 }

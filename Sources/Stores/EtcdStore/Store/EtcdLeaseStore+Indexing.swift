@@ -26,7 +26,7 @@ extension EtcdLeaseStore {
         let revision = update.written
         if let changes = try await runChanges(since: update.state, through: revision) {
             guard changes.seen == revision else {
-                throw .unavailable("the etcd server that was asked for changes is behind")
+                throw .unavailable("the etcd server that was queried for changes is lagging")
             }
             let old = try await records(
                 Array(changes.replaced),

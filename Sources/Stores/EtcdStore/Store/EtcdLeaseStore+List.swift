@@ -46,7 +46,7 @@ extension EtcdLeaseStore {
         // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
-            throw .incompatible("request \(id) was used for something else before")
+            throw .incompatible("request ID \(id) was already used for a different request")
         }
         let found = try await read([.one(keys.batch(sequence))]).responses[0].entries.first
         guard let found else { throw gone }
@@ -69,7 +69,7 @@ extension EtcdLeaseStore {
         let first = try await read(
             fixed + dedupKeys.map(KeyRange.one) + names.map { .one(keys.object($0)) }
         )
-        try decoding("the list's head") { () throws(UnreadableValue) in
+        try decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, first.responses[0])
         }
         try add(counters: first.responses[1], in: &slice)
@@ -150,7 +150,9 @@ extension EtcdLeaseStore {
         operations += slice.gateWrites(delta, keys) + delta.ledgerOperations(keys)
         let width = EtcdTransaction.width - transaction.conditions.count
         guard width >= 16 else {
-            throw .tooLarge("a commit may delete and remake at most 100 jobs. Do it in parts")
+            throw .tooLarge(
+                "a commit may delete and recreate at most 100 jobs. Split it into smaller ones"
+            )
         }
         transaction.success = EtcdTransaction.grouped(
             operations,
@@ -183,7 +185,7 @@ extension EtcdLeaseStore {
         try await ready()
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.decoding("the list's head") { () throws(UnreadableValue) in
+        try self.decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.responses[0])
         }
         // This only checks that `revision` is not too old; the model has no batches yet.
@@ -216,7 +218,7 @@ extension EtcdLeaseStore {
         try await ready()
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.decoding("the list's head") { () throws(UnreadableValue) in
+        try self.decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.responses[0])
         }
         let limit = bounded(limit)

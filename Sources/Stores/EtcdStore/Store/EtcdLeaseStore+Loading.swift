@@ -136,7 +136,7 @@ extension EtcdLeaseStore {
         var found: RequestOutcomeValue?
         for (key, response) in zip(dedupKeys, responses) {
             guard let entry = slice.add(key, response), found == nil else { continue }
-            found = try decoding("a remembered request") { () throws(UnreadableValue) in
+            found = try decoding("a request's stored result") { () throws(UnreadableValue) in
                 try RequestOutcomeValue(entry.value)
             }
         }

@@ -183,7 +183,7 @@ extension EtcdLeaseStore {
         }
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        var head = try self.decoding("the list's head") { () throws(UnreadableValue) in
+        var head = try self.decoding("the job list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.responses[0])
             return slice.head
         }
@@ -224,7 +224,7 @@ extension EtcdLeaseStore {
         while true {
             let reading = try await read([.one(keys.head)])
             var slice = slice()
-            var head = try self.decoding("the list's head") { () throws(UnreadableValue) in
+            var head = try self.decoding("the job list's head") { () throws(UnreadableValue) in
                 try slice.add(head: keys.head, reading.responses[0])
                 return slice.head
             }
@@ -238,7 +238,7 @@ extension EtcdLeaseStore {
                 )
                 guard try await send(transaction).isSuccess else {
                     rounds += 1
-                    try await backOff(rounds, "the list's head")
+                    try await backOff(rounds, "the job list's head")
                     continue
                 }
             }

@@ -16,7 +16,9 @@ extension EtcdLeaseStore {
                 .one(keys.node(node.name)), .one(keys.sessionCount), .one(keys.accepting),
             ])
             guard reading.responses[2].entries.isEmpty else {
-                throw .unavailable("the store's restored history is just being accepted")
+                throw .unavailable(
+                    "the store was restored, and accepting its history is still in progress"
+                )
             }
             if let entry = reading.responses[0].entries.first {
                 let view = try await view(ofLive: entry, at: reading.revision)

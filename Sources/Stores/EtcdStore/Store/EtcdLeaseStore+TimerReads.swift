@@ -71,7 +71,7 @@ extension EtcdLeaseStore {
         _ response: RangeResponse,
         of job: UID
     ) throws(StoreError) -> [(id: TimerID, at: Instant)] {
-        try decoding("the place of a timer") { () throws(UnreadableValue) in
+        try decoding("a timer's queue entry") { () throws(UnreadableValue) in
             try response.entries.map { entry throws(UnreadableValue) in
                 try keys.queueEntry(entry.key, of: job)
             }

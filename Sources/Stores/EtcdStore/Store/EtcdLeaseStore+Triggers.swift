@@ -27,7 +27,7 @@ extension EtcdLeaseStore {
                     if let kept = reader.trigger(author: author) { return kept }
                     fallthrough
                 case .claim, .commit, .backfill:
-                    throw .incompatible("request \(id) was used for something else before")
+                    throw .incompatible("request ID \(id) was already used for a different request")
                 case nil: break
                 }
                 try add(counters: first.responses[1], in: &slice)

@@ -76,7 +76,11 @@ package actor EtcdLeaseStore: LeaseStore {
             }
             let response = try await send(EtcdTransaction(success: steps))
             guard response.ranges.count == steps.count else {
-                throw .unavailable("etcd answered \(response.ranges.count) of \(steps.count) reads")
+                throw .unavailable(
+                    """
+                    etcd returned results for only \(response.ranges.count) of \(steps.count) reads
+                    """
+                )
             }
             responses += response.ranges
             if revision == 0 { revision = response.header.revision ?? 0 }
@@ -178,7 +182,9 @@ package actor EtcdLeaseStore: LeaseStore {
     /// Throws once the number of conflicts reaches the attempt limit.
     func checkAttempts(_ attempt: Int, _ what: String) throws(StoreError) {
         guard attempt < settings.attemptLimit else {
-            throw .unavailable("\(what): others were faster \(attempt) times; try again later")
+            throw .unavailable(
+                "\(what): conflicted with other writers \(attempt) times; try again later"
+            )
         }
     }
 
@@ -190,7 +196,7 @@ package actor EtcdLeaseStore: LeaseStore {
         do throws(UnreadableValue) {
             return try read()
         } catch {
-            throw .corrupt("etcd, prefix \(settings.prefix): \(what()) makes no sense")
+            throw .corrupt("etcd, prefix \(settings.prefix): cannot decode \(what())")
         }
     }
 
@@ -211,7 +217,7 @@ final class StoreReachability: Sendable {
     /// Throws if the store must be identified again before it is used.
     func check() throws(StoreError) {
         if let why = outageReason.withLock({ $0 }) {
-            throw .unavailable("etcd has to be looked at first, since it was away: \(why)")
+            throw .unavailable("etcd was unavailable and has not been verified again yet: \(why)")
         }
     }
 

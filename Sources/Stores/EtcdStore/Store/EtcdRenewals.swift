@@ -56,7 +56,7 @@ actor EtcdRenewals {
         do throws(UnreadableValue) {
             return try renewal(response)
         } catch {
-            throw .corrupt("etcd: what a renewal of \(session) reads makes no sense")
+            throw .corrupt("etcd: cannot decode the data read to renew session \(session)")
         }
     }
 

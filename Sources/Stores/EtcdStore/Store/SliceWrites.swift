@@ -64,7 +64,7 @@ extension EtcdSlice {
     ) -> JobWrite {
         guard let stored = storedJobs[uid], var cursor = stored.cursor,
             let job = after.jobs[uid]?.cursor
-        else { preconditionFailure("job \(uid) was changed and not read") }
+        else { preconditionFailure("job \(uid) was changed without being read first") }
         var write = JobWrite(
             job: uid,
             conditions: unchanged(job: uid, keys),

@@ -37,13 +37,15 @@ extension EtcdLeaseStore {
     /// Reserves a new block for a call that needs `count` ids, in a write that cannot conflict.
     func reserveTriggerIDs(for count: Int64) async throws(StoreError) {
         guard count <= TriggerIDBlock.blockSize else {
-            throw .tooLarge("\(count) starts are too many for one commit. Do it in parts")
+            throw .tooLarge(
+                "\(count) starts are too many for one commit. Split it into smaller ones"
+            )
         }
         let found = try await sendPreparation([
             .put(keys.triggerBlocks, []), .read(.one(keys.triggerBlocks)), .read(.one(keys.head)),
         ])
         guard found.count == 2, let entry = found[0].entries.first else {
-            throw .unavailable("etcd has not answered with a block of trigger ids")
+            throw .unavailable("etcd did not return a block of trigger IDs")
         }
         triggerIDs = TriggerIDBlock(block: entry.version, in: try epoch(found[1]))
     }

@@ -114,7 +114,7 @@ extension CompactWriter {
             put(clock)
         case .other(.gone): put(UInt64(5))
         case .other(.overQuota): put(UInt64(6))
-        case .other(.won): preconditionFailure("a win is remembered by its grants")
+        case .other(.won): preconditionFailure("a won claim must be stored with its grants")
         }
     }
 }

@@ -11,7 +11,7 @@ package struct InjectedFault: Error, CustomStringConvertible {
 
     package static var isEnabled: Bool { folder != nil }
 
-    package var description: String { "ROTA_TEST_FAULTS makes it fail" }
+    package var description: String { "failure injected by ROTA_TEST_FAULTS" }
 
     package static func check(_ name: String) async throws(Self) {
         guard let folder else { return }

@@ -93,7 +93,7 @@ struct ContainerMachine: Equatable, Sendable {
         case (.prepare, .done): return call(.findProcess)
         case (.findProcess, .done(let fields)):
             guard let process = fields.first.flatMap({ Int32($0) }), process > 1 else {
-                return fail(Reasons.endings.containerNotStarted("podman names no process"))
+                return fail(Reasons.endings.containerNotStarted("podman returned no process ID"))
             }
             return [.confine(process)]
         case (.findImage, .failed(let why)), (.create, .failed(let why)),
@@ -111,7 +111,7 @@ struct ContainerMachine: Equatable, Sendable {
     private mutating func create(from fields: [String]) -> [Action] {
         guard fields.count == 2,
             let pinned = ImageName("\(image.repository)@\(image.digest ?? fields[1])")
-        else { return fail(Reasons.endings.containerNotStarted("podman names no digest")) }
+        else { return fail(Reasons.endings.containerNotStarted("podman returned no image digest")) }
         isCreated = true
         return [.recordImage(pinned.reference)] + call(.create(imageID: fields[0]))
     }

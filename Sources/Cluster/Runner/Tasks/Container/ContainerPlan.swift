@@ -23,14 +23,17 @@ struct ContainerPlan: Sendable {
     init(_ task: ContainerTask, of run: RunID, as user: HostUser) throws(SpawnError) {
         guard user.userID != 0 else {
             throw .forbidden(
-                "containers do not run as root. Give the job another user, or the node a task-user"
+                """
+                containers cannot run as root. Set another user in the job, or set the node's \
+                task-user
+                """
             )
         }
         let unfit = task.environment.filter { Self.line($0, $1) == nil }.keys
         if let name = unfit.filter(Podman.isAffectedBy).min() {
             throw .forbidden(
-                "the variable \(name) has several lines or a very long one, and podman itself "
-                    + "would act on it. Give it another name"
+                "the variable \(name) is multi-line or very long, so passing it would affect "
+                    + "podman itself. Rename it"
             )
         }
         self.run = run

@@ -127,7 +127,7 @@ final class ContainerRun: RunningTask {
         // The task's user can make podman report any pid, and the runner could kill any process.
         guard let entry = ProcessTable.entry(of: process),
             members.contains(process) || ProcessMarker(of: process) == ProcessMarker(plan.run.text)
-        else { return "podman names process \(process), which is not of this run" }
+        else { return "podman reported process \(process), which does not belong to this run" }
         state.withLock { $0.firstProcess = entry }
         do throws(SystemError) {
             for member in members where member != process { try engine.cgroup?.adopt(member) }

@@ -96,7 +96,7 @@ extension Podman.Response {
         let last = lines.lastIndex { $0.hasPrefix(prefix) }.map {
             lines[$0...].joined(separator: " ").dropFirst(prefix.count)
         }
-        let words = last ?? lines.last ?? "podman has ended without a word"
+        let words = last ?? lines.last ?? "podman failed without an error message"
         self = .failed(String(words).sanitized.truncated(to: 600))
     }
 }

@@ -39,11 +39,11 @@ struct ExecutorResponse: Sendable {
         }
         guard let message else {
             if body == .null, (200..<300).contains(status) { return nil }
-            let why = "the executor has answered HTTP \(status), without a reason"
+            let why = "the executor returned HTTP \(status), without a reason"
             return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
         }
         return .failed(
-            "the executor has refused it: "
+            "the executor rejected the run: "
                 + CallbackOutcome(succeeded: false, message: message).message
         )
     }

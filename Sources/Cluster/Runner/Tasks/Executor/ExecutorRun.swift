@@ -102,7 +102,7 @@ final class ExecutorRun: ProcesslessTask {
         }
         return .reported(
             .lost,
-            .relaying("\(executor.address) is gone or idle, and has not told the end")
+            .relaying("\(executor.address) is unreachable or idle, and has not reported a result")
         )
     }
 

@@ -110,13 +110,12 @@ struct HTTPPlan {
         }
         redirectsLeft -= 1
         guard let redirect = Redirect(location: location, from: call.url) else {
-            throw Refusal(message: "HTTP \(status) leads to what is no URL")
+            throw Refusal(message: "HTTP \(status) redirects to an invalid URL")
         }
         guard !redirect.isDowngrade else {
             throw Refusal(
                 message:
-                    "HTTP \(status) leads from https to http, where everybody could read along; "
-                    + "it was not followed"
+                    "HTTP \(status) redirects from https to unencrypted http; it was not followed"
             )
         }
         let becomesGET = status == 303 || (status <= 302 && call.method == "POST")
@@ -128,8 +127,9 @@ struct HTTPPlan {
         if !redirect.isSameOrigin {
             guard ["GET", "HEAD"].contains(call.method), call.body.isEmpty else {
                 throw Refusal(
-                    message: "HTTP \(status) leads \(call.method) to another server; it was not "
-                        + "followed, for the body was not meant for that one"
+                    message:
+                        "HTTP \(status) redirects \(call.method) to another server; it was not "
+                        + "followed, to avoid sending the body there"
                 )
             }
             call.headers = crossOriginHeaders

@@ -74,7 +74,7 @@ final class HTTPRun: RunningTask {
         self.task = task
         self.callback = task.isAsynchronous ? callback : nil
         guard !task.isAsynchronous || callback != nil else {
-            let why = "this node has no address that the end of asynchronous work can be told to"
+            let why = "this node has no HTTP address for the callback of an asynchronous task"
             loop.call { self.finish(.failed(why)) }
             return
         }
@@ -108,7 +108,7 @@ final class HTTPRun: RunningTask {
             cancelRemoteWork(plan, location)
         }
         // Defer this, because the manager is in the middle of its actions.
-        if signal == .kill { loop.call { self.finish(.failed("the request was given up")) } }
+        if signal == .kill { loop.call { self.finish(.failed("the request was abandoned")) } }
     }
 
     func isGone(in snapshot: ProcessSnapshot) -> Bool { state.withLock { $0.isOver } }
@@ -175,7 +175,7 @@ extension HTTPRun {
                 continue
             }
             let (status, location) = state.withLock { ($0.status, $0.location) }
-            guard let status else { return .failed("the answer had no status") }
+            guard let status else { return .failed("the response had no status") }
             guard plan.isRedirected(status, location), let location else {
                 return await evaluate(status, plan, since: start)
             }
@@ -196,7 +196,7 @@ extension HTTPRun {
 
     private func broken(_ error: HTTPClientError) -> RunMachine.Ending {
         guard let status = state.withLock({ $0.status }) else { return .failed("\(error)") }
-        return .failed("HTTP \(status), but the answer broke off: \(error)")
+        return .failed("HTTP \(status), but the response was cut off: \(error)")
     }
 
     /// Handles an event of the response, on the HTTP client's thread.
@@ -263,7 +263,7 @@ extension HTTPRun {
         guard !isFound else { return .exit(.httpStatus(status)) }
         return .judged(
             .httpStatus(status),
-            failure: "HTTP \(status), but its body does not contain what expect_body asks for"
+            failure: "HTTP \(status), but the body does not match expect_body"
         )
     }
 
@@ -280,7 +280,7 @@ extension HTTPRun {
         let tail = outcome.message.isEmpty ? "" : ": \(outcome.message)"
         return .judged(
             .httpStatus(202),
-            failure: outcome.succeeded ? nil : "its server says that it failed\(tail)"
+            failure: outcome.succeeded ? nil : "its server reported a failure\(tail)"
         )
     }
 
@@ -288,13 +288,13 @@ extension HTTPRun {
     private func cancelRemoteWork(_ plan: HTTPPlan, _ location: String?) {
         let call = location.flatMap(plan.cancelCall(at:))
         Task { [self] in
-            var message = "its server did not say where its work could be ended"
+            var message = "its server gave no Location at which to cancel the work"
             if let call {
                 do throws(HTTPClientError) {
                     let status = try await http.send(call).status
-                    message = "its server was told to end it: HTTP \(status)"
+                    message = "its server was asked to cancel it: HTTP \(status)"
                 } catch {
-                    message = "its server could not be told to end it: \(error)"
+                    message = "the cancel request to its server failed: \(error)"
                 }
             }
             let ending = message

@@ -10,7 +10,7 @@ extension Delivery {
     /// `addresses` has the format of `--task-addresses`.
     package func sendFromHere(reaching addresses: String) async -> Attempt {
         guard let rule = ifValid({ try AddressRule(addresses) }) else {
-            return Attempt(.later, "--task-addresses cannot be read")
+            return Attempt(.later, "--task-addresses is invalid")
         }
         let host = TaskHost(secrets: SecretResolver(folders: []), addresses: rule)
         return await Sender(host: host, mailer: nil).send(self)

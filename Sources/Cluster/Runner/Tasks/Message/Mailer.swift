@@ -48,7 +48,7 @@ struct Mailer: Sendable {
         try SpawnError.forbidding { () throws(HostRefusal) in
             try host.rule.check(
                 program: program,
-                fix: "let the host's owner write `program \(program)` into it"
+                fix: "ask the host's owner to add `program \(program)` to it"
             )
         }
         let recipient = message.address.recipient
@@ -81,7 +81,7 @@ struct Mailer: Sendable {
             if let cgroup { host.cgroups?.release(cgroup) }
             watch(child.processID, false)
             guard case .code(let code) = exit else {
-                return done(Attempt(.unknown, "sendmail did not end by itself"))
+                return done(Attempt(.unknown, "sendmail did not exit normally"))
             }
             let text = String(decoding: output.withLock(\.self), as: UTF8.self)
             done(Channel.sendmail.outcome(ChannelResponse(status: Int(code), body: text)))

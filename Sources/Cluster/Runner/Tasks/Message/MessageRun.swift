@@ -25,7 +25,7 @@ final class MessageRun: RunningTask {
     }
 
     private static let secretInRowsMessage =
-        "nothing was sent: the rows have a secret of the statement's parameters in them"
+        "nothing was sent: the rows contain a secret from the statement's parameters"
     private static let unsentMessage = "not all of its messages were sent"
 
     private let loop: EventLoop

@@ -89,7 +89,7 @@ extension Sender {
             second.mail = envelope
             // Skip the deadline: the attempt began in time, and a hung handshake always exceeds it.
             return attempt(of: await perform(second)).prefixing(
-                "in clear, since STARTTLS has failed"
+                "unencrypted, because STARTTLS failed"
             )
         }
 

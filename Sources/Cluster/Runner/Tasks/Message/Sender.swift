@@ -48,7 +48,8 @@ struct Sender: Sendable {
         if let lapse = delivery.expiredAttempt(at: SystemClock.monotonic) { return lapse }
         var attempt =
             channel.type == .sendmail
-            ? await mailer?.send(request.body, of: message) ?? Attempt(.later, "it needs a node")
+            ? await mailer?.send(request.body, of: message)
+                ?? Attempt(.later, "sendmail requires a node")
             : await Exchange(sender: self, delivery: delivery, identity: identity).send(request)
         if message.isTest { attempt.request = channel.masked.request(message, at: now).text }
         return attempt

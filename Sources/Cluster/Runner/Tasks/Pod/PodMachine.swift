@@ -133,7 +133,11 @@ struct PodMachine: Sendable {
         var actions: [Action] = []
         if let container = pod.logContainer, !exchange(&isFollowed, with: true) {
             if seenAt.duration(to: now) >= Self.rotationInterval {
-                actions = [.note("its log is read late; a long one may lack its beginning")]
+                actions = [
+                    .note(
+                        "reading its log started late; the beginning of a long log may be missing"
+                    )
+                ]
             }
             actions.append(.follow(container, image: pod.image))
         }
@@ -154,7 +158,7 @@ struct PodMachine: Sendable {
             if refusedSince == nil { actions += reportWait(stuckMessage(of: pod)) }
         } else if pod.hasStarted || pod.isPreparing {
             waitingSince = now
-            let text = isKilled ? "the kill is not proven until the container has ended" : ""
+            let text = isKilled ? "the kill is not confirmed until the container has exited" : ""
             if refusedSince == nil { actions = reportWait(text) + actions }
         } else {
             if pod.gate == nil, refusedSince == nil { actions += reportWait(pod.wait) }
@@ -192,9 +196,9 @@ struct PodMachine: Sendable {
                 isKilled ? "was killed" : "was deleted"
             }
         return """
-            its Pod \(cause), but the machine \(pod.machine) has not reported its end. If that \
-            machine is gone, give the run up: kubectl delete pod \(pod.name) \
-            -n \(pod.namespace) --force
+            its Pod \(cause), but the machine \(pod.machine) has not reported that it stopped. If \
+            that machine is gone, abandon the run: kubectl delete pod \(pod.name) -n \
+            \(pod.namespace) --force
             """
     }
 

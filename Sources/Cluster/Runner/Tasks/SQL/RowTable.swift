@@ -29,7 +29,7 @@ enum RowTable {
                 if cell == .null { return "" }
                 if case .text(let text, isTruncated: false) = cell { return text }
                 throw SQLFailure(
-                    "\(name) in row \(table.count) is too long or no text; leave it out"
+                    "\(name) in row \(table.count) is too long or is not text; leave it out"
                 )
             }
             size += JSON.bytes(.of(row)).count

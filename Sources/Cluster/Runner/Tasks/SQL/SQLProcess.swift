@@ -75,7 +75,9 @@ package enum SQLProcess {
         }
 
         func check() throws(SQLFailure) {
-            if state.withLock(\.isEnding) { throw SQLFailure("it was ended before it was done") }
+            if state.withLock(\.isEnding) {
+                throw SQLFailure("it was cancelled before it finished")
+            }
         }
 
         func begin(_ canceller: Canceller) throws(SQLFailure) {

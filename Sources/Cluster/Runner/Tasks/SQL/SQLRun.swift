@@ -114,16 +114,17 @@ final class SQLRun: RunningTask {
         case .failed(let why): return .judged(nil, failure: why)
         // The process handles TERM before reading its request, so the statement never began.
         case nil where signal != nil && exit == .signal(EndSignal.terminate.number):
-            return .judged(nil, failure: "it was ended before it was done")
-        case nil where signal == .kill: return .abandoned("the statement was given up")
-        case nil: return .abandoned("\(cause(of: exit)). Nobody knows whether it took effect")
+            return .judged(nil, failure: "it was cancelled before it finished")
+        case nil where signal == .kill: return .abandoned("the statement was abandoned")
+        case nil:
+            return .abandoned("\(cause(of: exit)). It is unknown whether the statement took effect")
         }
     }
 
     private func cause(of exit: ChildExit) -> String {
         let limit = child.memoryLimit.map(SizeText.format)
         if let limit, child.cgroup?.memoryKills ?? 0 > 0 {
-            return "its driver was killed at the limit of \(limit) of memory"
+            return "its driver was killed at the memory limit of \(limit)"
         }
         let how =
             switch exit {
@@ -132,6 +133,6 @@ final class SQLRun: RunningTask {
             case .unknown(let error): "\(error)"
             }
         return "its driver's process has ended (\(how))"
-            + (limit.map { ", where it may have \($0) of memory" } ?? "")
+            + (limit.map { ", with a memory limit of \($0)" } ?? "")
     }
 }

@@ -50,8 +50,8 @@ struct SQLWork {
         if let guardRow {
             if let word = DDLKeywords.first(in: task.statement), !session.hasTransactionalDDL {
                 throw SQLFailure(
-                    "once cannot hold for \(word): this database commits it by itself, whatever "
-                        + "becomes of the run. Leave once out"
+                    "once cannot be guaranteed for \(word): this database commits it implicitly, "
+                        + "even if the run fails. Remove once from the job"
                 )
             }
             try prepareGuard(guardRow, on: session)
@@ -150,9 +150,9 @@ struct SQLWork {
         }
         if tableExists() { return }
         throw SQLFailure(
-            "once needs the table rota_guard, which cannot be made or read"
+            "once needs the table rota_guard, which cannot be created or read"
                 + (creationError.map { ": \($0)" } ?? "")
-                + ". Have somebody who may run: \(GuardRow.definition)"
+                + ". Ask a database administrator to run: \(GuardRow.definition)"
         )
     }
 
@@ -173,12 +173,12 @@ struct SQLWork {
             bestEffort { try session.rollBack() }
             switch found {
             case .isDone(let run):
-                hooks.addNote("its effect is there already, by run \(run); nothing was done")
+                hooks.addNote("already committed by run \(run); nothing was done")
                 return true
             case .isStale(let newer, let run):
                 throw SQLFailure(
-                    "refused: run \(run) holds the newer fence \(newer) and has done it; "
-                        + "this one's is \(row.fence)"
+                    "refused: run \(run) already committed with the newer fencing token \(newer); "
+                        + "this run's is \(row.fence)"
                 )
             }
         }
@@ -192,7 +192,7 @@ struct SQLWork {
                 return
             }
             hooks.addNote(
-                "the database had committed a part by itself: nobody knows what took effect"
+                "the database implicitly committed part of the work: it is unknown what took effect"
             )
             try guardRow.remove(on: session)
         } catch {
@@ -219,15 +219,22 @@ struct SQLWork {
             bestEffort { try session.rollBack() }
             guard error.isConnectionLost else { throw SQLFailure(error) }
             guard let guardRow else {
-                throw SQLFailure("\(error). Nobody knows whether it took effect")
+                throw SQLFailure("\(error). It is unknown whether the statement took effect")
             }
             // If the database is reachable, the guard row shows whether the commit succeeded.
             let found = ifSuccessful { try Connection(to: connection, within: connectTimeout) }
                 .flatMap { fresh in ifSuccessful { try guardRow.find(on: fresh) } }
             guard case .isDone(guardRow.run) = found else {
-                throw SQLFailure("\(error). Whether it took effect, the next attempt will find out")
+                throw SQLFailure(
+                    "\(error). The next attempt will check whether the statement took effect"
+                )
             }
-            hooks.addNote("the answer to its commit was lost; the guard row says it took effect")
+            hooks.addNote(
+                """
+                the response to the commit was lost, but the row in rota_guard shows that it took \
+                effect
+                """
+            )
         }
     }
 }

@@ -60,8 +60,8 @@ final class RunFolders: Sendable {
         } catch {
             if let begun { remove(begun) }
             throw .forbidden(
-                "its files could not be written: \(error). Make room in \(baseFolder), or give the "
-                    + "runner another TMPDIR"
+                "its files could not be written: \(error). Free space in \(baseFolder), or give "
+                    + "the runner another TMPDIR"
             )
         }
     }

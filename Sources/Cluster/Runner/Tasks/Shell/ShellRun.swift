@@ -126,7 +126,7 @@ final class ShellRun: RunningTask {
         switch exit {
         case .code(let code): .exit(.code(code))
         case .signal(let number): .exit(.signal(number))
-        case .unknown(let error): .failed("it has ended, and nobody knows how: \(error)")
+        case .unknown(let error): .failed("it exited with an unknown status: \(error)")
         }
     }
 
