@@ -6,15 +6,15 @@ extension Reasons {
     package static let steps = StepReasons()
 }
 
-/// Step reasons, stored as text, so their wording must not change; see ``StoredSentences``.
+/// Step reasons, stored as text and read back by ``StoredSentences``.
 package final class StepReasons: Catalogue {
-    package let startCancelled = PlainSentence("start-taken-back", "its start was taken back")
+    package let startCancelled = PlainSentence("start-taken-back", "its start was cancelled")
     package let stepPaused = PlainSentence("step-paused", "it was paused")
     package let stepBacklogged = PlainSentence(
         "step-backlogged",
-        "too many of its instants were waiting"
+        "too many of its scheduled times were waiting"
     )
-    package let stepWithoutShards = PlainSentence("step-without-parts", "it has no parts")
+    package let stepWithoutShards = PlainSentence("step-without-parts", "it has no shards")
     package let outcomeUnknown = Sentence<String>(
         "precondition-unknown",
         "no end of {job} is known for that time: it has not run, or its record is no longer kept"
@@ -23,7 +23,14 @@ package final class StepReasons: Catalogue {
 }
 
 extension FlowStep {
-    private static let storedReasons = StoredSentences(of: Reasons.steps)
+    private static let storedReasons = StoredSentences(
+        of: Reasons.steps,
+        formerly: [
+            "start-taken-back": "its start was taken back",
+            "step-backlogged": "too many of its instants were waiting",
+            "step-without-parts": "it has no parts",
+        ]
+    )
 
     /// The step's ``reason`` as a coded reason, or `nil` if it is empty.
     package var stopReason: Reason? {

@@ -79,10 +79,10 @@ package struct DispatchMachine: Sendable {
 
     /// Why a run that was won is not started.
     package enum Refusal: String, Sendable {
-        case notInList = "the job is not in this node's list"
-        case ownerAway = "its node has not taken this part within start_deadline"
+        case notInList = "the job is not in this node's job list"
+        case ownerAway = "its node did not claim this shard within start_deadline"
         case differs = "this node's copy of the job differs from the store's"
-        case untrusted = "the session was no longer to be trusted when the claim came back"
+        case untrusted = "the node's session may have expired before the claim was confirmed"
     }
 
     private struct Request {

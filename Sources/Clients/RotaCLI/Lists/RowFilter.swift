@@ -17,6 +17,11 @@ struct RowFilter {
         plain text. a,b matches either value; a leading - negates a term.
         """
 
+    /// The present names of columns that scripts may still filter by their names in 0.3.0.
+    private static let renamed: [Substring: String] = [
+        "instants": "progress", "ends": "expires", "of": "subject",
+    ]
+
     private let columns: [TextTable.Column]
     private var tests: [Test] = []
 
@@ -43,7 +48,9 @@ struct RowFilter {
         guard !key.isEmpty, rest.hasPrefix(":") else {
             return { $0.contains { $0.text.lowercased().contains(key + rest) } }
         }
-        guard let index = columns.firstIndex(where: { $0.key == key }) else {
+        guard
+            let index = columns.firstIndex(where: { $0.key == key || $0.key == Self.renamed[key] })
+        else {
             let keys = columns.filter { !$0.key.isEmpty }.map { "\($0.key):" }
             throw Self.invalidTerm("\(key):", keys)
         }

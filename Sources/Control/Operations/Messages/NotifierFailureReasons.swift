@@ -6,11 +6,11 @@ extension Reasons {
     package static let notifierFailures = NotifierFailureReasons()
 }
 
-/// The store keeps these as sentences, so their wording stays; see ``StoredSentences``.
+/// Stored as text and read back by ``StoredSentences``.
 package final class NotifierFailureReasons: Catalogue {
     package let incidentRefused = Sentence<String>(
         "incident-refused",
-        "the store refuses an incident of {size}; another courier may tell it again"
+        "the store rejected an incident of {size}; its alert may be sent twice"
     )
     package let messageRefused = Sentence<String>(
         "message-refused",
@@ -18,7 +18,7 @@ package final class NotifierFailureReasons: Catalogue {
     )
     package let scanFails = Sentence<String>(
         "patrol-fails",
-        "the courier could not look for late starts and dead nodes: {error}"
+        "the notifier could not check for late starts and dead nodes: {error}"
     )
     package let tooManyRecipients = Sentence<String>(
         "too-many-recipients",

@@ -31,7 +31,14 @@ package struct NotifierRecord: Sendable {
     /// The most channels with recorded faults, in total and for one tenant.
     private static let hostFailureLimit = 100
     private static let hostFailuresPerTenant = 10
-    private static let failureSentences = StoredSentences(of: Reasons.notifierFailures)
+    private static let failureSentences = StoredSentences(
+        of: Reasons.notifierFailures,
+        formerly: [
+            "incident-refused":
+                "the store refuses an incident of {size}; another courier may tell it again",
+            "patrol-fails": "the courier could not look for late starts and dead nodes: {error}",
+        ]
+    )
 
     package var node = ""
     package var checkpoint = Place(position: nil, readUntil: .epoch)

@@ -6,7 +6,7 @@ extension Reasons {
     package static let incidents = IncidentReasons()
 }
 
-/// Incident reasons, stored as text, so their wording must not change; see ``StoredSentences``.
+/// Incident reasons, stored as text and read back by ``StoredSentences``.
 package final class IncidentReasons: Catalogue {
     package let timeSkipped = Sentence<Instant, String, String>(
         "instant-skipped",
@@ -71,7 +71,7 @@ package final class IncidentReasons: Catalogue {
     )
     package let clockSkewed = PlainSentence(
         "left-the-race",
-        "it has left the race: its clock is off"
+        "its clock is wrong, so it starts no runs"
     )
     package let diskFull = PlainSentence(
         "disk-full",
@@ -116,7 +116,12 @@ package final class IncidentReasons: Catalogue {
 }
 
 extension Incident {
-    private static let reasons = StoredSentences(of: Reasons.incidents)
+    private static let reasons = StoredSentences(
+        of: Reasons.incidents,
+        formerly: [
+            "left-the-race": "it has left the race: its clock is off"
+        ]
+    )
 
     /// Why the incident is open, as a coded reason; a run's own reason is passed through.
     package var reason: Reason {

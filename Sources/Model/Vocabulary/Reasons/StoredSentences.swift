@@ -2,18 +2,24 @@
 
 /// Parses the messages of one catalogue, which members of every release store as plain text.
 ///
-/// The wording of such a catalogue has no alternatives, and never changes.
+/// The wording of such a catalogue has no alternatives. If it changes, the former one is listed too.
 package struct StoredSentences: Sendable {
     private static let separator = "; "
     /// More notes than any member appends, which bounds the nesting that a handler's text can
     /// cause.
     private static let noteLimit = 4
 
-    private let declarations: [Declaration]
+    private let forms: [(stored: Wording, declaration: Declaration)]
 
     /// Creates a parser for `catalogue`; if two declarations match a message, the earlier one wins.
-    package init(of catalogue: some Catalogue) {
-        declarations = catalogue.declarations
+    ///
+    /// `formerly` has the wording that earlier releases stored, by reason code.
+    package init(of catalogue: some Catalogue, formerly: [String: Wording] = [:]) {
+        forms = catalogue.declarations.flatMap { declaration in
+            [declaration.wording, formerly[declaration.code]].compactMap(\.self).map {
+                ($0, declaration)
+            }
+        }
     }
 
     /// Returns the reason whose message is `text`, or a relayed reason if no declaration matches.
@@ -35,11 +41,10 @@ package struct StoredSentences: Sendable {
     }
 
     private func declared(_ text: String) -> Reason? {
-        for declaration in declarations {
-            guard let values = declaration.values(in: text) else { continue }
-            let reason = declaration.reason(with: values)
+        for (wording, declaration) in forms {
+            guard let values = declaration.values(in: text, writtenAs: wording) else { continue }
             // Check the round trip: `007` parses as a number, but no declaration would write it.
-            if reason.text == text { return reason }
+            if wording.filled(with: values) == text { return declaration.reason(with: values) }
         }
         return nil
     }
@@ -48,7 +53,7 @@ package struct StoredSentences: Sendable {
 extension Declaration {
     /// Extracts the values from `text`; each ends at the first match of the literal that follows
     /// it.
-    fileprivate func values(in text: String) -> [String: Value]? {
+    fileprivate func values(in text: String, writtenAs wording: Wording) -> [String: Value]? {
         guard let steps = wording.plainSteps else { return nil }
         var rest = text[...]
         var found: [String: Value] = [:]
