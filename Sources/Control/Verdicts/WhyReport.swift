@@ -56,8 +56,10 @@ package struct WhyReport: Equatable, Sendable {
 
     /// The report as text, with the remedies before the next scheduled time.
     package var lines: [String] {
+        let isPaused = entries.contains { $0.topic == .paused } && !isUndeclared
+        let lacksResume = isPaused && !remedies.contains { $0.kind == .resume }
         let found = entries.filter { $0.topic != .next }.map {
-            $0.text + ($0.topic == .paused && !isUndeclared ? "    fix: rota job resume" : "")
+            $0.text + ($0.topic == .paused && lacksResume ? "    fix: rota job resume" : "")
         }
         return found + remedies.map { "fix       \($0.text)" }
             + entries.filter { $0.topic == .next }.map(\.text)
@@ -241,7 +243,7 @@ package struct WhyReport: Equatable, Sendable {
             return
         }
         verdict = .pending
-        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now)))
+        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now).roundedForDisplay))
         explainPlacement(facts)
     }
 
@@ -344,13 +346,13 @@ package struct WhyReport: Equatable, Sendable {
             run.key.attempt,
             run.id,
             run.node,
-            facts.at.duration(to: run.claimedAt),
+            facts.at.duration(to: run.claimedAt).roundedForDisplay,
             run.cause.word,
             run.cause.isShard ? run.key.shard.description : nil,
             run.cause.isShard ? nil : run.cause.detail,
             end.isOpen ? nil : end.rawValue,
             run.exit?.description,
-            run.ending.reason
+            run.ending.reason?.omitting(exit: run.exit?.description)
         )
     }
 
@@ -392,7 +394,13 @@ extension VerdictView.Line {
     fileprivate var text: String {
         guard topic != .attempt else { return "attempt \(reason)" }
         guard topic != .ran else { return "ran: \(reason)" }
-        let label = topic == .more ? "" : topic.text.replacing("-", with: " ")
+        let label =
+            switch topic {
+            case .more: ""
+            case .era: "schedule"
+            case .turn, .place: "nodes"
+            default: topic.text.replacing("-", with: " ")
+            }
         return label + String(repeating: " ", count: 10 - label.count) + reason.text
     }
 }

@@ -47,6 +47,11 @@ extension Duration {
         return seconds * 1_000 + attoseconds / 1_000_000_000_000_000
     }
 
+    /// This duration without its milliseconds if it is ten seconds or more, for use in a sentence.
+    package var roundedForDisplay: Self {
+        self < .seconds(10) ? self : .seconds(components.seconds)
+    }
+
     /// Seconds as a floating-point number, for metrics and for people.
     package var inSeconds: Double {
         let (seconds, attoseconds) = components

@@ -16,11 +16,11 @@ enum Status {
             session.print(text)
             return .done
         }
-        session.print(headline(cluster.content, session))
+        session.printWrapped(headline(cluster.content, session), indent: 2)
         if !cluster.attention.isEmpty {
             session.print("\n" + session.settings.styler.apply(.bold, "NEEDS ATTENTION") + "\n")
             let lines = await lastLines(in: cluster.content, session)
-            session.print(incidentsText(cluster.content, lines, session))
+            session.printWrapped(incidentsText(cluster.content, lines, session), indent: 6)
         }
         for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(

@@ -40,8 +40,12 @@ enum StartOutcome {
         let isGood = run.wentWell
         var line = session.settings.stderrStyler.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
         line += " \(prefix)\(run.state.text.sanitized) in \(run.durationText)"
-        if !isGood, run.exit != nil { line += ", \(run.exitText.sanitized)" }
-        session.printNote(line + (run.reason.isEmpty ? "" : ": \(run.reason.sanitized)"))
+        let exit = isGood || run.exit == nil ? nil : run.exitText
+        if let exit { line += ", \(exit.sanitized)" }
+        if !run.reason.isEmpty, let reason = Reason.relaying(run.reason).omitting(exit: exit) {
+            line += ": \(reason.text.sanitized)"
+        }
+        session.printNote(line)
         if let doubt = UnconfirmedEndWarning(run) { session.printNote(doubt.warning) }
     }
 }

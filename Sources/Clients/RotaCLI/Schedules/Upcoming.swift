@@ -69,10 +69,12 @@ enum Upcoming {
         var query = WhyQuery()
         query.at = try session.time(dueTime)
         let verdict = try await session.api.get(Endpoints.why(name, query: query))
-        session.print(
-            session.settings.format.text(of: verdict.value, as: ["job/\(name)"])
-                ?? verdict.lines.map { session.times.localized($0.sanitized) + "\n" }.joined()
-        )
+        if let text = session.settings.format.text(of: verdict.value, as: ["job/\(name)"]) {
+            session.print(text)
+        } else {
+            let lines = verdict.lines.map { session.times.localized($0.sanitized) + "\n" }
+            session.printWrapped(lines.joined(), indent: 10)
+        }
         return .done
     }
 

@@ -126,8 +126,7 @@ package struct Session: Sendable {
     }
 
     package func print(_ table: TextTable) {
-        let width = world.terminal.isTerminal(.output) ? world.terminal.width : nil
-        print(table.text(styler: settings.styler, width: width))
+        print(table.text(styler: settings.styler, width: outputWidth))
     }
 
     /// Prints `items` in the machine-readable format, or as a table built by `row`.

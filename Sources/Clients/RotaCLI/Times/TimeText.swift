@@ -77,10 +77,19 @@ package struct TimeText: Sendable {
     }
 
     /// Returns a master's `sentence` with its timestamps converted to the user's zone.
+    ///
+    /// On a terminal they are short: `20:09:00` for today, and otherwise `2026-11-20 20:09:00`.
     package func localized(_ sentence: String) -> String {
-        sentence.replacing(/(@at )?[0-9]{4}-[0-9-]{5}T[0-9:.]{8,12}Z/) { match in
+        sentence.replacing(/(@at |--[a-z]+ )?([0-9]{4}-[0-9-]{5}T[0-9:.]{8,12}Z)/) { match in
             // A timestamp after `@at` is part of a schedule, and stays unchanged.
-            Instant(rfc3339: String(match.0)).map(iso) ?? String(match.0)
+            guard match.1 != "@at ", let time = Instant(rfc3339: String(match.2)) else {
+                return String(match.0)
+            }
+            let exact = iso(time)
+            if let option = match.1 { return String(option) + exact }
+            guard isRelative else { return exact }
+            let (day, clock) = (exact.prefix(10), exact.dropFirst(11).prefix(8))
+            return iso(now).hasPrefix(day) ? String(clock) : "\(day) \(clock)"
         }
     }
 

@@ -31,6 +31,14 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
+    /// Returns what this reason adds to an `exit` such as `exit 1` that has just been shown, if any.
+    package func omitting(exit: String?) -> Self? {
+        guard let exit else { return self }
+        guard text != exit else { return nil }
+        guard text.hasPrefix(exit + ": ") || text.hasPrefix(exit + "; ") else { return self }
+        return Self(code: code, values: values, text: String(text.dropFirst(exit.count + 2)))
+    }
+
     /// Returns a copy with its text truncated to at most `limit` bytes.
     package func truncated(to limit: Int) -> Self {
         text.utf8.count > limit

@@ -1,0 +1,34 @@
+// Fits lines of prose to the width of a terminal.
+
+extension String {
+    /// Breaks this line between words to fit `width` columns, and indents the further lines.
+    ///
+    /// Colors take no space. A `rota` command is never broken, so that it can be copied.
+    package func wrapped(to width: Int?, indent: Int) -> String {
+        guard let width else { return self }
+        var text = ""
+        var column = 0
+        for match in matches(of: /( *)((?:\u{1B}\[\d+m)?rota .*?(?::(?= )|$)|[^ ]+)/) {
+            let length = String(match.2).replacing(/\u{1B}\[[\d;]*m/, with: "").displayWidth
+            let fits = column <= indent || column + match.1.count + length <= width
+            text += fits ? String(match.0) : "\n\(String(repeating: " ", count: indent))\(match.2)"
+            column = (fits ? column + match.1.count : indent) + length
+        }
+        return text
+    }
+}
+
+extension Session {
+    /// The width of standard output, or `nil` if that is not a terminal.
+    var outputWidth: Int? { world.terminal.isTerminal(.output) ? world.terminal.width : nil }
+
+    /// Prints `text`, and on a terminal wraps each of its lines with a hanging `indent`.
+    func printWrapped(_ text: String, indent: Int) {
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
+        print(
+            lines.map { String($0).wrapped(to: outputWidth, indent: indent) }.joined(
+                separator: "\n"
+            )
+        )
+    }
+}
