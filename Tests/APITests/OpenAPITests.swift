@@ -104,7 +104,7 @@ import Vocabulary
             extra: ["limit": 3, "unlisted": 1_004]
         )
         let expected: Value = [
-            "type": "/problems/quota", "title": "Over a quota", "status": 403,
+            "type": "/problems/quota", "title": "Quota exceeded", "status": 403,
             "detail": "Too many.", "code": "relayed", "values": ["text": "Too many."],
             "errors": [
                 [

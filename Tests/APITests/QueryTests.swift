@@ -41,11 +41,14 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("limit=0", "limit=0 is no whole number from 1 to 1000."),
-        ("limit=many", "limit=many is no whole number from 1 to 1000."),
+        ("limit=0", "limit=0 is not a whole number from 1 to 1000."),
+        ("limit=many", "limit=many is not a whole number from 1 to 1000."),
         ("size=small,huge", "There is no size huge."),
         ("heavy=yes", "heavy=yes is not a Boolean; write heavy=1, or leave it out."),
-        ("from=today", "from=today is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."),
+        (
+            "from=today",
+            "from=today is not a timestamp; write RFC 3339, as in 2026-12-01T06:00:00Z."
+        ),
         ("wait=1h", #"wait: this is "1h"; write a duration from 0s to 9s"#),
     ])
     func `are refused as they stand in the address`(text: String, detail: String) throws {

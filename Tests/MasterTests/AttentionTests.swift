@@ -70,7 +70,7 @@ struct `What a master says needs somebody` {
             let words = try await items(yard)["lonely"]?["what"]?.string ?? ""
             return words.hasPrefix("due since ")
                 && words.hasSuffix(
-                    "no node may run it: n1 does not match the job's where field: room=cellar"
+                    "no node can run it: n1 does not match the job's where field: room=cellar"
                 )
         }
         #expect(try await items(yard).keys.sorted() == ["lonely"])

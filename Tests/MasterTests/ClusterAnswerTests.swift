@@ -28,7 +28,7 @@ import Vocabulary
                 let items = answer.items("attention") + answer.items("items")
                 return words[0] != "GET"
                     || !items.contains {
-                        $0.text("what").contains("still reading") || $0["sees"] == .null
+                        $0.text("what").contains("still loading") || $0["sees"] == .null
                     }
             }
             #expect(status < 300, "\(request)")

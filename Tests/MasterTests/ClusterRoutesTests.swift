@@ -50,8 +50,8 @@ struct `Members as a master tells of them` {
         #expect(items.map { $0["troubles"]?.array?.count } == [0, 0, 3])
         #expect(items.allSatisfy { $0["state"] == "alive" })
         let told = items[2]["troubles"]?.array?.compactMap(\.string) ?? []
-        #expect(told[0] == "its list is too old to decide by")
-        #expect(told[1].hasPrefix("its list is ") && told[1].hasSuffix(" revisions behind"))
+        #expect(told[0] == "its job list is out of date")
+        #expect(told[1].hasPrefix("its job list is ") && told[1].hasSuffix(" revisions behind"))
         #expect(told[2] == "its time zone data is 1999a, not \(ZoneInfoFiles.version)")
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
@@ -102,7 +102,7 @@ struct `Members as a master tells of them` {
         #expect(refused.status == 409)
         #expect(
             refused.document["detail"]?.string
-                == "n1 is in the cluster; stop it before it is forgotten."
+                == "Cannot forget n1 while it is in the cluster; stop it first."
         )
         #expect(try await recipients() == ["m1", "n1"])
 

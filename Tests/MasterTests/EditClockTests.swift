@@ -34,7 +34,7 @@ import Vocabulary
             try clock([-8_000, -8_000]).requireAccurateClock()
         }
         #expect(problem?.kind == .unavailable)
-        #expect(problem?.detail.contains("8000 ms ahead of the others'") == true)
+        #expect(problem?.detail.contains("8000 ms ahead of the other members' clocks") == true)
     }
 
     @Test func `waits at the beginning until everybody was asked`() async {

@@ -19,10 +19,11 @@ import Vocabulary
         }
         let wrong: [(Value, String)] = [
             (["after": "c"], "b after c after b"),
-            (["after": ["a", "x"]], "b after a, but b after x"), (["after": "z"], "no such job"),
+            (["after": ["a", "x"]], "b after a, but b after x"),
+            (["after": "z"], "which would not exist"),
             (["pool": "db"], "no such pool"), (["shards": 0], "1 to 10000"),
             (["within": "1m"], "both schedule and after"),
-            (["after": "a", "shell": "rm {{after.a.file}}"], "never becomes part of a command"),
+            (["after": "a", "shell": "rm {{after.a.file}}"], "cannot be inserted into a command"),
             (["shards": "{{after.x.n}}"], "add it to after"),
             (["parameters": ["n": ["type": "integer", "default": "x"]]], "a whole number"),
             (["schedule": "@daily", "parameters": ["n": [:]]], "write a default"),
@@ -73,7 +74,7 @@ import Vocabulary
         ] {
             let answer = try await yard.send("POST", path, token: key)
             let text = String(decoding: answer.body, as: UTF8.self)
-            #expect(text.contains("only ada may start it by hand"), "\(text)")
+            #expect(text.contains("only ada may start it manually"), "\(text)")
         }
         #expect(try await yard.ask("GET", "/v1/triggers").document.items("items").isEmpty)
         try await yard.end()

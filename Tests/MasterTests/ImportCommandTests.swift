@@ -94,10 +94,10 @@ import Vocabulary
         await desk.done(try line())
         #expect(await desk.done(try line() + " --accept all").output.contains("(stays paused)"))
         await desk.done("job resume a")
-        #expect(await desk.done(try line("disabled: true")).output.contains("stays on"))
+        #expect(await desk.done(try line("disabled: true")).output.contains("stays active"))
         #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == nil)
         await desk.done("job pause a --for 1h")
-        #expect(await desk.rota(try line(host: "b")).output.contains("ends by itself"))
+        #expect(await desk.rota(try line(host: "b")).output.contains("its pause expires"))
         try await desk.yard.end()
     }
 
@@ -151,8 +151,8 @@ import Vocabulary
         )
         for (edit, words) in [
             "last_day=2040-01-01": "never due from", "last_day=soon": "a date such as",
-            "overlap=allow": "a cooldown needs",
-            "schedule=": "with a schedule",
+            "overlap=allow": "cooldown requires",
+            "schedule=": "requires a schedule",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
         try await desk.yard.end()
     }

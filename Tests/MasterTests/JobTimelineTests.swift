@@ -68,12 +68,12 @@ import Vocabulary
         #expect(timeline.next(after: saturday) == (try at("2026-02-24T01:00:00Z")))
         #expect(
             try lines(timeline, on: festival) == [
-                "cn-workdays: Tue 2026-02-17 is none of its days: left out"
+                "cn-workdays: Tue 2026-02-17 is not in this calendar, so the run is excluded"
             ]
         )
         #expect(
             try lines(timeline, on: saturday) == [
-                "cn-workdays: Sat 2026-02-14 is one of its days: allowed"
+                "cn-workdays: Sat 2026-02-14 is in this calendar, so the run is allowed"
             ]
         )
     }
@@ -90,13 +90,19 @@ import Vocabulary
         let timeline = try timeline(use, calendars)
         #expect(
             try lines(timeline, on: at("2026-02-17T01:00:00Z")) == [
-                "cn-workdays: Tue 2026-02-17 is none of its days: moved to Tue 2026-02-24",
-                "freeze: Tue 2026-02-17 is none of its days: allowed",
+                """
+                cn-workdays: Tue 2026-02-17 is not in this calendar, so the run is \
+                moved to Tue 2026-02-24
+                """,
+                "freeze: Tue 2026-02-17 is not in this calendar, so the run is allowed",
             ]
         )
         #expect(
             try lines(timeline, on: at("2026-12-25T01:00:00Z")).last
-                == "freeze: Fri 2026-12-25 is one of its days: moved to Mon 2026-12-28"
+                == """
+                freeze: Fri 2026-12-25 is in this calendar, so the run is \
+                moved to Mon 2026-12-28
+                """
         )
         #expect(
             try lines(timeline, on: at("2026-06-01T01:00:00Z")).last

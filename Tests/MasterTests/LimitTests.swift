@@ -95,7 +95,7 @@ extension ClusterYard {
                 ["text": .string(text)]
             )
             #expect(answer.status == 413)
-            #expect(answer.document.text("detail").contains("the jobs come to more than 8MB"))
+            #expect(answer.document.text("detail").contains("the jobs exceed 8MB"))
         }
         try await yard.end()
     }
@@ -104,7 +104,7 @@ extension ClusterYard {
         let yard = try await ClusterYard()
         try await yard.addChannel()
         let answer = try await yard.message(repeats: 240, recipients: 50)
-        #expect(answer.status == 422 && answer.document.text("detail").contains("more than 4MB"))
+        #expect(answer.status == 422 && answer.document.text("detail").contains("exceed 4MB"))
         #expect(try await yard.pages("/v1/messages?limit=1000", "id") == [[]])
         try await yard.end()
     }
@@ -138,7 +138,7 @@ extension ClusterYard {
         }
         let spec: Value = ["shell": "true", "parameters": unknownNames(30_000)]
         let answer = try await yard.ask("POST", "/v1/jobs", ["name": "b", "spec": spec])
-        #expect(answer.document.text("detail") == "write at most 32")
+        #expect(answer.document.text("detail") == "too many parameters; write at most 32")
         try await yard.end()
     }
 }

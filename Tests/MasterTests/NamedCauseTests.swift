@@ -13,11 +13,11 @@ import Vocabulary
             for _ in 1...2 { await desk.done("job run extract") }
             let starts = await desk.done("run list --state waiting -o json").document
             #expect(
-                starts.each("waits") == Array(repeating: "for a node that may run it", count: 2)
+                starts.each("waits") == Array(repeating: "for an eligible node", count: 2)
             )
             _ = try await chain.runs.take()
             let rest = await desk.done("run list --state waiting -o json").document
-            #expect(rest.each("waits") == ["for the run under way to end"])
+            #expect(rest.each("waits") == ["for the current run to end"])
         }
     }
 

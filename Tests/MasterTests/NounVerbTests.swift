@@ -15,7 +15,7 @@ import Vocabulary
                 "gate",
                 ["approval": [:], "schedule": "@daily", "overlap": "allow"]
             )
-            #expect(await desk.rota("run show gate").errors.contains("There is no run of a job"))
+            #expect(await desk.rota("run show gate").errors.contains("No run found for job"))
             let open = try await desk.runs(2, of: "gate", ending: nil)
             let newest = try await desk.runs(1, of: "gate", ending: .failed)[0]
             #expect(await desk.done("run show job/gate -o name").output == "run/\(newest)\n")

@@ -66,7 +66,7 @@ import Vocabulary
     @Test func `stays when a manifest comes back as a reader has seen it`() async throws {
         let yard = try await ClusterYard()
         let refused = try await put(spec("hidden"), yard)
-        #expect(refused.text(at: "errors.0.detail")?.contains("hidden from a reader") == true)
+        #expect(refused.text(at: "errors.0.detail")?.contains("hidden on export") == true)
         try await yard.make("beat", spec(Self.first))
         #expect(try await put(spec("hidden"), yard).text(at: "results.0.action") == "unchanged")
         for (method, period) in [("PUT", "2h"), ("PATCH", "3h")] {

@@ -58,7 +58,7 @@ import Vocabulary
         let expected: Value = ["cluster": "prod", "labels": ["app": "a"], "spec": spec]
         #expect(try await desk.get("jobs/a")["spec"]?["pod"] == expected)
         for (edit, words) in [
-            "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
+            "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "set retries",
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
             "pod.spec.containers[0].image=b": "whole list", "pod.namespace=../a": "a name of",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
@@ -117,7 +117,7 @@ import Vocabulary
         let desk = try await desk(importing: "--cluster prod")
         _ = try await leavePod(desk)
         await desk.done("job rm a --yes")
-        #expect(await desk.rota("tenant rm default --yes").errors.contains("runs under way"))
+        #expect(await desk.rota("tenant rm default --yes").errors.contains("runs in progress"))
         try await desk.yard.end()
     }
 }

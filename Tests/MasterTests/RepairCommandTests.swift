@@ -137,7 +137,7 @@ extension ClusterYard {
             ]
             let refusal = await desk.rota("run mark \(run) succeeded --utc").errors
             #expect(
-                refusal.contains("2020-01-02T02:00:00Z has been in the serial chain of load"),
+                refusal.contains("2020-01-02T02:00:00Z has since run in the serial chain of load"),
                 "\(refusal)"
             )
             await desk.done("run mark \(run) succeeded --force")
@@ -195,7 +195,7 @@ extension ClusterYard {
             try await desk.yard.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
             try await chain.pass(.succeeded)
             let why = await desk.done("why alarm --at 2020-01-01T02:00:00Z").output
-            #expect(why.contains("this wants failed") && !why.contains("edited"), "\(why)")
+            #expect(why.contains("this job requires failed") && !why.contains("edited"), "\(why)")
         }
     }
 
@@ -224,7 +224,7 @@ extension ClusterYard {
             #expect(await chain.waiting() == [])
             await desk.done("job resume load --continue")
             try await chain.pass(.succeeded, .succeeded)
-            #expect(await desk.done("job resume load").errors.contains("cut") == false)
+            #expect(await desk.done("job resume load").errors.contains("interrupted") == false)
             #expect(await desk.done("why load").output.contains("--continue") == false)
         }
     }
@@ -263,7 +263,7 @@ extension ClusterYard {
             let due = try #require(next.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).last).0
             let start = due.replacing("T02", with: "T01")
             let planned = await desk.done("job pause load --from \(start) --for 2h")
-            #expect((planned.output + planned.errors).contains("holds up report"))
+            #expect((planned.output + planned.errors).contains("blocks report"))
             #expect(await desk.done("why load --at \(due) -o json").document["verdict"] == "paused")
         }
     }
@@ -283,7 +283,7 @@ extension ClusterYard {
             )
             async let resumed = desk.rota("job resume report --continue")
             try await requireEventually {
-                desk.state.withLock { $0.outcome.errors.contains("its turn") }
+                desk.state.withLock { $0.outcome.errors.contains("until its serial chain is free") }
             }
             for _ in 1...2 {
                 try await requireEventually {
@@ -291,7 +291,7 @@ extension ClusterYard {
                 }
                 try await chain.pass(.succeeded)
             }
-            #expect(await resumed.errors.contains("goes on with 2 instants"))
+            #expect(await resumed.errors.contains("continues for 2 scheduled times"))
         }
     }
 
@@ -377,7 +377,7 @@ extension ClusterYard {
                 #expect(await desk.done(line).output.contains("needs-approval"), "\(line)")
             }
             let page = await desk.done("run show gate").output
-            #expect(page.contains("Ship?") && page.contains("ada may answer until"))
+            #expect(page.contains("Ship?") && page.contains("ada may approve or refuse until"))
             #expect(await desk.done("run show gate -o json").document["state"] == "running")
         }
     }

@@ -181,7 +181,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             #expect(stats.column("version", of: "edits") == [4])
             #expect(stats["usual_ms"]?.integer != nil && stats["trend"] == .null)
             let page = await desk.done("job stats a --days 5").output
-            for words in ["3, of which 1 failed", "···█", "last: version 4", "nobody is told"] {
+            for words in ["3, of which 1 failed", "···█", "last: version 4", "nobody is notified"] {
                 #expect(page.contains(words))
             }
             await desk.done("job rm a --yes")

@@ -29,14 +29,19 @@ import Vocabulary
             try await desk.yard.make("a")
             desk.state.withLock { $0.edit = { $0 + "timeout: 5m\n" } }
             let edited = await desk.rota("job edit a")
-            #expect(edited.code == .failed && edited.errors.contains(#""timeout" beside its spec"#))
+            #expect(
+                edited.code == .failed
+                    && edited.errors.contains(#"unknown top-level field "timeout""#)
+            )
             desk.state.withLock { $0.edit = { $0.replacing("\ntimeout", with: "\n  timeout") } }
             await desk.done("job edit a --from-saved")
             #expect(await desk.done("job show a -o json").document["spec"]?["timeout"] == "5m")
 
             let manifest = "kind: pool\nname: p\nspec: {limit: 1}\ndescription: mine\n"
             desk.state.withLock { $0.input = Array(manifest.utf8) }
-            #expect(await desk.rota("pool add -f -").errors.contains(#""description" beside"#))
+            #expect(
+                await desk.rota("pool add -f -").errors.contains(#"top-level field "description""#)
+            )
         }
     }
 
@@ -47,9 +52,9 @@ import Vocabulary
                 #expect(outcome.code == .usage && outcome.errors.contains("is over"), "\(line)")
             }
             let past = await desk.done("job add past --at yesterday --shell true")
-            #expect(past.errors.contains("That time is over"))
+            #expect(past.errors.contains("That time is in the past"))
             let coming = await desk.done("job add coming --at 2h --shell true")
-            #expect(!coming.errors.contains("is over"))
+            #expect(!coming.errors.contains("is in the past"))
         }
     }
 
@@ -57,14 +62,14 @@ import Vocabulary
         try await Desk.with { first in
             let desk = try await Desk(at: first.yard, zone: "JST-9")
             for time in ["06:00", "yesterday", "2026-01-02", "'2026-01-02 03:00'"] {
-                #expect(await desk.done("run list --since \(time)").errors.contains("read in UTC"))
+                #expect(await desk.done("run list --since \(time)").errors.contains("read as UTC"))
             }
             for time in [
                 "2h", "'2h ago'", "now", "2026-01-02T03:00:00Z", "'2026-01-02 03:00 -05:00'",
                 "06:00 --zone Asia/Tokyo", "06:00 --utc",
             ] {
                 let errors = await desk.done("run list --since \(time)").errors
-                #expect(!errors.contains("read in UTC"), "\(time)")
+                #expect(!errors.contains("read as UTC"), "\(time)")
             }
         }
     }
@@ -80,7 +85,7 @@ import Vocabulary
             ]
             for (number, (time, isTold)) in times.enumerated() {
                 let errors = await desk.done("job add j\(number) --at \(time) --shell true").errors
-                #expect(errors.contains("Its times are in UTC") == isTold, "\(time)")
+                #expect(errors.contains("The job's schedule uses UTC") == isTold, "\(time)")
             }
         }
     }
@@ -118,7 +123,7 @@ import Vocabulary
             await desk.done("pool add a limit=1")
             let taken = await desk.rota("pool add a limit=1 -o json")
             #expect(taken.code == .conflict && taken.failure["hint"] == "rota pool edit a")
-            #expect(taken.failure["detail"] == "There is a pool a already")
+            #expect(taken.failure["detail"] == "The pool a already exists")
             #expect(await desk.rota("pool set a -o json").errors.hasPrefix("rota pool set"))
         }
     }

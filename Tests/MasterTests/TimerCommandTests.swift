@@ -241,7 +241,7 @@ import Vocabulary
     ])
     func `send no key that would lead to the job itself`(line: String) async throws {
         try await TimerDesk.with { timers async throws in
-            #expect(await timers.desk.rota("timer " + line).errors.contains("not only dots"))
+            #expect(await timers.desk.rota("timer " + line).errors.contains("cannot be only dots"))
             #expect(try await timers.yard.ask("GET", TimerDesk.path).document["items"] == [])
         }
     }
@@ -279,7 +279,10 @@ import Vocabulary
             try await timers.run(as: .failed)
             await desk.done("timer set order waiting --in 1h")
             let said = await errors()
-            #expect(said.contains("job/order: its timers") && said.contains("for good: 2\n"))
+            #expect(
+                said.contains("job/order: its waiting, running and failed timers")
+                    && said.contains("permanently deleted with it: 2\n")
+            )
             #expect(try await timers.yard.names() == ["order"])
         }
     }

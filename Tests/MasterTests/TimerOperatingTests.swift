@@ -21,7 +21,7 @@ import Vocabulary
             await desk.done("job pause order")
             await desk.done("timer set order c --in 0s")
             verdict = await desk.done("why order").output
-            #expect(verdict.contains("and waits for its job's pause to end"))
+            #expect(verdict.contains("and is waiting for its job's pause to end"))
         }
     }
 

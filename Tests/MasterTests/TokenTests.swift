@@ -67,7 +67,7 @@ struct `Tokens` {
         let lines = TokenCommands.lines(of: [record("5f0c0f1e9a3b7d42", name: "l\u{1B}i")])
         #expect(
             lines == [
-                "ID            NAME  TENANT  ROLE    MADE",
+                "ID            NAME  TENANT  ROLE    CREATED",
                 "5f0c0f1e9a3b  l·i   acme    editor  2026-01-01T00:00:00Z",
             ]
         )

@@ -24,10 +24,10 @@ struct `Starts that wait` {
         let item = try #require(first["items"]?.array?.first)
         #expect(item["job"] == "a" && item["cause"] == "manual" && item["state"] == "waiting")
         #expect(item["cause_detail"]?.string?.isEmpty == false)
-        #expect(item["waits"] == "for a node that may run it")
+        #expect(item["waits"] == "for an eligible node")
         // There is room for one at a time, but none is under way.
         let rest = try await yard.ask("GET", "/v1/triggers?job=a").document["items"]?.array
-        #expect(rest?.last?["waits"] == "for a node that may run it")
+        #expect(rest?.last?["waits"] == "for an eligible node")
         #expect(try await listed() == ids)
         #expect(try await listed("/v1/triggers?job=b") == [ids[3]])
 
@@ -68,7 +68,7 @@ struct `Starts that wait` {
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])
             let start = await desk.done("run list --state waiting --job pooled -o json").document
             let why = await desk.done("why pooled --at \(start.items("items")[0].text("instant"))")
-            #expect(why.output.contains("for a place in the pool narrow"))
+            #expect(why.output.contains("for a free slot in the pool narrow"))
 
             await desk.done("tenant set default running=2")
             #expect(try await wait(of: "far")?["code"] == "awaits-able-node")

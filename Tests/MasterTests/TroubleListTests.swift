@@ -32,7 +32,7 @@ import Vocabulary
             try await desk.runs(1, of: "etl", ending: .failed)
             #expect(await kinds(desk) == ["failed etl"])
             await desk.done("incident ack etl")
-            #expect(await desk.done("status").output.contains(/– etl .* \(\S+ has it\)/))
+            #expect(await desk.done("status").output.contains(/– etl .* \(acknowledged by \S+\)/))
             let item = try await desk.yard.ask("GET", "/v1/attention").document.items("items").first
             #expect(item?["silence"]?["incident"] == item?["incident"] && item?["last"] != nil)
         }
@@ -83,7 +83,9 @@ import Vocabulary
                 try await desk.incident(kind, of: "etl", since: desk.yard.master.context.clock.now)
             }
             let status = await desk.done("status").output
-            #expect(status.contains("1 needs you") && status.contains("(also too-long, late)"))
+            #expect(
+                status.contains("1 needs attention") && status.contains("(also too-long, late)")
+            )
             #expect(try await desk.yard.ask("GET", "/v1/attention").document["total"] == 1)
             #expect(await kinds(desk).count == 3)
             let rows = await desk.done("incident list").output.split(separator: "\n").dropFirst()
@@ -166,7 +168,7 @@ import Vocabulary
             #expect(shown.map { $0["since"]?.instant } == [watch.outageStart])
 
             await desk.done("incident ack \(try #require(shown.first).text("id"))")
-            #expect(await desk.done("status").output.contains("has it"))
+            #expect(await desk.done("status").output.contains("acknowledged by"))
             let standing = MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             let node = Member(
                 name: NodeName("n1"),
@@ -176,7 +178,7 @@ import Vocabulary
             )
             watch.record([node], at: .epoch)
             for _ in 0..<15 { watch.record([], at: Instant(unixSeconds: 4_000_000_000)) }
-            #expect(await !desk.done("status").output.contains("has it"))
+            #expect(await !desk.done("status").output.contains("acknowledged by"))
             // Another master has seen it begin at another time.
             let later = await desk.done("incident list -o json").document.items("items")
             #expect(later.map { $0["id"] } == shown.map { $0["id"] })
@@ -243,7 +245,7 @@ import Vocabulary
             #expect(await desk.done("policy list").errors == "")
             await desk.done("policy set ops when=failed,lost,not-started")
             await desk.done("policy add team channel=ops when=failed,node-down")
-            #expect(await desk.rota("doctor").output.contains("no policy tells of the store"))
+            #expect(await desk.rota("doctor").output.contains("no policy alerts on store problems"))
             let offer = try #require(
                 await desk.done("policy list").errors.split(separator: "  rota ").last
             )
@@ -272,7 +274,9 @@ import Vocabulary
         try await Desk.with { desk in
             try await desk.yard.make("nas", ["ping": ["period": "1h"]])
             let outcome = await desk.rota("job run nas")
-            #expect(outcome.code == .conflict && outcome.errors.contains("a start by hand is none"))
+            #expect(
+                outcome.code == .conflict && outcome.errors.contains("cannot be started manually")
+            )
         }
     }
 

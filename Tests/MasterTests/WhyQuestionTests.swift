@@ -184,7 +184,7 @@ import Vocabulary
             ([:], "from must be a time such as 2026-12-01T06:00:00Z."),
             (
                 ["from": "2026-12-02T00:00:00Z", "to": "2026-12-01T00:00:00Z"],
-                "to is 2026-12-01T00:00:00Z, which is before from, 2026-12-02T00:00:00Z."
+                "to (2026-12-01T00:00:00Z) is earlier than from (2026-12-02T00:00:00Z)."
             ),
             (
                 ["from": "2026-12-02T00:00:00Z", "to": "2028-12-01T00:00:00Z"],

@@ -120,7 +120,7 @@ import Vocabulary
 
     @Test func `names each node's obstacle, once, when a start waits and no node is able`() {
         var stuck = facts { $0.waiting = [trigger(.retry(of: RunID("01R1")), attempt: 2)] }
-        #expect(!WhyReport(stuck).lines.contains("place     no node may run it"))
+        #expect(!WhyReport(stuck).lines.contains("nodes     no node is eligible to run it"))
         stuck.placement = Placement([
             .init(node: NodeName("n1"), ineligibility: Reasons.ineligibility.nodeDraining())
         ])
@@ -128,7 +128,7 @@ import Vocabulary
         for minute: Int64 in [10, 5, 30] {
             stuck.at = at(minute)
             let lines = WhyReport(stuck).lines
-            #expect(lines.filter { $0 == "place     no node may run it" }.count == 1)
+            #expect(lines.filter { $0 == "nodes     no node is eligible to run it" }.count == 1)
             #expect(lines.contains("          not: n1 is draining"))
         }
     }

@@ -40,7 +40,7 @@ import Vocabulary
             let id = await desk.done(line).document.text("id")
             for job in ["extract", "load"] {
                 let why = await desk.done("why \(job) --at \(next)").output
-                #expect(why.contains("the window \(id) catches it up"), "\(why)")
+                #expect(why.contains("caught up after the window \(id) ends"), "\(why)")
             }
             let versions = try await desk.get("jobs/extract/versions").column("diff")
             #expect(versions.first?.array?.contains { $0.string?.contains(id) == true } == true)

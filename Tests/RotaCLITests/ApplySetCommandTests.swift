@@ -24,7 +24,7 @@ import Vocabulary
         let fake = fake(answering: "")
         #expect(await fake.rota(line: "apply -f jobs.yaml --set shop --prune --yes") == .failed)
         #expect(fake.calls.count == 1)
-        #expect(fake.errors.contains("knows no sets"))
+        #expect(fake.errors.contains("does not support apply sets"))
     }
 
     @Test(arguments: ["", "My Shop"], ["apply -f jobs.yaml", "export"])
@@ -45,7 +45,7 @@ import Vocabulary
     @Test func `of a manifest is left out by add, which says so`() async {
         let fake = fake(answering: "", file: "{name: a, set: bank, spec: {shell: x}}")
         #expect(await fake.rota(line: "job add -f jobs.yaml") == .done)
-        #expect(fake.errors.contains("set is left out; rota apply -f jobs.yaml takes it"))
+        #expect(fake.errors.contains("set is ignored; to apply it, use rota apply -f jobs.yaml"))
     }
 
     @Test func `narrows an export, which keeps the marks`() async {

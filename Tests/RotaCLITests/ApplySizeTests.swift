@@ -30,7 +30,7 @@ import Vocabulary
         let fake = FakeWorld(files: ["/all.json": Wire.json(.array(Self.jobs))])
         #expect(await fake.rota(line: command + " -f /all.json") == code)
         #expect(fake.calls.isEmpty)
-        for words in ["come to 4250", "at most 4194304", "in parts"] {
+        for words in ["total 4250", "at most 4194304", "in batches"] {
             #expect(fake.transcript.contains(words))
         }
     }
@@ -90,7 +90,10 @@ import Vocabulary
     @Test func `are too much by their number alone`() {
         let most = (0..<Limits.manifestEntries).map { job("j\($0)") }
         #expect(ApplySize.refusal(of: most) == nil)
-        #expect(ApplySize.refusal(of: most + [job("more")])?.what.contains("are 10001") == true)
+        #expect(
+            ApplySize.refusal(of: most + [job("more")])?.what.contains("define 10001 objects")
+                == true
+        )
     }
 
     @Test func `are not split into a folder without a name`() async {

@@ -48,8 +48,9 @@ import Vocabulary
 
     @Test(arguments: [
         ("/key", "or below it"), ("../key", "or below it"), ("a/../../key", "or below it"),
-        (".git/config", "Hidden"), ("link", "is a link"), ("link/key", "is a link"),
-        ("missing", "No such file"), ("latin", "not text in UTF-8"), ("half", "too large"),
+        (".git/config", "Hidden"), ("link", "is a symbolic link"),
+        ("link/key", "is a symbolic link"),
+        ("missing", "No such file"), ("latin", "not UTF-8 text"), ("half", "too large"),
     ])
     func `are refused before anything is sent`(path: String, why: String) async {
         let fake = fake(
@@ -75,7 +76,7 @@ import Vocabulary
             files: ["/jobs/b.yaml": "{name: b, spec: {shell: x, after: a}}"]
         )
         #expect(await fake.rota(line: "apply --check -f /jobs") == .failed)
-        let faults = ["No such file", "cannot bring \"../key\"", "job/a: spec/shell/nice: "]
+        let faults = ["No such file", "cannot attach \"../key\"", "job/a: spec/shell/nice: "]
         let lines = fake.output.split(separator: "\n")
         #expect(lines.count == faults.count, "\(fake.output)")
         #expect(zip(lines, faults).allSatisfy { $0.contains($1) }, "\(fake.output)")
@@ -91,12 +92,12 @@ import Vocabulary
     @Test func `do not exist for standard input`() async {
         let fake = fake("{script: {file: run.sh}}", files: ["run.sh": Self.script])
         #expect(await fake.rota("apply", "-f", "-") == .failed)
-        #expect(fake.calls.isEmpty && fake.errors.contains("no folder to look in"))
+        #expect(fake.calls.isEmpty && fake.errors.contains("relative paths cannot be resolved"))
     }
 
     @Test(arguments: [
-        ("/dev", "stdin", "below /dev"), ("/linked", "63", "below /proc"),
-        ("/jobs", "pipe", "no folder to look in"),
+        ("/dev", "stdin", "under /dev"), ("/linked", "63", "under /proc"),
+        ("/jobs", "pipe", "relative paths cannot be resolved"),
     ])
     func `do not exist for a pipe or a device`(folder: String, name: String, why: String) async {
         let manifest = "{name: a, spec: {shell: {script: {file: run.sh}}}}"
@@ -115,7 +116,7 @@ import Vocabulary
         #expect(await fake.rota(line: "apply -f /jobs/a.yaml -f /jobs/b.yaml") == .failed)
         #expect(fake.calls.isEmpty)
         #expect(await fake.rota(line: "apply -f /jobs") == .done, "\(fake.errors)")
-        #expect(fake.errors.contains("not taken as manifests: /jobs/b.yaml"), "\(fake.errors)")
+        #expect(fake.errors.contains("not read as manifests: /jobs/b.yaml"), "\(fake.errors)")
     }
 
     @Test func `are not applied as manifests too`() async {

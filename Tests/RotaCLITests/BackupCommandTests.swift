@@ -146,6 +146,6 @@ import Vocabulary
     @Test func `is asked for again after an interruption`() async {
         let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
         #expect(await fake.rota("cluster", "restore", path) == .unreachable)
-        #expect(fake.errors.contains("Try: rota cluster restore \(path) once more"))
+        #expect(fake.errors.contains("Try: rota cluster restore \(path) again"))
     }
 }

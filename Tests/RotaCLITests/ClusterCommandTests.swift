@@ -51,8 +51,8 @@ import Vocabulary
             behind: 12,
             key: 1,
             troubles: """
-                "its clock is 340 ms behind this master's","its list is 12 revisions behind","it \
-                encrypts with key 1 instead of 2"
+                "its clock is 340 ms behind this master's","its list is 12 revisions behind",\
+                "it encrypts with key 1 instead of 2"
                 """
         ),
         member("n3", offset: 73_000, clock: "out", troubles: "\"its clock is far off\""),

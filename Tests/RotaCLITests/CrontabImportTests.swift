@@ -130,8 +130,8 @@ import Vocabulary
                 guard body.contains("/opt/a\"") else { return master.answer(call) }
                 return Canned.json(
                     """
-                    {"title":"Invalid field","detail":"Nothing was applied: 1 \
-                    fault.","errors":[{"pointer":"#/items/0/spec/shell","detail":"no such thing"}]}
+                    {"title":"Invalid field","detail":"Nothing was applied: 1 error.",\
+                    "errors":[{"pointer":"#/items/0/spec/shell","detail":"no such thing"}]}
                     """,
                     status: 422
                 )
@@ -189,7 +189,7 @@ import Vocabulary
             await fake.rota("job", "import", "crontab", "--plan", "-o", "jsonl")
             let job = try? JSON.parse(Array(fake.output.utf8))
             let name = job?["spec"]?["time_zone"]?.string ?? (job == nil ? "none" : "UTC")
-            #expect(fake.errors.contains(name == "none" ? "--tz" : "in \(name)"), "\(fake.errors)")
+            #expect(fake.errors.contains(name == "none" ? "--tz" : "use \(name)"), "\(fake.errors)")
             return name
         }
         let helsinki = "/usr/share/zoneinfo/Europe/Helsinki"
@@ -217,6 +217,6 @@ import Vocabulary
         let fake = FakeWorld(environment: ["TZ": "Asia/Shanghai"], input: "0 1 * * * /opt/a.sh\n")
         await fake.rota("job", "import", "crontab", "--plan", "-o", "jsonl")
         #expect(fake.output.contains(#""time_zone":"Asia/Shanghai""#))
-        #expect(fake.errors.contains("Asia/Shanghai, this machine's zone"))
+        #expect(fake.errors.contains("Asia/Shanghai, this machine's time zone"))
     }
 }

@@ -42,7 +42,7 @@ import Vocabulary
         let open = run("running")
         let fake = master(open, open, open, run(state, unconfirmed: Self.doubt))
         #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
-        #expect(!fake.output.contains("is over"))
+        #expect(!fake.output.contains("has ended"))
     }
 
     @Test func `succeeds for a lost run only if a master says that it is confirmed`() async {
@@ -54,7 +54,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        (Reasons.endings.survivedKill().text, "still there on n2"),
+        (Reasons.endings.survivedKill().text, "still running on n2"),
         (Reasons.endings.handlerUnconfirmed().text, "application has not confirmed"),
     ])
     func `goes by the reason if the master is too old to`(note: String, words: String) async {

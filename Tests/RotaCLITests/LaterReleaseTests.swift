@@ -17,7 +17,7 @@ import Testing
         let calendar = Canned.json(#"{"name":"a","spec":{\#(days)}}"#)
         let fake = FakeWorld(answer: Canned.routes(["GET /v1/calendars/a": calendar]))
         #expect(await fake.rota(line: "calendar test a 2026-12-24") == .failed)
-        #expect(fake.errors.contains("which this program does not know"))
+        #expect(fake.errors.contains("which this version of rota cannot read"))
     }
 
     @Test func `a job is explained by all rules of its calendar`() async {

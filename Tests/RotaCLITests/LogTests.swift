@@ -173,7 +173,10 @@ import Vocabulary
         #expect(whole.errors.isEmpty)
         let other = hits(["out", "out"], count: 2)
         await other.rota("run", "logs", id, "--grep", "x", "--stderr")
-        #expect(other.errors == "No line of standard error contains this text; 2 others have.\n")
+        #expect(
+            other.errors
+                == "No line of standard error contains this text; 2 lines on other streams do.\n"
+        )
         let much = hits(["out", "err"], count: 5_000)
         await much.rota("run", "logs", id, "--grep", "x", "--stderr")
         #expect(much.output == "x1\n")

@@ -48,8 +48,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("/good --prune-kind policy", "No manifest names a policy, so that every policy would be"),
-        ("/good/tenant.yaml --prune", "No manifest names a job, so that every job would be"),
+        ("/good --prune-kind policy", "No manifest defines a policy, so every policy would be"),
+        ("/good/tenant.yaml --prune", "No manifest defines a job, so every job would be"),
         ("/good -f /pools --prune-kind pool", "/good/a.yaml: job/a: spec: this names pool/db, "),
     ])
     func `refuses to prune what a master would not`(words: String, fault: String) async {

@@ -7,7 +7,7 @@ import Testing
     /// What follows "rota" in labels of keys and hashes, and in sentences about the program.
     private let noCommands = [
         "gossip packets", "gossip streams", "invitation", "ring", "store", "vault",
-        "and the", "uses no", "wrote",
+        "and the", "cannot read", "uses no", "wrote",
     ]
 
     /// Whether `words` begin with a command, or end at a group of commands.

@@ -26,7 +26,7 @@ import Testing
         let fake = world(terminals: [.input, .errors], typing: input)
         #expect(await fake.rota(line: "user add ada --tenant shpo") == code)
         #expect(fake.errors.hasPrefix("There is no tenant shpo. Create it? [y/N] "))
-        #expect(fake.errors.contains("Made the new tenant shpo.") == (code == .done))
+        #expect(fake.errors.contains("Created the new tenant shpo.") == (code == .done))
         #expect(fake.calls.count == calls)
     }
 
@@ -37,13 +37,15 @@ import Testing
         for (line, terminals) in cases {
             let fake = world(terminals: terminals)
             #expect(await fake.rota(line: line) == .done)
-            #expect(fake.errors.hasPrefix("Made the new tenant shpo.\n") && fake.calls.count == 1)
+            #expect(
+                fake.errors.hasPrefix("Created the new tenant shpo.\n") && fake.calls.count == 1
+            )
         }
     }
 }
 
 @Suite struct `A command about a user` {
-    @Test(arguments: [("", "still work"), (" --revoke-tokens", "are taken back")])
+    @Test(arguments: [("", "still work"), (" --revoke-tokens", "are revoked")])
     func `lists the tokens that she has made`(option: String, fate: String) async {
         let fake = FakeWorld(answer: { _ in
             Canned.json(
@@ -51,7 +53,7 @@ import Testing
             )
         })
         #expect(await fake.rota(line: "user rm ada --yes" + option) == .done)
-        #expect(fake.errors.hasPrefix("These tokens that ada has made \(fate)"))
+        #expect(fake.errors.hasPrefix("These tokens created by ada \(fate)"))
         #expect(fake.errors.hasSuffix("\n  5f0c  ci, admin of the cluster\n"))
         #expect(fake.calls.map { $0.url.contains("revoke_tokens=1") } == [!option.isEmpty])
     }
@@ -65,7 +67,7 @@ import Testing
             }
         )
         #expect(await fake.rota(line: "user rm cy --tenant bank") == .done)
-        #expect(fake.errors.contains("Delete user/cy with the rights as editor in shop?"))
+        #expect(fake.errors.contains("Delete user/cy with the user's access as editor in shop?"))
         #expect(fake.errors.contains("cy is no longer editor in shop either."))
     }
 
@@ -83,7 +85,7 @@ import Testing
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)
         })
         #expect(await fake.rota(line: "user set ada --cluster-role admin") == .done)
-        #expect(fake.errors.contains("fewer rights: password, sessions."))
+        #expect(fake.errors.contains("fewer permissions may have set them up: password, sessions."))
         #expect(fake.output.hasSuffix("\nhttp://m1/welcome\n"))
     }
 }

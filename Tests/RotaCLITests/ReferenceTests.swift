@@ -10,7 +10,7 @@ import Testing
             ["\($0.rawValue)", String($0.meaning.prefix { $0 != ";" })]
         }
         let page = RotaTable.table.referencePage(introduction: [
-            "This page is generated from the table by which the program reads its command line.",
+            "This page is generated from the program's command definitions.",
             "## Exit codes",
             "Under each command stand the codes that mean something of their own there. "
                 + "5 also stands for a name that is taken, or for something that is still in use.",

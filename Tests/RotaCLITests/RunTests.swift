@@ -121,7 +121,7 @@ import Vocabulary
         #expect(await fake.rota("run", "list", "--state", "waiting,failed") == .usage)
         #expect(await fake.rota("kill", "start/8", "--yes") == .done)
         #expect(await fake.rota("job", "cancel", "etl") == .done)
-        #expect(fake.output.hasSuffix("job/etl: 2 starts taken back\n"))
+        #expect(fake.output.hasSuffix("job/etl: 2 starts cancelled\n"))
     }
 
     @Test func `many starts are taken back in batches, with progress on a terminal`() async {
@@ -133,15 +133,15 @@ import Vocabulary
         ])
         fake.state.withLock { $0.terminals = [.errors] }
         #expect(await fake.rota("job", "cancel", "etl") == .done)
-        #expect(fake.state.withLock(\.errors).contains("job/etl: 2 taken back, 1 left"))
-        #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
+        #expect(fake.state.withLock(\.errors).contains("job/etl: 2 cancelled, 1 left"))
+        #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
     }
 
     @Test func `taking back starts ends although further ones keep coming`() async {
         let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
-        #expect(fake.errors.contains("2 more have come, and wait"))
-        #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
+        #expect(fake.errors.contains("2 more arrived meanwhile and are still waiting"))
+        #expect(fake.output.hasSuffix("job/etl: 3 starts cancelled\n"))
     }
 
     @Test func `a master that knows no batches takes back all starts at once`() async {
@@ -156,7 +156,7 @@ import Vocabulary
             ])
         )
         #expect(await fake.rota("job", "cancel", "etl") == .done)
-        #expect(fake.output.hasSuffix("job/etl: 2 starts taken back\n"))
+        #expect(fake.output.hasSuffix("job/etl: 2 starts cancelled\n"))
     }
 
     @Test func `a list that ends before its beginning says why`() async throws {
@@ -234,7 +234,11 @@ import Vocabulary
         ])
         #expect(await short.rota("run", "logs", id) == .unreachable)
         #expect(short.output == "a\n")
-        #expect(short.transcript.contains("The log of run \(id) was cut at byte 2"))
+        #expect(
+            short.transcript.contains(
+                "The download of the log of run \(id) was cut off at or after byte 2"
+            )
+        )
         let broken = FakeWorld(answer: { _ throws(APITransportError) in throw .cut("reset") })
         #expect(await broken.rota("run", "logs", id) == .unreachable)
         #expect(broken.transcript.contains("The response was cut off"))

@@ -20,6 +20,6 @@ import Vocabulary
         let fake = FakeWorld(answer: { _ in job })
         #expect(await fake.rota(line: line + "'daily at 9am and 5pm mon-fri'") == .done)
         #expect(fake.transcript.contains(#""0 9,17 * * MON-FRI""#))
-        #expect(fake.errors.contains("has two readings"))
+        #expect(fake.errors.contains("is ambiguous"))
     }
 }

@@ -91,7 +91,10 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
     func `is refused beside a key inside what it removes`(edits: [String]) async {
         let fake = FakeWorld(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edits[0], edits[1]) != .done)
-        #expect(fake.calls.isEmpty && fake.errors.contains("would undo each other"))
+        #expect(
+            fake.calls.isEmpty
+                && fake.errors.contains("conflicts with an edit to one of its nested keys")
+        )
     }
 
     @Test(arguments: [
@@ -101,7 +104,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
     func `is refused if it names a file to read`(edit: String) async {
         let fake = FakeWorld(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edit) == .usage)
-        #expect(fake.calls.isEmpty && fake.errors.contains(#"reads no file such as "a.py""#))
+        #expect(fake.calls.isEmpty && fake.errors.contains(#"cannot attach the file "a.py""#))
     }
 
     @Test func `keeps the limit of a tenant's retries beside a new delay`() async throws {

@@ -41,7 +41,7 @@ import Testing
         for group in table.groups { text += "\n----\n\n" + table.help(for: group.path) }
         let common = table.help(for: ["status"])
         let tail =
-            common.firstRange(of: "\nOptions of every command:").map { common[$0.lowerBound...] }
+            common.firstRange(of: "\nGlobal options:").map { common[$0.lowerBound...] }
             ?? ""
         for command in table.commands where command.visibility == .listed {
             // What is the same on each page is reviewed once.

@@ -31,6 +31,7 @@ func `a master without secrets is sent no channel that names one`(line: String) 
     let fake = FakeWorld(input: channel, answer: Canned.routes([:]))
     #expect(await fake.rota(line: line) == .failed)
     #expect(
-        fake.errors.contains("knows no secrets") && fake.calls.allSatisfy { $0.method == "GET" }
+        fake.errors.contains("does not support secrets")
+            && fake.calls.allSatisfy { $0.method == "GET" }
     )
 }

@@ -15,7 +15,7 @@ import Testing
         #expect(
             fake.errors == """
                 > POST http://m1/v1/jobs/etl:pause
-                < no answer: refused (0 ms)
+                < no response: refused (0 ms)
                 > POST http://m2/v1/jobs/etl:pause
                 < HTTP 200, revision 1.18 (0 ms)
 
