@@ -40,7 +40,9 @@ import Testing
         }
         #expect(try await cluster.output(of: "job list --filter state:failed").contains("failed"))
         #expect(try await cluster.rota("status").out.contains("parts"))
-        #expect(try await cluster.output(of: "why ask").contains("waits for a person until"))
+        #expect(
+            try await cluster.output(of: "why ask").contains("waiting for someone to approve it by")
+        )
         _ = try await cluster.output(of: "job set last after=first")
         #expect(try await cluster.output(of: "why last").contains("run retry RUN --graph"))
         #expect(
@@ -88,7 +90,7 @@ import Testing
         #expect(try await rota("run logs \(load)").contains("loading 1200"))
         #expect(
             try await rota("run tree \(load)").contains(
-                "load ended as succeeded, and this wants failed"
+                "load ended as succeeded, but this job requires failed"
             )
         )
         #expect(try await rota("job graph load -o dot").contains(#""rates" -> "report""#))

@@ -52,7 +52,7 @@ import Testing
 
         let applied = try await new.rota("apply", "--tenant", "moved", "-f", "-", input: export)
         #expect(applied.code == 0, "\(applied.err)")
-        #expect(applied.err.contains("channel/ops: its sealed url cannot be opened here"))
+        #expect(applied.err.contains("channel/ops: its url cannot be decrypted here"))
         #expect(try await new.output(of: "export --tenant moved") == export)
         try await new.output(of: "diff --tenant moved -f -", input: export)
         let list = try await new.rota("channel", "list", "--tenant", "moved")

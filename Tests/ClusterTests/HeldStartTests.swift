@@ -17,8 +17,8 @@ import Testing
         for _ in 1...2 { try await cluster.output(of: "job run call") }
         for line in ["run list --state waiting -o json", "why call"] {
             let answer = try await cluster.output(of: line)
-            #expect(answer.contains("in the pool shop, which starts 1/h"))
-            #expect(!answer.contains("under way"))
+            #expect(answer.contains("in the pool shop, which is rate-limited to 1/h"))
+            #expect(!answer.contains("current run") && !answer.contains(" running"))
         }
     }
 

@@ -32,7 +32,7 @@ struct `Hosts that are set up by init and join` {
         for host in ["a", "b"] { try await hosts.stop("master", on: host) }
         let local = "rota doctor --local --config-folder etc"
         try await hosts.must(local, on: "c")
-        #expect(try await hosts.type(local).out.contains("FAIL  members      it does not answer"))
+        #expect(try await hosts.type(local).out.contains("FAIL  members      it does not respond"))
         let wrong = try await hosts.type("sed -i '1i tag = fast' etc/node.conf; \(local)", on: "c")
         #expect(wrong.code == 1 && wrong.out.contains("etc/node.conf:1: --tag is \"fast\""))
     }
@@ -46,12 +46,12 @@ struct `Hosts that are set up by init and join` {
         let misled = line.replacing(":\(hosts.port(of: "a"))/", with: ":\(other.port(of: "a"))/")
         let store = "sqlite://\(other.folder)/a/data/store.db"
         let refusals = [
-            misled: "is not of the cluster that has invited you",
-            line.replacing("node", with: "master"): "is not this cluster's",
-            line.replacing("--name b", with: "--name a-master"): "is there already",
-            "\(line) --store \(store)": "another store than the cluster's",
-            "rota-master init \(hosts.place("b")) --store \(store)": "uses this store already",
-            "cd ../a && rota-master init \(hosts.place("a"))": "is set up already",
+            misled: "does not belong to the cluster that issued the invitation",
+            line.replacing("node", with: "master"): "is for another cluster",
+            line.replacing("--name b", with: "--name a-master"): "already exists at",
+            "\(line) --store \(store)": "is not the cluster's store",
+            "rota-master init \(hosts.place("b")) --store \(store)": "already uses this store",
+            "cd ../a && rota-master init \(hosts.place("a"))": "is already set up",
             "cd \(other.folder)/a && \(line)": "belongs to another cluster",
             "rota status --authority-file ../a/etc/authority.pem "
                 + "--url https://127.0.0.1:\(other.port(of: "a"))": "certificate is not trusted",
@@ -74,7 +74,7 @@ struct `Hosts that are set up by init and join` {
         )
         try await hosts.start("node", on: "b")
         try await eventually("master and node refuse it") {
-            let refused = try await hosts.type("rota doctor -o jsonl | grep 'b is refused'").out
+            let refused = try await hosts.type("rota doctor -o jsonl | grep 'b is not trusted'").out
             return ["a", "a-master"].allSatisfy { refused.contains("\"member\":\"\($0)\"") }
         }
     }

@@ -46,7 +46,7 @@ import Testing
 
         try await run("seq -f row%g 400000")
         let cut = try await cluster.rota("run", "search", "row200000")
-        #expect(cut.err.contains("Of 1 log only a part is kept"))
+        #expect(cut.err.contains("1 log could be searched only in part"))
     }
 
     @Test func `are compared where a timer has gone well without a word`() async throws {

@@ -102,7 +102,9 @@ import Testing
         try await old.output(of: "apply -f -", input: Self.manifests)
         try await old.output(of: "secret set db", input: "hunter2")
         let backup = try await old.rota("cluster", "backup", old.path("backup"))
-        #expect(backup.out.contains("1 secret") && backup.err.contains("the backup has no key"))
+        #expect(
+            backup.out.contains("1 secret") && backup.err.contains("the key is not in the backup")
+        )
         let new = try await TestCluster(
             nodes: 1,
             key: hasKey ? old.read("cluster.key") : nil,

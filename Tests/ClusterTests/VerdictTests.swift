@@ -105,7 +105,7 @@ import Testing
 
         let skipped = try await instant(of: "slow", from: start, called: "skipped", in: cluster)
         #expect(skipped.setting == "overlap=forbid")
-        #expect(skipped.text.contains { $0.contains("was under way, and overlap: forbid") })
+        #expect(skipped.text.contains { $0.contains("was still running, and overlap=forbid") })
         #expect(skipped.mend.contains { $0.contains("overlap=queue") })
 
         #expect(try await cluster.rota("job", "pause", "held", "--reason", "a test").code == 0)
@@ -125,7 +125,11 @@ import Testing
         #expect(coming.text.contains { $0.contains("would run on") && $0.contains("(first of 3)") })
         let between = try await why("nightly", at: "\(tomorrow)T03:30:00Z", in: cluster)
         #expect(between.verdict == "not-due")
-        #expect(between.text.contains { $0.contains("\(tomorrow)T03:00:00Z before") })
+        #expect(
+            between.text.contains {
+                $0.contains("previous scheduled time is \(tomorrow)T03:00:00Z")
+            }
+        )
 
         let upcoming = try await cluster.rota("next", "--match", "nightly", "-o", "json")
         let expected = try #require(coming.places.first { $0.obstacle == nil }?.node)
@@ -134,7 +138,7 @@ import Testing
         let crash = try await crash(first, until: "tick", isOverdueIn: cluster)
         let late = try await instant(of: "tick", from: crash, called: "late", in: cluster)
         #expect(late.runs.first?.node != first)
-        #expect(late.text.contains { $0.hasPrefix("turn      \(first) goes first") })
+        #expect(late.text.contains { $0.hasPrefix("nodes     \(first) is the preferred node") })
     }
 
     @Test(.tags(.integration), arguments: ClusterStore.allCases)
@@ -156,13 +160,13 @@ import Testing
         #expect(try await cluster.run("rota", words).code == 9)
         let done = try await cluster.run("rota", words + ["--yes"])
         #expect(done.code == 0, "\(done.err)")
-        #expect(done.out.contains("will run for 6 instants"), "\(done.out)")
+        #expect(done.out.contains("will run for 6 scheduled times"), "\(done.out)")
         await eventually("all have run") { lines(cluster).count == 6 }
         // One at a time, the oldest first.
         #expect(lines(cluster) == lines(cluster).sorted())
         try await eventually("the last has ended") {
             let again = try await cluster.run("rota", words + ["--yes"])
-            return again.out.contains("they have run") && again.out.contains("6 ")
+            return again.out.contains("they already ran") && again.out.contains("6 ")
         }
         let after = try await why("etl", at: "2026-01-01T03:00:00Z", in: cluster)
         #expect(after.verdict == "late")
@@ -179,7 +183,7 @@ import Testing
             "--plan"
         )
         #expect(wide.code != 0)
-        #expect(wide.err.contains("more than 1000 instants"), "\(wide.err)")
+        #expect(wide.err.contains("more than 1000 scheduled times"), "\(wide.err)")
     }
 
     private func lines(_ cluster: TestCluster) -> [String] {

@@ -26,7 +26,7 @@ cgroups() {
     echo "user root worker" >>/etc/rota/host.rule
     check "and gets the user once it has" rota job run boss --wait
     try hungry --limit memory=64MiB --shell 'for i in 1 2 3 4; do dd if=/dev/zero bs=30M count=1 | sleep 60 & done; wait'
-    check "four processes of 30 MiB are ended by a run's limit of 64" says 'limit of 64MB of memory' rota run list --job hungry -o jsonl
+    check "four processes of 30 MiB are ended by a run's limit of 64" says 'memory limit of 64MB' rota run list --job hungry -o jsonl
     try cpu --shell 'while :; do :; done' --limit cpu=2s
     check "a limit on processor time ends a task, and says so" says 'limit of 2s of CPU' rota run list --job cpu -o jsonl
     try daemon --shell 'setsid sleep 500 & echo up'

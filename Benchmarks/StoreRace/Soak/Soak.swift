@@ -61,7 +61,7 @@ struct Soak {
         report.hurts = faults.counts
         report.hurts["cuts"] = try proxy?.stop()
         report.faults = editor.overlapFaults
-        for racer in racers where racer.complaints.contains("behind") {
+        for racer in racers where racer.complaints.contains("but was earlier at") {
             report.faults.append("\(racer.name) refused the store: \(racer.complaints)")
         }
         let contents = try await StoreContents(store)
