@@ -51,7 +51,7 @@ class Look:
             if item.get("tenant", "default") == tenant and trouble.kind in item["troubles"]
             and (trouble.subject == item["job"] if item["job"] else trouble.subject in item["what"])
         ]
-        return len(items) == 1 and "all is well" not in self.text and trouble.subject in self.text.partition("NEEDS YOU")[2]
+        return len(items) == 1 and "all is well" not in self.text and trouble.subject in self.text.partition("NEEDS ATTENTION")[2]
 
     def count(self, tenant: str, kind: str) -> float | None:
         return self.samples.get(f'rota_troubles{{tenant="{tenant}",kind="{kind}"}}')

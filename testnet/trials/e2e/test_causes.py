@@ -56,14 +56,14 @@ def test_expired_certificate(monkeypatch: pytest.MonkeyPatch) -> None:
             subprocess.run(["openssl", *words.split()], cwd=folder, check=True, capture_output=True)
         cluster.add_flags("n2", "--tls-authority", trusted, "--tls-certificate", folder / "own.pem", "--tls-key", folder / "own.key")
         start(processes, (folder / "command").read_text().split("\0")[:-1], folder)
-        says(cluster, "status", "its certificate ran out at", "put a new one into")
+        says(cluster, "status", "its certificate expired at", "install a new certificate at")
 
 
 def test_unreachable_port(monkeypatch: pytest.MonkeyPatch) -> None:
     """The second node still speaks plain HTTP, so no call by HTTPS reaches it."""
     with Cluster(nodes=2) as cluster, contextlib.ExitStack() as processes:
         monkeypatch.setenv("ROTA_AUTHORITY_FILE", turn_https_on(cluster, processes))
-        says(cluster, "status", "n2 does not answer", "open that port")
+        says(cluster, "status", "n2 does not respond", "open that port")
 
 
 def test_refused_pings() -> None:
@@ -83,7 +83,7 @@ def test_pings_that_no_member_watches() -> None:
         eventually(lambda: requests.get(f"{cluster.url_of('m2')}/ping/{address}").ok)
         cluster.testnet("kill", "m2")
         cluster.add({"nas": {"ping": {"period": "1s", "grace": "1s", "uuid": address}}})
-        says(cluster, "status", "its ping is missing")
+        says(cluster, "status", "its ping is overdue")
 
 
 def test_refusal_just_before_a_stop() -> None:
@@ -142,7 +142,7 @@ def pod_on_silent_machine(**fields: str) -> Iterator[tuple[Cluster, Kubernetes]]
 def test_pod_past_its_timeout() -> None:
     with pod_on_silent_machine(timeout="1s") as (cluster, kubernetes):
         says(cluster, "status", "is stuck on the machine rack-7", "rota why dump")
-        says(cluster, "why dump", "the machine rack-7 has not reported its end", "--force")
+        says(cluster, "why dump", "the machine rack-7 has not reported that it stopped", "--force")
         eventually(lambda: "delete" in kubernetes.changes)
         kubernetes.pod["metadata"]["deletionGracePeriodSeconds"] = 0
         eventually(lambda: list(cluster.all("runs", state="lost")))

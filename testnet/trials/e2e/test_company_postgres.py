@@ -27,7 +27,7 @@ def test_a_log_store_is_listed_while_it_refuses_writing_or_pruning(table: str, p
     with CompanyCluster(nodes=1) as cluster:
 
         def is_listed() -> bool:
-            return "its log store fails" in str(cluster.ask("GET", "cluster")["attention"])
+            return "its log store is failing" in str(cluster.ask("GET", "cluster")["attention"])
 
         cluster.prepare()
         cluster.add({"tick": {"schedule": "*/3 * * * * *", "shell": "echo tick"}})
@@ -45,7 +45,8 @@ def test_runs_go_on_and_status_names_the_cause_while_no_connection_is_left_for_l
         eventually(lambda: list(cluster.all("runs", state="succeeded")))
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 1")
         psql(cluster.admin, f"{DROP_ALL} AND application_name !~ '/({cluster.pid_of('m1')}|{cluster.pid_of('n1')})$'")
-        eventually(lambda: re.search("its log store fails[^']*too many connections", str(cluster.ask("GET", "cluster")["attention"])), 300)
+        pattern = "its log store is failing[^']*too many connections"
+        eventually(lambda: re.search(pattern, str(cluster.ask("GET", "cluster")["attention"])), 300)
         cluster.check_no_time_was_missed()
 
 
@@ -62,7 +63,7 @@ def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch:
                 assert psql(cluster.store_url, SETTINGS) == untouched
         assert {run["node"] for run in cluster.all("runs", job="everywhere")} == set(cluster.nodes)
         cluster.check_no_time_was_missed()
-        assert "a pooler is in between" in cluster.rota("doctor", "-o", "json")
+        assert "the store is behind a connection pooler" in cluster.rota("doctor", "-o", "json")
         assert "all is well" in cluster.rota("status")
 
 
@@ -94,7 +95,7 @@ def test_a_node_needs_few_connections_and_takes_a_new_password() -> None:
             cluster.rota("job", "pause", job)
         eventually(lambda: cluster.connections()["node"] <= 2, what="the idle node has closed its further connections")
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 6")
-        assert "up to 7 connections when they are busy, and the server has 6" in cluster.rota("doctor", "-o", "json")
+        assert "up to 7 connections under load, but the server has only 6" in cluster.rota("doctor", "-o", "json")
 
         # This is one each for the master, the node, its runner, and whoever reads a log.
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 4")

@@ -44,7 +44,7 @@ def test_from_a_sentence_to_the_first_run(tab: Tab, cluster: Cluster) -> None:
     tab.type("Schedule", "every day at 2:30am")
     tab.press("Use my time zone, Europe/Berlin")
     expect(tab.page.locator("[name=time_zone]:focus")).to_have_value("Europe/Berlin")
-    tab.sees("clocks of Europe/Berlin go forward")
+    tab.sees("clocks in Europe/Berlin go forward")
     tab.sees("Starts in the same minute as")
     tab.press("Try it once")
     tab.sees("hello 42", ".log")

@@ -279,9 +279,9 @@ def test_plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tena
     quarters.nth(5 * 4).drag_to(quarters.nth(12 * 4 - 1))
     tab.expect_refusal(404)
     tab.type("Jobs", "db/cop")
-    tab.sees("No job is called db/cop")
+    tab.sees("No job matches db/cop")
     tab.type("Jobs", "db/copy")
-    tab.sees("db/dump goes on starting, and its chain stops at db/copy")
+    tab.sees("db/dump keeps running, but its chain will stop at db/copy")
     tab.type("Jobs", "db/*, web")
     assert parse_qs(tab.page.url.split("?")[1])["until"] == [f"{day}T12:00:00.000Z"]
     tab.sees("Affected runs: 4")

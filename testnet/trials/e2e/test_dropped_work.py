@@ -31,8 +31,8 @@ def test_a_restore_lists_what_it_has_dropped(tmp_path: Path) -> None:
         tenant.rota("cluster", "backup", backup)
     with Cluster() as tenant.cluster:
         tenant.rota("cluster", "restore", backup)
-        assert "a restore has dropped" in tenant.rota("status", codes=tuple(ANY_EXIT))
-        for words in "the queued runs of second", "at which ticking came due", "the open incidents of failing":
+        assert "a restore dropped" in tenant.rota("status", codes=tuple(ANY_EXIT))
+        for words in "the queued runs of second", "the missed scheduled runs of ticking (", "the open incidents of failing":
             await_status(tenant, words)
         assert "nothing was due" not in tenant.rota("why", "second", "--at", time, codes=tuple(ANY_EXIT))
         eventually(lambda: "dropped-work" in tenant.rota("message", "list"), 60, "an alert")
@@ -47,7 +47,7 @@ def test_a_catch_up_stays_listed_when_its_job_loses_its_schedule() -> None:
         tenant.add(clock={"shell": "sleep 2"})
         tenant.rota("job", "run", "clock", "--wait")
         tenant.add(report={"shell": "true", "after": "first"})
-        await_status(tenant, "report follows another job")
+        await_status(tenant, "report was edited to run after another job")
 
 
 def test_a_node_without_gossip_is_listed_gets_its_shard_and_is_drained() -> None:

@@ -179,7 +179,7 @@ def test_edits_say_what_they_cannot_change() -> None:
         cluster.rota("job", "set", "stuck", "last_day=2020-01-01")
         assert "its waiting starts will still run: 1" in cluster.notes
         cluster.rota("job", "next", "stuck")
-        assert "Earlier starts still wait" in cluster.notes
+        assert "Earlier starts are still waiting" in cluster.notes
 
 
 def test_a_time_that_an_edit_withdraws_during_its_delay_has_a_verdict() -> None:

@@ -187,7 +187,7 @@ def test_templates(trial: Trial) -> None:
         task = {"url": trial.receiver, "method": "POST", "body": "{{secret.S}}" * repeats}
         cluster.add({name: {"http": task, "secrets": {"S": f"file:{secret}"}}})
         trial.measure("HTTP body", f"{repeats:,} × a secret of 60,000 bytes", "runner", lambda: trial.run(name), state)
-    assert "more than 4MB" in next(cluster.all("runs", job="post20000"))["reason"], "the run says why it has failed"
+    assert "would exceed 4MB" in next(cluster.all("runs", job="post20000"))["reason"], "the run says why it has failed"
     other = next(cluster.all("runs", tenant="bank"))
     assert other["state"] == "running", "another tenant's job is still running"
     cluster.ask("POST", f"runs/{other['id']}:kill", tenant="bank")

@@ -15,7 +15,7 @@ from store_move import TARGETS, Move, server
 
 def check_refusals_afterwards(move: Move, copy: Path) -> None:
     assert move.finish() is None
-    assert "holds a cluster already" in move.refusal("store", "move", "--store", f"sqlite://{copy}", "--to", move.new)
+    assert "already holds a cluster" in move.refusal("store", "move", "--store", f"sqlite://{copy}", "--to", move.new)
     other = move.new + ("-other" if move.new.startswith("etcd") else "?schema=other")
     assert "moved to another store" in move.refusal("store", "move", "--store", move.old, "--to", other)
     assert move.master("store", "move", "--store", move.old, "--to", other, "--start-over").returncode == 0

@@ -6,6 +6,7 @@ old_data_make.py shows what the jobs are.
 """
 
 import random
+import re
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any
@@ -30,6 +31,15 @@ FREE_FIELDS = {
     "tokens": {"last_used"},
     "triggers": {"waits", "waits_coded"},
 }
+# Sentences that are composed for each response and were reworded after 0.3.0: a pattern of the old text, and the present text.
+REWORDED = {
+    r"only by hand": "manual only",
+    r"waits for (\S+)": r"waiting for \1",
+    r"(\d+ of \d+) parts have ended": r"\1 shards have ended",
+    r"(\S+ ended as \w+), and this wants (\w+)": r"its upstream job \1, but this job requires \2",
+    r"(attempt \d+) has (ended as .*)": r"\1 \2",
+    r"(ping: .*); write ping\.uuid, as uuidgen prints it": r"\1; set ping.uuid to the output of uuidgen",
+}
 # The beginnings of the paths whose answers a restore brings back whole.
 IN_BACKUP = ("jobs?", "jobs/hourly/versions", "calendars", "tenants", "users", "pools", "channels", "templates", "policies")
 IN_BACKUP += ("secrets", "windows", "jobs/remind/timers/later")
@@ -51,6 +61,13 @@ def after_two_hours(old: Record, new: Record) -> Record:
     return old
 
 
+def in_present_wording(old: Any) -> Any:
+    for pattern, present in REWORDED.items():
+        if isinstance(old, str) and (match := re.fullmatch(pattern, old)):
+            return match.expand(present)
+    return old
+
+
 def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]:
     """Where `new` does not say what `old` said; it may have further fields."""
     if isinstance(old, dict) and isinstance(new, dict):
@@ -66,7 +83,7 @@ def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, (was, now) in enumerate(zip(old, new)):
             yield from differences(was, now, free, f"{place}[{index}]")
-    elif old != new:
+    elif in_present_wording(old) != new:
         yield f"{place} was {old!r:.300} and is {new!r:.300}"
 
 

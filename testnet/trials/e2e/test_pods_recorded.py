@@ -48,8 +48,8 @@ def test_a_pod_passes_from_node_to_node() -> None:
         assert follower.communicate(timeout=60)[0].count(b"ready") > 1, "its log is followed from run to run"
         cluster.rota("cluster", "key", "add")
         eventually(lambda: "✓" in cluster.rota("cluster", "key", "use", "2", codes=range(9)))
-        assert eventually(lambda: "the key in use" in cluster.rota("doctor", codes=(0, 1))), "the doctor misses a new key in the file"
+        assert eventually(lambda: "the current key" in cluster.rota("doctor", codes=(0, 1))), "the doctor misses a new key in the file"
         (cluster.folder / "cluster.key").write_text((cluster.folder / "m1/keys").read_text())
-        assert eventually(lambda: "the key in use" not in cluster.rota("doctor", codes=(0, 1))), "until it is saved"
+        assert eventually(lambda: "the current key" not in cluster.rota("doctor", codes=(0, 1))), "until it is saved"
         (cluster.folder / "k.token").write_text("outdated")
         assert eventually(lambda: "prod" not in cluster.rota("node", "list", "-o", "wide")), "nodes with a wrong token take no Pods"

@@ -134,7 +134,7 @@ def test_workers(cluster: Cluster) -> None:
         try:
             for number in itertools.islice(numbers, 2000):
                 report(number)
-                if "places for workers" in said.read_text():
+                if "worker entries on this node" in said.read_text():
                     return worker.poll() is None
             return False
         finally:
@@ -182,7 +182,7 @@ def test_full_store(own_cluster: Cluster, world: Providers) -> None:
     alarm = {"memberID": member, "alarm": "NOSPACE"}
     requests.post(f"{store(cluster)}/v3/maintenance/alarm", json=alarm | {"action": "ACTIVATE"}).raise_for_status()
     eventually(lambda: attention(cluster, "default"), what="a trouble")
-    assert "no alert or message leaves" in cluster.rota("status"), "a courier that cannot commit is in rota status"
+    assert "no alerts or messages are being sent" in cluster.rota("status"), "a courier that cannot commit is in rota status"
     assert "FAIL" in doctor(cluster), "and fails rota doctor"
     requests.post(f"{store(cluster)}/v3/maintenance/alarm", json=alarm | {"action": "DEACTIVATE"}).raise_for_status()
     eventually(lambda: not attention(cluster, "default"), what="the trouble ends by itself")

@@ -170,7 +170,7 @@ def test_drain() -> None:
         assert cluster.ask("GET", "cluster", tenant="shop")["running"] == 1, "a timer's run counts for the cluster"
         assert " 1/64" in cluster.rota("node", "list"), "for its node"
         removal = cluster.session.delete(f"{cluster.url}/v1/tenants/shop", headers={"If-Match": "*"})
-        assert "runs under way" in removal.text, "and for its tenant, which cannot be removed"
+        assert "runs in progress" in removal.text, "and for its tenant, which cannot be removed"
         cluster.rota("node", "drain", "n1", "--deadline", "1s", "--yes")
         assert eventually(lambda: cluster.ask("GET", f"runs/{run}", tenant="shop")["state"] == "killed"), "a drain's deadline kills it"
         troubles = cluster.rota("status", "--tenant", "shop", codes=(0, 1))
@@ -228,7 +228,7 @@ def test_backup() -> None:
         old.ask("PUT", "jobs/call/timers/due", {"in": "0s"})
         old.rota("cluster", "backup", old.folder / "backup")
         new.rota("cluster", "restore", old.folder / "backup")
-        assert "count as failed" in new.notes, "a restore says what becomes of timers that came due"
+        assert "are marked as failed" in new.notes, "a restore says what becomes of timers that came due"
         assert counts(new, "call") == {"waiting": 500, "cancelled": 1, "failed": 1}, "a restore keeps what waits, and fails what came due"
 
 

@@ -153,7 +153,7 @@ def test_a_collector_that_hangs(cluster: Cluster, server: Server) -> None:
     cluster.rota("job", "run", "first")
     eventually(lambda: list(cluster.all("runs", job="second", state="succeeded")))
     assert eventually(lambda: counted(cluster, "rota_spans_waiting") == 21), "a chain runs while its spans wait"
-    assert eventually(lambda: "spans have not arrived" in cluster.rota("doctor", codes=range(9))), "the doctor says so"
+    assert eventually(lambda: "spans could not be exported" in cluster.rota("doctor", codes=range(9))), "the doctor says so"
     server.is_up.set()
     eventually(lambda: counted(cluster, "rota_spans_waiting") == 0)
     parts = [span.span_id for span in server.named("first")]

@@ -216,7 +216,7 @@ def acknowledged(tenant: Tenant) -> Row:
     fails(tenant)
     eventually(tenant.told, what="the failure is told")
     tenant.rota("incident", "ack", "load")
-    assert "admin" in tenant.rota("status").partition("NEEDS YOU")[2]
+    assert "admin" in tenant.rota("status").partition("NEEDS ATTENTION")[2]
     return row("a failure is acknowledged, and status says by whom", tenant, "failed", "load")
 
 
@@ -226,7 +226,7 @@ def two_troubles(tenant: Tenant) -> Row:
     tenant.add(load={"shell": "exit 3", "where": NOWHERE})
     tenant.start("load")
     eventually(lambda: len(tenant.told()) == 2, what="both are told")
-    assert "1 needs you" in tenant.rota("status")
+    assert "1 needs attention" in tenant.rota("status")
     return row("a job that has failed has no node either, and counts once", tenant, "no-node", "load")
 
 
@@ -364,7 +364,7 @@ def test_silent_runner() -> None:
         os.kill(runner, signal.SIGSTOP)
         try:
             hold(row("a node's runner hangs", tenant, "runner-silent", "n1"))
-            assert "its runner does not answer" in tenant.rota("doctor", codes=ANY_EXIT)
+            assert "its runner does not respond" in tenant.rota("doctor", codes=ANY_EXIT)
             jobs = [f"job{number}" for number in range(8)]
             tenant.add(**{job: {"shell": "true"} for job in jobs})
             for job in jobs:
