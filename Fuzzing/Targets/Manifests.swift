@@ -95,7 +95,7 @@ private func readStored(_ value: Value, by read: (Value) throws -> Value) {
 }
 
 private func checkFaults(_ faults: [FieldError]) {
-    check(!faults.isEmpty, "a refusal checked, no errors")
+    check(!faults.isEmpty, "a refusal without a fault")
     for fault in faults {
         check(fault.pointer.utf8.starts(with: "#/spec".utf8), "a fault elsewhere: \(fault)")
         check(!fault.detail.isEmpty, "a fault without words at \(fault.pointer)")

@@ -31,9 +31,9 @@ import Vocabulary
         #expect(told.sentence == "at 01:30 and 02:30 every day, America/New_York")
         #expect(
             told.notes == [
-                "On 2026-11-01, clocks of America/New_York go back from 02:00 to 01:00: "
+                "On 2026-11-01, clocks in America/New_York go back from 02:00 to 01:00: "
                     + "01:30 comes twice, and it runs the first time",
-                "On 2027-03-14, clocks of America/New_York go forward from 02:00 to 03:00: "
+                "On 2027-03-14, clocks in America/New_York go forward from 02:00 to 03:00: "
                     + "02:30 is skipped, so it runs at 03:00",
             ]
         )
@@ -43,16 +43,16 @@ import Vocabulary
         let skip = ClockChangePolicy(gap: .skip, overlap: .both)
         #expect(
             try explain("15 0,30 1,2 * * *", policy: skip).notes == [
-                "On 2026-11-01, clocks of America/New_York go back from 02:00 to 01:00: "
+                "On 2026-11-01, clocks in America/New_York go back from 02:00 to 01:00: "
                     + "01:00:15 and 1 more comes twice, and it runs both times",
-                "On 2027-03-14, clocks of America/New_York go forward from 02:00 to 03:00: "
+                "On 2027-03-14, clocks in America/New_York go forward from 02:00 to 03:00: "
                     + "02:00:15 and 1 more is skipped, and so is its run",
             ]
         )
         let last = ClockChangePolicy(overlap: .last)
         #expect(
             try explain("30 1 * * *", policy: last).notes == [
-                "On 2026-11-01, clocks of America/New_York go back from 02:00 to 01:00: "
+                "On 2026-11-01, clocks in America/New_York go back from 02:00 to 01:00: "
                     + "01:30 comes twice, and it runs the second time"
             ]
         )
@@ -68,7 +68,7 @@ import Vocabulary
     @Test func `an interval in certain hours is told what it loses`() throws {
         #expect(
             try explain("*/30 2 * * *").notes == [
-                "On 2027-03-14, clocks of America/New_York go forward from 02:00 to 03:00: "
+                "On 2027-03-14, clocks in America/New_York go forward from 02:00 to 03:00: "
                     + "02:00 and 1 more is skipped, and so is its run"
             ]
         )
@@ -100,10 +100,10 @@ import Vocabulary
         #expect(
             told.sentence.hasPrefix(
                 "at 09:00 on the last day of the month, America/New_York, "
-                    + "moved to the last day before that its calendar allows, and "
+                    + "moved to the previous day that its calendar allows, delayed by "
             )
         )
-        #expect(told.sentence.hasSuffix(" later, since its jitter says so"))
+        #expect(told.sentence.hasSuffix(" of jitter"))
     }
 
     @Test func `warnings come first`() throws {

@@ -34,13 +34,13 @@ import Vocabulary
 
     @Test(arguments: ["A=", "SHELL=/", "CRON_TZ="])
     func `counts what is set once for each line below`(_ assignment: String) {
-        #expect(!outcome(assignment + long + "\n" + lines(10)).hasPrefix("By line"))
-        #expect(outcome(assignment + long + "\n" + lines(90)).hasPrefix("By line 16 the jobs"))
+        #expect(!outcome(assignment + long + "\n" + lines(10)).hasPrefix("At line"))
+        #expect(outcome(assignment + long + "\n" + lines(90)).hasPrefix("At line 16, the jobs"))
     }
 
     @Test func `counts what the request adds to each job`() {
-        #expect(outcome(lines(90), memberBytes: 4_000).hasPrefix("By line 16 "))
-        #expect(outcome(lines(90), prefix: long).hasPrefix("By line 16 "))
+        #expect(outcome(lines(90), memberBytes: 4_000).hasPrefix("At line 16, "))
+        #expect(outcome(lines(90), prefix: long).hasPrefix("At line 16, "))
     }
 
     @Test func `is named by the first words of a command with thousands of wrappers`() throws {

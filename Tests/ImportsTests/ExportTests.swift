@@ -37,7 +37,10 @@ import Vocabulary
             + Self.cronJob("odd", "@daily", "env: [{name: spring.profile, value: a}]")
         let jobs = try ImportKind.kubernetes.jobs(in: text)
         #expect(jobs[0].refusal == nil && jobs[0].spec["schedule"] == nil)
-        #expect(jobs[1].refusal?.contains(#"env.0: "spring.profile" cannot name"#) == true)
+        #expect(
+            jobs[1].refusal?.contains(#"env.0: "spring.profile" is not a valid variable name"#)
+                == true
+        )
     }
 
     @Test(arguments: [

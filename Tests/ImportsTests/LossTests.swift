@@ -35,7 +35,7 @@ import Vocabulary
     ])
     func `refuses a container that names a secret variable`(field: String, text: String) throws {
         let refusal = try #require(cronJob("\(text), env: [\(secret)]").refusal)
-        #expect(refusal.contains("containers.0.\(field): it names DIR, which the job would not"))
+        #expect(refusal.contains("containers.0.\(field): it uses DIR, which the job would not"))
         #expect(try cronJob("\(text), env: [{name: DIR, value: x}]").refusal == nil)
     }
 
@@ -44,7 +44,7 @@ import Vocabulary
         let later = "{name: DIR, value: /tmp}"
         for (list, place) in [([secret, url], 1), ([url, secret], 0), ([secret, url, later], 1)] {
             let job = try cronJob("command: [tidy], env: [\(list.joined(separator: ", "))]")
-            #expect(job.refusal?.contains("env.\(place): it names DIR") == true, "\(list)")
+            #expect(job.refusal?.contains("env.\(place): it uses DIR") == true, "\(list)")
         }
     }
 
@@ -104,7 +104,7 @@ import Vocabulary
     ])
     func `refuses a service that names a variable of systemd's`(line: String, name: String) throws {
         let unit = "\(line)\nExecStart=/bin/true\nExecStartPre=/bin/rm -r ${\(name)}/\n"
-        #expect(try timer(unit).refusal?.contains("ExecStartPre: it names \(name),") == true)
+        #expect(try timer(unit).refusal?.contains("ExecStartPre: it uses \(name),") == true)
         #expect(try timer(unit + "Environment=\(name)=/tmp").refusal == nil)
         #expect(try timer("\(line)\nExecStart=/bin/echo $OPTIONS").refusal == nil)
     }
@@ -145,7 +145,7 @@ import Vocabulary
             "params":{"script":"\(script)","shop":"north","json":0}}]}
             """
         let refusal = try ImportKind.cronicle.job(in: export).refusal
-        #expect(refusal?.prefix { $0 != "," } == name.map { "params.script: it names \($0)"[...] })
+        #expect(refusal?.prefix { $0 != "," } == name.map { "params.script: it uses \($0)"[...] })
     }
 
     @Test(arguments: [("[now]", true), ("[params/shop]", true), ("[1]", false)])

@@ -39,8 +39,9 @@ import Vocabulary
 
     @Test(arguments: [
         ("VALUES (1, 2)", "does not name the columns"), ("(id) SELECT 1", "no plain VALUES"),
-        ("(id) VALUES (1), (2", "no plain VALUES"), ("(id) VALUES ('1", "ends within quotes"),
-        ("(id) VALUES (@id + 1)", "computes a value"),
+        ("(id) VALUES (1), (2", "no plain VALUES"),
+        ("(id) VALUES ('1", "ends inside a quoted string"),
+        ("(id) VALUES (@id + 1)", "has an expression"),
         ("(id) VALUES (1); UPDATE xxl_job_info SET id = 2", "changes rows"),
     ])
     func `is refused where only a database could tell`(rest: String, words: String) {

@@ -76,8 +76,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("containers: [{command: [sleep, 0.5]}]", "list of texts"),
-        ("containers: [{command: [a], args: --dry-run}]", "list of texts"),
+        ("containers: [{command: [sleep, 0.5]}]", "list of strings"),
+        ("containers: [{command: [a], args: --dry-run}]", "list of strings"),
         ("containers: [{command: [a], env: [{name: A, value: 0.5}]}]", "in quotes"),
         ("containers: [{command: [a]}], initContainers: [{name: b}]", "one task"),
     ])
@@ -89,7 +89,7 @@ import Vocabulary
         let words =
             "&a " + String(repeating: "x", count: 30_000) + String(repeating: ", *a", count: 40)
         let job = try ImportKind.kubernetes.job(in: cronJob("containers: [{command: [\(words)]}]"))
-        #expect(job.refusal?.contains("its texts come to") == true)
+        #expect(job.refusal?.contains("its strings exceed") == true)
     }
 
     @Test func `and keeps an event's variables beside its plugin's`() throws {

@@ -87,7 +87,7 @@ import Vocabulary
         let url = "etcds://\(server.endpoint)/rota?\(files)"
         #expect(await use(try EtcdSettings(url: url + key)) == "used")
         #expect(
-            await use(try EtcdSettings(url: url)).contains("our own certificate cannot be used")
+            await use(try EtcdSettings(url: url)).contains("the client certificate cannot be used")
         )
         let stranger = try EtcdSettings(url: "etcds://\(server.endpoint)/rota")
         #expect(await use(stranger).contains("the certificate is not trusted"))
@@ -114,9 +114,9 @@ import Vocabulary
             _ = try await gateway.transact(EtcdTransaction(success: [.put(key, value)]))
         }
         try await write(IdentityValue(id: "x", schema: 2).bytes + [1, 2, 3])
-        #expect(await use(settings).contains("a store of a newer release (schema 2"))
+        #expect(await use(settings).contains("written by a newer release (schema 2"))
         try await write(Array("something".utf8))
-        #expect(await use(settings).contains("holds keys of something else"))
+        #expect(await use(settings).contains("contains keys that are not Rota's"))
         try await write(IdentityValue(id: "x").bytes)
         #expect(await use(settings) == "used")
     }

@@ -115,18 +115,25 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("etcd://h:2379", "no prefix"), ("etcd://h:2379/", "no prefix"),
-        ("etcd://h:2379/a//b", "no prefix"), ("etcd://h:2379/a b", "no prefix"),
-        ("etcd:///rota", "is no host:port"), ("etcd://h:0/rota", "no port"),
-        ("etcd://h:70000/rota", "no port"), ("etcd://h:x/rota", "no port"),
-        ("etcd://a,,b/rota", "is no host:port"), ("etcd://a b:1/rota", "is no host:port"),
+        ("etcd://h:2379", "followed by a key prefix"),
+        ("etcd://h:2379/", "followed by a key prefix"),
+        ("etcd://h:2379/a//b", "followed by a key prefix"),
+        ("etcd://h:2379/a b", "followed by a key prefix"),
+        ("etcd:///rota", "is not a valid host:port"),
+        ("etcd://h:0/rota", "must be from 1 to 65535"),
+        ("etcd://h:70000/rota", "must be from 1 to 65535"),
+        ("etcd://h:x/rota", "must be from 1 to 65535"),
+        ("etcd://a,,b/rota", "is not a valid host:port"),
+        ("etcd://a b:1/rota", "is not a valid host:port"),
         ("etcd://h/rota?tls=maybe", "write true or false"),
-        ("etcd://h/rota?x=1", "no option is called x"),
+        ("etcd://h/rota?x=1", "unknown option x"),
         ("etcd://h/rota?ca=/a.pem", "need encryption"),
         ("etcds://h/rota?ca=a.pem", "absolute path"),
-        ("etcds://h/rota?key=/k.pem", "no cert"), ("etcd://h/rota?tls", "name=value"),
-        ("etcd://u%zz:secret@h/rota", "cannot be read"), ("etcd://h/rota?quota=-1", "in bytes"),
-        ("http://u:secret@h/rota", "no etcd:// setting"),
+        ("etcds://h/rota?key=/k.pem", "requires the cert option"),
+        ("etcd://h/rota?tls", "name=value"),
+        ("etcd://u%zz:secret@h/rota", "user or password is invalid"),
+        ("etcd://h/rota?quota=-1", "in bytes"),
+        ("http://u:secret@h/rota", "not an etcd:// URL"),
     ])
     func `that cannot be read is told so, without its password`(url: String, part: String) {
         do {
@@ -134,7 +141,7 @@ import Vocabulary
             Issue.record("\(url) was read")
         } catch {
             #expect(error.description.contains(part), "\(error)")
-            #expect(error.description.contains("Write it as in etcd://"))
+            #expect(error.description.contains("Example: etcd://"))
             #expect(!error.description.contains("secret"))
         }
     }

@@ -125,10 +125,14 @@ import Vocabulary
         let job = try await put(store)
         try await server.stop()
         let away = await refusal { try await store.object(job.key) }
-        #expect(away.contains("the store is away (nothing was changed)"))
+        #expect(away.contains("the store is unavailable (nothing was changed)"))
         #expect(away.contains("cannot connect"))
         try await server.start()
-        #expect(await refusal { try await store.object(job.key) }.contains("looked at first"))
+        #expect(
+            await refusal { try await store.object(job.key) }.contains(
+                "has not been verified again"
+            )
+        )
         _ = try await store.identify()
         #expect(try await store.object(job.key) == job)
     }
@@ -150,7 +154,7 @@ import Vocabulary
         try await server.start()
         // The connection broke with the old server, and the first look is at an older history.
         try await requireEventually {
-            await refusal { try await put(witnessed, id: "3") }.contains("until somebody accepts")
+            await refusal { try await put(witnessed, id: "3") }.contains("until you accept")
         }
         #expect(try await store.object(job.key)?.version == Version(1))
         _ = try await witnessed.acceptHistory()
@@ -195,7 +199,7 @@ import Vocabulary
         let error = await refusal {
             try await put(store, "large", body: [UInt8](repeating: 7, count: 3 << 20))
         }
-        #expect(error.contains("more than the store takes at once (nothing was changed)"))
+        #expect(error.contains("the request is too large for the store (nothing was changed)"))
         #expect(error.contains("--max-request-bytes"))
         #expect(try await put(store, id: "2").version == Version(1))
     }
@@ -246,7 +250,7 @@ import Vocabulary
         try await requireEventually {
             _ = try? await store.identify()
             let error = await refusal { try await store.identify() }
-            return error.contains("is of the etcd cluster") && error.contains(two.endpoint)
+            return error.contains("belongs to the etcd cluster") && error.contains(two.endpoint)
         }
     }
 
@@ -261,10 +265,14 @@ import Vocabulary
         other.prefix = inner
         _ = try await put(EtcdLeaseStore(other))
         let error = await refusal { try await put(EtcdLeaseStore(settings)) }
-        #expect(error.contains("holds keys of something else, such as \(inner)/"))
-        #expect(error.contains("Name another prefix"))
+        #expect(error.contains("contains keys that are not Rota's, such as \(inner)/"))
+        #expect(error.contains("Use another prefix"))
         settings.endpoints = ["127.0.0.1:1"]
-        #expect(await refusal { try await put(EtcdLeaseStore(settings)) }.contains("store is away"))
+        #expect(
+            await refusal { try await put(EtcdLeaseStore(settings)) }.contains(
+                "store is unavailable"
+            )
+        )
     }
 
     // MARK: Pulses

@@ -213,12 +213,12 @@ import Vocabulary
         let stranger = GatewayError(status: 404, body: Array("Not Found\n".utf8), from: "h:1")
         #expect(
             StoreError(stranger).description
-                == "store: h:1 answered HTTP 404: it is not an etcd server with a v3 JSON "
+                == "store: h:1 returned HTTP 404: it is not an etcd server with a v3 JSON "
                 + "gateway. For etcd 3.4 with a configuration file, add "
                 + "enable-grpc-gateway: true to that file"
         )
         #expect(
-            GatewayError(status: 502, body: [], from: "h:1") == .lost("h:1 answered HTTP 502")
+            GatewayError(status: 502, body: [], from: "h:1") == .lost("h:1 returned HTTP 502")
         )
     }
 
@@ -236,7 +236,7 @@ import Vocabulary
     ])
     func `in plain text is passed on`(_ body: String, _ words: String) {
         let error = GatewayError(status: 502, body: Array(body.utf8), from: "h:1")
-        #expect(error == .lost("h:1 answered HTTP 502" + words))
+        #expect(error == .lost("h:1 returned HTTP 502" + words))
     }
 }
 

@@ -73,7 +73,7 @@ import Vocabulary
         _ = try await store.identify()
         try execute("DROP SCHEMA \(role) CASCADE; CREATE SCHEMA AUTHORIZATION \(role)")
         let error = await expectFailure(\.isIncompatible) { try await store.identify() }
-        #expect(error?.description.contains("holds no store") == true)
+        #expect(error?.description.contains("contains no store") == true)
     }
 
     @Test func `all lanes work on one connection if the server grants no more`() async throws {

@@ -26,7 +26,7 @@ import Vocabulary
         let error = await expectFailure(\.isUnavailable) {
             try await bench.store.claim(session, id: RequestID("1"), items: items)
         }
-        #expect(error?.description.contains("store held by rota@elsewhere/7") == true)
+        #expect(error?.description.contains("store locked by rota@elsewhere/7") == true)
         #expect(error?.description.contains("idle in transaction") == true)
         // The heart beats meanwhile, and the store is neither lost nor in doubt.
         #expect(try await bench.store.renew(session).beat == Beat(1))

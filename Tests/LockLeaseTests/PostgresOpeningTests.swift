@@ -116,7 +116,7 @@ import Vocabulary
         let place = try #require(url.split(separator: "@").last)
         let wrong = try PostgresLeaseStore(url: "postgres://rota:s3cret@\(place)")
         let error = await expectFailure(\.isIncompatible) { try await wrong.identify() }
-        #expect(error?.description.contains("does not let the user rota in") == true)
+        #expect(error?.description.contains("authentication failed for the user rota") == true)
         #expect(error?.description.contains("s3cret") == false)
         let missing = try PostgresLeaseStore(url: url.replacing("/postgres?", with: "/nowhere?"))
         let second = await expectFailure(\.isIncompatible) { try await missing.identify() }
@@ -124,8 +124,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("postgres://u:s3cret@h/db?schema=Röta", "the schema \"Röta\" is no name of one"),
-        ("postgres://u:s3cret@h/db?schema=pg_x", "not a digit or pg_ first"),
+        ("postgres://u:s3cret@h/db?schema=Röta", "\"Röta\" is not a valid schema name"),
+        ("postgres://u:s3cret@h/db?schema=pg_x", "not starting with a digit or pg_"),
         ("postgres://u:s3cret@h:port/db?x=1", "in the postgres:// URL"),
         ("postgres://u:s3cret%@h/db", "in the postgres:// URL"),
         ("postgres://u:s3cret@[::1/db", "in the postgres:// URL"),

@@ -232,7 +232,7 @@ import Vocabulary
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         let holder = try FileLock(path: path + ".wlock")
         #expect(try holder.tryLock())
-        let why = "store held by pid \(ProcessInfo.processInfo.processIdentifier)"
+        let why = "store locked by pid \(ProcessInfo.processInfo.processIdentifier)"
         for _ in 0..<3 {
             let error = await #expect(throws: StoreError.self) { try await store.renew(session) }
             guard case .unavailable(let words) = error, words.hasPrefix(why) else {
@@ -317,17 +317,18 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("", "names no kind of store"),
-        ("/var/lib/rota/store.db", "names no kind of store"),
-        ("sqlite://store.db", "no absolute path"),
-        ("sqlite:///", "no absolute path"),
-        ("u:secret@h/db", "names no kind of store"),
-        ("mysql://u:secret@h/db", "mysql:// is no kind of store"),
+        ("", "has no scheme"),
+        ("/var/lib/rota/store.db", "has no scheme"),
+        ("sqlite://store.db", "not contain an absolute file path"),
+        ("sqlite:///", "not contain an absolute file path"),
+        ("u:secret@h/db", "has no scheme"),
+        ("mysql://u:secret@h/db", "mysql:// is not a supported store type"),
     ])
     func `that is none says what to write`(text: String, reason: String) throws {
         let error = try #require(throws: StoreError.self) { try StoreURL(text) }
         #expect(error.description.contains(reason))
-        #expect(error.description.contains("Write "))
+        let advice = text.hasPrefix("sqlite:") ? "Use a URL such as " : "Write ";
+        #expect(error.description.contains(advice))
         #expect(!error.description.contains("secret"))
     }
 }

@@ -11,11 +11,11 @@ import Testing
     }
 
     @Test(arguments: [
-        ("/var/lib/logs.db", "no kind of log store"),
+        ("/var/lib/logs.db", "has no scheme"),
         ("sqlite://logs.db", "sqlite:///var/lib/rota/logs.db"),
         ("sqlite:///var/lib/", "sqlite:///var/lib/rota/logs.db"),
-        ("mysql://host/db", "mysql:// is no kind"),
-        ("postgres://host/db?schema=PG", "\"PG\" is no name"),
+        ("mysql://host/db", "mysql:// is not a supported"),
+        ("postgres://host/db?schema=PG", "\"PG\" is not a valid schema name"),
         ("postgres://host/db?nonsense=1", "postgres://user@host:5432/database"),
     ])
     func `one that names neither says what to write`(_ text: String, _ words: String) {

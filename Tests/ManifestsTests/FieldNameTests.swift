@@ -26,7 +26,7 @@ import Vocabulary
             // The editor's button that offers the browser's zone.
             "console/views/edit.js",
             // A slip for `tz` in a line of `job next --batch`.
-            "RotaCLI/Schedules/BatchQuestion.swift",
+            "RotaCLI/Schedules/ScheduleBatchQuery.swift",
             // Fields of other tables: of a stored era, and of a policy's quiet hours.
             "Jobs/Job+Fields.swift", "Alerts/PolicySpec.swift", "editor/object-layout.js",
             // The library for applications sees nothing of the server; a test of its own compares.

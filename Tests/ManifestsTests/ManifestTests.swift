@@ -128,7 +128,9 @@ extension ManifestCheck {
             """
         )
         #expect(found.errors.map(\.index) == [0, 1, 2])
-        let words = ["is never due", "there is no recipient", "does not go back to one first job"]
+        let words = [
+            "is never due", "there is no recipient", "depends on chains with different first jobs",
+        ]
         #expect(zip(found.errors, words).allSatisfy { $0.detail.contains($1) }, "\(found.lines)")
     }
 }

@@ -36,7 +36,7 @@ import Testing
             #expect(try storeURL(saying: saved) == url)
         }
         let error = #expect(throws: MemberError.self) { try storeURL(saying: "\(url)\nmore\n") }
-        #expect(error?.description.contains("line 2 says a second thing") == true)
+        #expect(error?.description.contains("line 2 has a second value") == true)
     }
 
     @Test func `a store that an earlier release made without the blanks is not left behind`() throws

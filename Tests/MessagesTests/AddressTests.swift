@@ -28,7 +28,7 @@ import Vocabulary
         let request = channel(.http, ["url": .string(url), "secret": "s"])
             .request(message(to: "b"), at: start)
         #expect(request.url.isEmpty && request.headers.isEmpty)
-        #expect(request.refusal?.hasPrefix("url: a message would choose the host") == true)
+        #expect(request.refusal?.hasPrefix("url: a message could choose the host") == true)
     }
 
     @Test func `do not choose it by a header, or for an address that is the secret`() {

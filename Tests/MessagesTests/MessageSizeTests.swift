@@ -37,7 +37,7 @@ import Vocabulary
         task.recipients = (0..<50).map { "r\($0)" }
         #expect(outcome(task, limit: 1 << 20) == "50")
         task.template = ["text": text(6)]
-        #expect(outcome(task, limit: 1 << 20).contains("come to more than 1MB"))
+        #expect(outcome(task, limit: 1 << 20).contains("exceed 1MB"))
     }
 
     @Test func `adds up over the rows`() {

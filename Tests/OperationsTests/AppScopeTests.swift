@@ -53,13 +53,14 @@ import Vocabulary
             ("listen", ["after": "payroll"], "after payroll"),
             ("listen", ["after": "unknown"], "after unknown"),
             ("listen", ["after": ["payroll": "failed"], "schedule": "@daily"], "after payroll"),
-            ("hr/nightly", [:], "not of the app billing"), ("billing2/x", [:], "not of the app"),
+            ("hr/nightly", [:], "not belong to the app billing"),
+            ("billing2/x", [:], "not belong to the app"),
             ("rush", ["pool": "db", "priority": 1_000], "not for db"),
             ("erase", ["worker": ["app": "hr"]], "for the app hr"),
-            ("tell", ["mailto": "ada@example.com"], "may not write mailto"),
-            ("run", ["shell": "id"], "may not write shell"),
-            ("run", ["shell": ["script": "#!/bin/sh\nid"]], "may not write shell"),
-            ("run", ["shell": ["command": "id", "files": ["a": "b"]]], "may not write shell"),
+            ("tell", ["mailto": "ada@example.com"], "may not set mailto"),
+            ("run", ["shell": "id"], "may not set shell"),
+            ("run", ["shell": ["script": "#!/bin/sh\nid"]], "may not set shell"),
+            ("run", ["shell": ["command": "id", "files": ["a": "b"]]], "may not set shell"),
         ] as [(String, Value, String)]
     )
     func `declares nothing beyond it`(name: String, spec: Value, words: String) async throws {
@@ -111,7 +112,7 @@ import Vocabulary
         #expect(job.spec.timeout == .seconds(60) && job.spec.flow.pool == "db")
         #expect(
             await declaring(["reports/daily": granted.with(["priority": 9])])
-                .contains("priority only for a pool of that app")
+                .contains("priority only for the app's own pools")
         )
     }
 
@@ -178,7 +179,9 @@ import Vocabulary
         #expect(await patching(name, granted, as: .editor) == "")
         #expect(await declaring([name: granted]) == "")
         let loosened: Value = ["after": ["payroll": "ended"]]
-        #expect(await declaring([name: granted.with(loosened.object ?? [:])]).contains("waits for"))
+        #expect(
+            await declaring([name: granted.with(loosened.object ?? [:])]).contains("depends on")
+        )
         let patches: [Value] = [loosened, ["after": .null], ["pool": "billing/db"]]
         for patch in patches {
             #expect(await patching(name, patch, as: editor).contains("a token of the app billing"))
@@ -272,7 +275,10 @@ import Vocabulary
                 )
             },
         ]
-        #expect(refusals.allSatisfy { $0.contains("is not of the app billing") }, "\(refusals)")
+        #expect(
+            refusals.allSatisfy { $0.contains("does not belong to the app billing") },
+            "\(refusals)"
+        )
     }
 
     /// A new field of jobs fails this, until it is in `AppScope` or named here.

@@ -39,7 +39,7 @@ import Vocabulary
         let spec: Value = ["timers": [:], "jitter": "1m", "worker": ["payload": "{{jbo}}"]]
         let result = try await declare(["close": spec])["results"]?.array?.first
         let warnings = result?["warnings"]?.allStrings ?? []
-        #expect(warnings.contains { $0.contains("{{jbo}} stands for nothing") })
+        #expect(warnings.contains { $0.contains("{{jbo}} is not expanded here") })
         #expect(warnings.contains { $0.contains("jitter does not apply") })
     }
 

@@ -55,7 +55,8 @@ import Vocabulary
         #expect(await faults(bringing(["a/b", "a/c", "ab", "..a", "1/2/3/4/5/6/7/8"])) == "")
         #expect(
             await faults(bringing(["a", "a.txt", "a/b/c"]))
-                == #"#/shell/files/a: this file's name is also a folder in "a/b/c"; rename one of the two"#
+                == #"#/shell/files/a: this file's name is also a folder in "a/b/c"; "#
+                + "rename one of the two"
         )
     }
 
@@ -65,7 +66,7 @@ import Vocabulary
             return ["script": Self.script, "files": ["name": .string(text)]]
         }
         #expect(await faults(task(262_144 - 10 - 4)) == "")
-        #expect(await faults(task(262_144 - 10 - 3)).contains("262145 bytes together"))
+        #expect(await faults(task(262_144 - 10 - 3)).contains("total 262145 bytes"))
         #expect(await faults(bringing((1...100).map(String.init))) == "")
         #expect(await faults(bringing((0...100).map(String.init))).contains("at most 100"))
     }
@@ -88,7 +89,7 @@ import Vocabulary
         let text: Value = "#!/bin/sh\necho {{parameters.day}}"
         let found = await faults(["script": text], besides: day)
         #expect(
-            found.contains("#/shell/script: a result or parameter never becomes part of a script")
+            found.contains("#/shell/script: a result or parameter cannot be inserted into a script")
         )
         #expect(await faults(["script": Self.script, "files": ["a.j2": text]], besides: day) == "")
     }

@@ -35,7 +35,7 @@ import Vocabulary
     @Test func `show no secret, and take none to a new replica`() async throws {
         let exposing = Self.alerts.with(["replicas": ["http://ada:zebra@127.0.0.1:8"]])
         let exposed = await #expect(throws: Problem.self) { try await apply("ops", exposing) }
-        #expect(exposed?.errors.first?.detail.contains("everybody would see") == true)
+        #expect(exposed?.errors.first?.detail.contains("would be visible to everyone") == true)
         try await apply("ops", Self.alerts.with(["secret": "zebra"]))
         let kept = Self.alerts.with(["secret": "sealed:hidden"])
         try await apply("ops", kept)

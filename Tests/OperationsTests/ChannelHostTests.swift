@@ -15,6 +15,6 @@ import Vocabulary
             try await apply("https://{{to}}.chat.example/say")
         }
         #expect(problem?.errors.map(\.pointer) == ["#/items/0/spec/url"])
-        #expect(problem?.errors.first?.detail.hasPrefix("a message would choose the host") == true)
+        #expect(problem?.errors.first?.detail.hasPrefix("a message could choose the host") == true)
     }
 }

@@ -65,7 +65,7 @@ import Vocabulary
         // What follows the hundred and first fault is not read, and so is not too large.
         let many = (0..<101).map { manifest("j\($0)", ["timeout": "soon"]) }
         let problem = await refusal(many + Array(repeating: wrong, count: 17))
-        #expect(problem?.detail == "Nothing was applied: more than 100 faults.")
+        #expect(problem?.detail == "Nothing was applied: more than 100 errors.")
     }
 
     @Test func `reads no more jobs at once than a protocol without pages may have`() async throws {
@@ -91,7 +91,9 @@ import Vocabulary
         )
         _ = try await shop.store.commit([edit], id: .random, author: "li")
         let problem = await refusal([manifest("c", ["after": "a", "schedule": "@daily"])])
-        #expect(problem?.kind == .tooLarge && problem?.detail.contains("after ties") == true)
+        #expect(
+            problem?.kind == .tooLarge && problem?.detail.contains("by the after field") == true
+        )
         #expect(try await operations.runs.graph(around: "a", as: .editor).order == ["a"])
         _ = try await operations.pauses.pause("a", reason: "too large", as: .editor)
         #expect(try await shop.pause(of: "a")?.reason == "too large")

@@ -54,7 +54,7 @@ import Vocabulary
         let link = await #expect(throws: Problem.self) {
             try await operations.users.link(forUser: "ada", as: local)
         }
-        #expect(link?.detail.hasPrefix("ada has rights beyond tenant acme") == true)
+        #expect(link?.detail.hasPrefix("ada has roles outside tenant acme") == true)
         for problem in [wider, link] {
             #expect(problem?.kind == .notAllowed)
             #expect(problem?.hint.hasPrefix("Ask an admin of the cluster") == true)

@@ -75,8 +75,11 @@ import Vocabulary
     @Test(
         arguments: [
             (["command": "true", "environment": ["A": "[{{after.load.n}}]"]], "can be any text"),
-            (["command": "true", "environment": ["A": "{{afer.load.n}}"]], "stands for nothing"),
-            (["command": "true", "environment": ["A": "{{timer}}"]], "stands for nothing"),
+            (
+                ["command": "true", "environment": ["A": "{{afer.load.n}}"]],
+                "is not a known placeholder"
+            ),
+            (["command": "true", "environment": ["A": "{{timer}}"]], "is not a known placeholder"),
             (["command": "true", "environment": ["A": "{{job}}"]], "set fill_names"),
             ("echo {{instant}}", "use the variable ROTA_SCHEDULED_AT"),
         ] as [(Value, String)]
@@ -121,7 +124,7 @@ import Vocabulary
     @Test(arguments: ["{{json.parameters.other}}", "{{json.after.other.x}}", "{{json.secret.S}}"])
     func `is refused if it escapes what the job does not have`(body: String) async {
         let problem = await #expect(throws: Problem.self) { try await warnings(posting(body)) }
-        #expect(problem?.errors.first?.detail.contains("is asked for and not here") == true)
+        #expect(problem?.errors.first?.detail.contains("is used but not declared") == true)
     }
 
     @Test func `waits with json names for the last member of release 0.2.0`() async throws {

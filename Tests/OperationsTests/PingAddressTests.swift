@@ -17,7 +17,7 @@ import Vocabulary
                 as: .editor
             )
         }
-        #expect(problem?.detail.contains("is its uid") == true)
+        #expect(problem?.detail.contains("is the same as its uid") == true)
     }
 
     @Test func `is warned of where it is stored`() async throws {

@@ -265,7 +265,9 @@ extension Workshop {
             )
         }
         #expect(
-            backfill?.detail.hasPrefix("10000 starts of tick wait already, and this would add 1;")
+            backfill?.detail.hasPrefix(
+                "10000 starts of tick are already waiting, and this would add 1;"
+            )
                 == true
         )
         // A repetition adds nothing, and other jobs have their own room.

@@ -53,7 +53,7 @@ import Vocabulary
             await operations.manifests.apply([manifest], as: .editor).steps.first
         )
         #expect(step.action == .unchanged)
-        #expect(step.warnings.first?.text.hasPrefix("headers: a message would choose") == true)
+        #expect(step.warnings.first?.text.hasPrefix("headers: a message could choose") == true)
         await #expect(throws: Problem.self) {
             try await operations.manifests.apply(
                 [manifest.with(["spec": spec.with(["rate": 5])])],

@@ -74,7 +74,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await operations.runs.start("a", parameters: values, as: ada)
         }
-        #expect("\(problem as Any)".contains("for all jobs of the chain"))
+        #expect("\(problem as Any)".contains("to every job in the chain"))
     }
 
     @Test func `moves an approval off a drained node, and takes the answer to either run`()
@@ -103,7 +103,7 @@ import Vocabulary
         let problem = await #expect(throws: Problem.self) {
             try await operations.runs.start("a", parameters: ["shop": "osaka"], as: ada)
         }
-        #expect("\(problem as Any)".contains("also goes to b"))
+        #expect("\(problem as Any)".contains("is also passed to b"))
         #expect(await shop.waiting().isEmpty)
     }
 

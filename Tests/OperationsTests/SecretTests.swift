@@ -40,13 +40,15 @@ extension Workshop {
         try await workshop.secret("db", ["description": "Shop", "value": "hunter2"])
         workshop.clock.advance(by: .seconds(1))
         let step = try await workshop.secret("db", ["description": "Shop", "value": "hunter3"])
-        #expect(step.diff == ["a sealed value is new"])
+        #expect(step.diff == ["an encrypted value changed"])
         #expect(try await value() == "hunter3")
         let record = try await record()
         #expect(ObjectDocument.value(of: record)["spec"] == ["description": "Shop"])
         let audit = await workshop.store.ledger(in: LedgerRange(under: ""), limit: 100)
             .map { String(decoding: $0.value, as: UTF8.self) }
-        #expect(audit.count { $0.contains("secret.") && $0.contains("a sealed value is new") } == 2)
+        #expect(
+            audit.count { $0.contains("secret.") && $0.contains("an encrypted value changed") } == 2
+        )
         let stored = audit + [String(decoding: record.body, as: UTF8.self)]
         #expect(!stored.contains { $0.contains("hunter") })
     }

@@ -234,7 +234,7 @@ extension Workshop {
         let problem = try #require(await refusal())
         #expect(
             problem.detail
-                == "Tenant acme still has jobs, calendars, tokens, users and runs under way."
+                == "Tenant acme still has jobs, calendars, tokens, users and runs in progress."
         )
         #expect(problem.hint.split(separator: "; ").count == 5)
     }
@@ -265,7 +265,7 @@ extension Workshop {
         try await shop.make("a")
         let run = try await shop.claim(try await operations.runs.start("a", as: .editor))
         try await acme.deleteWork()
-        #expect(await refusal()?.detail == "Tenant acme still has runs under way.")
+        #expect(await refusal()?.detail == "Tenant acme still has runs in progress.")
         try await shop.finish(run, as: .succeeded)
         try await operations.tenants.removeTenant(as: acme.admin)
         #expect(await refusal()?.kind == .notFound)

@@ -79,7 +79,7 @@ extension Workshop {
     {
         let applied = try await workshop.operations.manifests.apply([settings, job], as: .editor)
         #expect(applied.steps.map(\.action) == [.unchanged, .create])
-        #expect(applied.steps[0].warnings.first?.text.contains("only its admins") == true)
+        #expect(applied.steps[0].warnings.first?.text.contains("only the tenant's admins") == true)
         let named = settings.with(["name": "acme"])
         #expect(await workshop.problem(of: [named])?.kind == .notAllowed)
         var ofApp = admin
@@ -166,7 +166,9 @@ extension Workshop {
             as: .editor
         )
         let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
-        #expect(problem?.errors.first?.detail.contains("stays only in its own cluster") == true)
+        #expect(
+            problem?.errors.first?.detail.contains("can be kept only in the same cluster") == true
+        )
         #expect(try await opened() != nil)
     }
 }

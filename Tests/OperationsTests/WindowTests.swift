@@ -52,7 +52,8 @@ extension Workshop {
     fileprivate func catchUp() async throws -> [String] {
         try await operations.windows.catchUpWindows()
         return await waiting().map {
-            "\($0.name.name) \(Self.start.duration(to: $0.key.scheduledTime).milliseconds / 3_600_000)"
+            "\($0.name.name) "
+                + "\(Self.start.duration(to: $0.key.scheduledTime).milliseconds / 3_600_000)"
         }
     }
 }
@@ -88,13 +89,13 @@ extension Workshop {
         }
         let cases: [(String, (inout WindowRequest) -> Void)] = [
             ("write 1 to 50 names", { $0.jobs = [] }),
-            ("No job is called d*b", { $0.jobs.append("d*b") }),
-            ("needs an end after", { $0.until = Workshop.hour(1) }),
+            ("No job matches d*b", { $0.jobs.append("d*b") }),
+            ("requires a later end time", { $0.until = Workshop.hour(1) }),
             ("at most 28 days", { $0.until = Workshop.hour(700) }),
             ("7200 starts", { $0.jobs.append("tick") }),
             ("stop at tock 7200 times", { $0.jobs.append("tock") }),
             ("only ada", { $0.jobs.append("ship") }),
-            ("planned pauses already", { $0.jobs.append("web") }),
+            ("already has the maximum of 8 planned pauses", { $0.jobs.append("web") }),
             ("old1", { [shop] _ in shop.fleet.outdated.withLock { $0 = [NodeName("old1")] } }),
         ]
         for (words, change) in cases {

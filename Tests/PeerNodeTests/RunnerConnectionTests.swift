@@ -77,7 +77,7 @@ final class RunnerLinkTests: Sendable {
         order.grant.inputs["parameters.note"] = "x"
         await link.start(order)
         try await requireEventually { !reports.isEmpty }
-        #expect(reports.first?.reason.hasSuffix("is of an older release; restart it") == true)
+        #expect(reports.first?.reason.hasSuffix("is from an older release; restart it") == true)
         await runner.end()
     }
 
@@ -87,7 +87,7 @@ final class RunnerLinkTests: Sendable {
         await link.start(.order(.container(ContainerTask(image: .placeholder))))
         await link.start(.shell("true") { $0.flow.cooldown = .seconds(5) })
         try await requireEventually { reports.count == 2 }
-        #expect(reports.allSatisfy { $0.reason.hasSuffix("is of an older release; restart it") })
+        #expect(reports.allSatisfy { $0.reason.hasSuffix("is from an older release; restart it") })
         await runner.end()
     }
 
@@ -96,7 +96,7 @@ final class RunnerLinkTests: Sendable {
         let link = await link()
         await link.start(.order(.shell(ShellTask(script: "#!/bin/sh\n"))))
         try await requireEventually { !reports.isEmpty }
-        #expect(reports.first?.reason.hasSuffix("is of an older release; restart it") == true)
+        #expect(reports.first?.reason.hasSuffix("is from an older release; restart it") == true)
         await runner.end()
     }
 
@@ -109,7 +109,7 @@ final class RunnerLinkTests: Sendable {
             .order(.shell(ShellTask(command: "true"))) { $0.secrets["A"] = .stored("a") }
         )
         try await requireEventually { !reports.isEmpty }
-        #expect(reports.first?.reason.hasSuffix("is of an older release; restart it") == true)
+        #expect(reports.first?.reason.hasSuffix("is from an older release; restart it") == true)
         let message = Message(
             key: ["a"],
             tenant: "acme",
@@ -130,7 +130,7 @@ final class RunnerLinkTests: Sendable {
         order.secrets = DecryptedSecrets(["a": String(repeating: "x", count: 1 << 20 + 1)])
         await link.start(order)
         try await requireEventually { !reports.isEmpty }
-        #expect(reports.first?.reason.hasPrefix("its secrets have 1048577 bytes") == true)
+        #expect(reports.first?.reason.hasPrefix("its secrets total 1048577 bytes") == true)
         await runner.end()
     }
 

@@ -145,9 +145,9 @@ final class RunnerLagTests: Sendable {
 
     @Test func `the doctor names an older runner, and fails one that takes no runs`() {
         let node = NodeName("n1")
-        let words = "its runner is of an older release until nothing runs"
+        let words = "its runner stays on an older release until it is idle"
         let fix = "rota node drain n1, and undrain it afterwards"
-        let effect = "; it takes no new runs, since it would not keep tenants apart"
+        let effect = "; it accepts no new runs, since it would not isolate tenants"
         let findings = [false, true].map {
             RunnerMismatch.olderRelease.checkResult(at: node, refusesRuns: $0)
         }

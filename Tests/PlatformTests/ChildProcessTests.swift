@@ -154,7 +154,11 @@ final class ChildProcessTests: Sendable {
         #expect(refusal(command).map { "\($0)" }?.contains("zero byte") == true)
         command.arguments = []
         command.environment = ["A=B": "c"]
-        #expect(refusal(command).map { "\($0)" }?.contains("`A=B` is no name") == true)
+        #expect(
+            refusal(command).map { "\($0)" }?.contains(
+                "`A=B` is not a valid environment variable name"
+            ) == true
+        )
         #expect("\(SpawnError.noSuchProgram("bash"))".contains("/bin/sh"))
     }
 

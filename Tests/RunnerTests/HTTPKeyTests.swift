@@ -76,7 +76,7 @@ import Vocabulary
             try await run(as: "bank") { $0.files.authorities = folder.path("pipe") },
             try await run(as: "bank") { $0.files.certificate = folder.path("pipe") },
         ]
-        for report in reports { #expect(report.reason.contains("which is no regular file")) }
+        for report in reports { #expect(report.reason.contains("which is not a regular file")) }
         let missing = try await run(as: "bank") { $0.files.authorities = folder.path("none") }
         #expect(missing.reason == "tls: there is no file \(folder.path("none")) on this node")
     }

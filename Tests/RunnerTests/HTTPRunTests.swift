@@ -123,7 +123,8 @@ import Vocabulary
             "https://a.example/see": (303, "/seen"), "https://a.example/seen": (200, ""),
         ])
         for (path, words) in [
-            ("down", "leads from https to http"), ("away", "leads POST to another server"),
+            ("down", "redirects from https to unencrypted http"),
+            ("away", "leads POST to another server"),
             ("round", "more than 3 redirects"), ("file", "HTTP 302 leads"),
         ] {
             let post = task("https://a.example/\(path)") {

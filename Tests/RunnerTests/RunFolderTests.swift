@@ -251,7 +251,7 @@ import Vocabulary
         let world = try world()
         try FileManager.default.removeItem(atPath: place)
         let reason = try await world.run(order("true")).reason
-        #expect(reason.hasPrefix("its files could not be written: cannot make folder \(place)/"))
+        #expect(reason.hasPrefix("its files could not be written: cannot create folder \(place)/"))
         #expect(!FileStore.exists(world.folder + "/run-folders"), "nothing is noted in vain")
     }
 

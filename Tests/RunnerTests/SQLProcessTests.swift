@@ -42,7 +42,7 @@ import Vocabulary
         let report = try await world.report(of: order)
         #expect(report.state == .failed)
         #expect(report.reason.hasPrefix("its driver's process has ended (signal 9"))
-        #expect(report.reason.contains("Nobody knows whether it took effect"))
+        #expect(report.reason.contains("It is unknown whether the statement took effect"))
         #expect(await world.manager.active == [other.grant.run])
         await world.manager.kill(other.kill())
         #expect(try await world.report(of: other).state == .killed)

@@ -45,11 +45,11 @@ import Vocabulary
         confined.directories = ["/srv"]
         let plain = HostRule()
         for (rule, connection, words) in [
-            (plain, "Driver=/tmp/evil.so", "driver is no name of a driver"),
-            (plain, "DSN={{job}};LoadExt=/tmp/evil.so", "loadext reaches files of the node"),
+            (plain, "Driver=/tmp/evil.so", "driver must be the name of a driver"),
+            (plain, "DSN={{job}};LoadExt=/tmp/evil.so", "loadext accesses files on the node"),
             (named, "DSN=other", "does not allow this database: write one of warehouse"),
             (named, "DSN=warehouse;Database=/etc/x", "does not allow this database"),
-            (confined, "Driver=SQLite3;Database=/etc/x", "write a data source of /etc/odbc.ini"),
+            (confined, "Driver=SQLite3;Database=/etc/x", "use a data source from /etc/odbc.ini"),
         ] {
             let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
             let order = RunOrder.sql(SQLTask(connection: connection, statement: "SELECT 1"))
@@ -297,7 +297,11 @@ extension SQLTaskTests {
         #expect(try await world.run(newer).state == .succeeded)
         let report = try await world.run(.sql(once(database), fence: 41))
         #expect(report.state == .failed)
-        #expect(report.reason.contains("refused: run \(newer.grant.run) holds the newer fence 43"))
+        #expect(
+            report.reason.contains(
+                "refused: run \(newer.grant.run) already committed with the newer fencing token 43"
+            )
+        )
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
     }
 

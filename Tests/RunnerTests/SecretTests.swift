@@ -100,7 +100,7 @@ import Vocabulary
     @Test func `what is wrong with a file is said, and never what is in it`() throws {
         let open = try write("s3cret", to: folder + "/open", mode: 0o644)
         #expect(refusal(open).contains("has the mode 0644"))
-        #expect(refusal(folder + "/deep").contains("is no file"))
+        #expect(refusal(folder + "/deep").contains("is not a file"))
         #expect(refusal(folder + "/none").contains("No such file"))
         let long = String(repeating: "x", count: 65_537)
         #expect(refusal(try write(long, to: folder + "/l")).contains("more than 65536 bytes"))
@@ -108,7 +108,7 @@ import Vocabulary
         #expect(try value(write(fitting, to: folder + "/l"))?.count == 65_536)
         #expect(refusal(try write("a\0b", to: folder + "/n")).contains("NUL"))
         _ = unsafe mkfifo(folder + "/pipe", 0o600)
-        #expect(refusal(folder + "/pipe").contains("is no file"))
+        #expect(refusal(folder + "/pipe").contains("is not a file"))
     }
 
     @Test func `a reference names a file by an absolute path without ways up`() {
@@ -181,7 +181,7 @@ import Vocabulary
             let (world, order) = try fixture(["S": secret], .http(task))
             let report = try await world.run(order)
             #expect(report.state == .failed)
-            #expect(report.reason.contains("would have more than 4MB"), "\(report.reason)")
+            #expect(report.reason.contains("would exceed 4MB"), "\(report.reason)")
         }
     }
 
@@ -204,7 +204,7 @@ import Vocabulary
         let (world, order) = try fixture(secrets, .shell(ShellTask(command: "echo started")))
         let report = try await world.run(order)
         #expect(report.state == .failed)
-        #expect(report.reason.contains("its secrets have 1105000 bytes together"))
+        #expect(report.reason.contains("its secrets total 1105000 bytes"))
         #expect(try await world.log(of: order) == ["note \(report.reason)"])
     }
 }

@@ -65,7 +65,7 @@ private final class Provider: Sendable {
         let bot = try Provider { $0["chat_id"] == "-7" ? (400, Self.moved) : (200, ["ok": true]) }
         let spec: Value = ["type": "telegram", "url": bot.url, "secret": "token"]
         let attempt = try await Delivery(to: "-7", by: spec).tried()
-        #expect(attempt.outcome == .sent && attempt.response.contains("write -1007 as its id"))
+        #expect(attempt.outcome == .sent && attempt.response.contains("change its id to -1007"))
         #expect(bot.bodies.map { $0.text("chat_id") } == ["-7", "-1007"])
     }
 
@@ -76,7 +76,7 @@ private final class Provider: Sendable {
         #expect(bot.bodies.count == 2)
     }
 
-    @Test(arguments: [(202, "triggered and resolved"), (500, "resolve it by hand")])
+    @Test(arguments: [(202, "triggered and resolved"), (500, "resolve it manually")])
     func `resolves what a test has triggered at PagerDuty`(status: Int, words: String) async throws
     {
         let pager = try Provider { ($0["event_action"] == "resolve" ? status : 202, [:]) }

@@ -61,7 +61,9 @@ struct StuckRunTests {
         #expect(reaped == leader)
         let report = try await world.report(of: order)
         #expect(report.state == .failed && report.exit == nil)
-        #expect(report.reason.hasPrefix("it exited with an unknown status: cannot ask how"))
+        #expect(
+            report.reason.hasPrefix("it exited with an unknown status: cannot get the exit status")
+        )
     }
 
     @Test func `a stopped process that hears no kill`() async throws {
@@ -96,7 +98,10 @@ struct StuckRunTests {
         await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         let log = try await world.log(of: order)
-        #expect(log.last?.hasPrefix("note the output is still held open by a process") == true)
+        #expect(
+            log.last?.hasPrefix("note a process outside the run still holds the output open")
+                == true
+        )
         #expect(ProcessTable.entry(of: holder.processID)?.isZombie == false)
         holder.endTree(.kill)
         try await requireEventually { holder.isTreeGone() }

@@ -81,7 +81,7 @@ import Vocabulary
         }
         #expect(
             lines(doubtful, spec()) == [
-                "a: its clock is off by 2s100ms", "b: its list is too old to decide by", "c: in",
+                "a: its clock is off by 2s100ms", "b: its job list is out of date", "c: in",
                 "d: in",
             ]
         )
@@ -97,7 +97,7 @@ import Vocabulary
     @Test func `keeps out whose runner is silent, also if nobody is left`() {
         let silent = members { $0[0].isRunnerUnresponsive = true }
         let only = spec { $0.selector.nodes = [names[0]] }
-        #expect(lines(silent, only).first == "a: its runner does not answer")
+        #expect(lines(silent, only).first == "a: its runner is not responding")
     }
 
     @Test func `takes one release of time zone data for jobs with a zone, and never two`() {

@@ -19,11 +19,17 @@ import Workers
         try flood("billing", with: 5_000)
         let ofApp = machine.refusal(of: try poll("new"))
         #expect(ofApp?.kind == .rateLimited)
-        #expect(ofApp?.detail.hasPrefix("The app billing has all of its 1000 places") == true)
+        #expect(
+            ofApp?.detail.hasPrefix("The app billing has reached its limit of 1000 worker entries")
+                == true
+        )
         #expect(try machine.refusal(of: hello("new", app: "mail", in: "acme")) == nil)
         try flood("mail", with: 1_000)
         let ofTenant = machine.refusal(of: try hello("new", app: "third", in: "acme"))
-        #expect(ofTenant?.detail.hasPrefix("Tenant acme has all of its 2000 places") == true)
+        #expect(
+            ofTenant?.detail.hasPrefix("Tenant acme has reached its limit of 2000 worker entries")
+                == true
+        )
         #expect(try machine.refusal(of: hello("new", app: "billing", in: "bank")) == nil)
         #expect(machine.view(of: "acme", at: at(0), .epoch).count == WorkerTableUsage.tenantLimit)
     }

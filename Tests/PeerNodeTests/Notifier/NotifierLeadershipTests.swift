@@ -444,7 +444,7 @@ import Vocabulary
         fixture.members[0].flags = .runnerUnresponsive
         fixture.pass(seconds: 120)
         #expect(Set(fixture.incidents.map(\.topic.kind)) == [.runnerSilent, .noNode])
-        #expect(fixture.requests.map(\.title) == ["RUNNER SILENT n1: its runner does not answer"])
+        #expect(fixture.requests.map(\.title) == ["RUNNER SILENT n1: its runner is not responding"])
         #expect(fixture.requests.map(\.node) == ["n2"])
         #expect(fixture.requests.first?.message.document.text.contains("rota status") == true)
     }

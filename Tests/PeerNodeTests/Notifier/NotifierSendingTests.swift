@@ -264,7 +264,7 @@ import Vocabulary
         fixture.answer = { _, _ in Attempt(.sent, "") }
         fixture.pass(seconds: 10)
         #expect(fixture.incidents.map(\.topic.kind) == [.failed])
-        let trouble = "CHANNEL TROUBLE hook: the channel hook does not take messages: 404"
+        let trouble = "CHANNEL FAILURE hook: the channel hook does not take messages: 404"
         #expect(fixture.arrived.map(\.title) == [trouble, "FAILED etl: exit 1", "RECOVERED hook"])
     }
 

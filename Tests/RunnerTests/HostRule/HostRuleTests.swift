@@ -57,13 +57,13 @@ import Vocabulary
 
     @Test func `what could hide a rule from its reader is refused`() throws {
         for (text, expected) in [
-            ("# ours\ruser backup", "there is U+000D in this line"),
-            ("# ours\u{2028}user backup", "there is U+2028 in this line"),
-            ("\u{200B}user backup", "there is U+200B in this line"),
-            ("user backup program rsync", "program stands behind user"),
-            ("user backup limit memory 1GB", "limit stands behind user"),
-            ("user backup /usr/bin/rsync", "\"/usr/bin/rsync\" is no name of a user"),
-            ("user *", "\"*\" is no name of a user"),
+            ("# ours\ruser backup", "invisible character U+000D"),
+            ("# ours\u{2028}user backup", "invisible character U+2028"),
+            ("\u{200B}user backup", "invisible character U+200B"),
+            ("user backup program rsync", "program is on the same line as user"),
+            ("user backup limit memory 1GB", "limit is on the same line as user"),
+            ("user backup /usr/bin/rsync", "\"/usr/bin/rsync\" is not a valid user name"),
+            ("user *", "\"*\" is not a valid user name"),
         ] {
             let error = #expect(throws: HostRuleError.self, "\(text)") { try rule(text) }
             #expect(error?.problem.hasPrefix(expected) == true, "\(error?.problem ?? "")")
@@ -102,7 +102,7 @@ import Vocabulary
             "BASH_FUNC_ls%%",
         ] {
             let refused = refusal(rule) { $0.environment = ["A": "1", name: "/tmp/x.so"] }
-            #expect(refused?.contains("the variable \(name), which brings code") == true)
+            #expect(refused?.contains("the variable \(name), which could inject code") == true)
             #expect(refusal(HostRule()) { $0.environment = [name: "x"] } == nil)
         }
         #expect(refusal(rule) { $0.environment = ["LANG": "C"] } == nil)
@@ -128,7 +128,10 @@ import Vocabulary
         for folder in ["/srv2", "/", "/srv/../etc", "/var/lib"] {
             #expect(refusal(rule) { $0.directory = folder }?.contains("\(folder):") == true)
         }
-        #expect(refusal(rule)?.contains("a task without a directory: write one in /srv") == true)
+        #expect(
+            refusal(rule)?.contains("a task without a directory: use a directory under /srv")
+                == true
+        )
         #expect(refusal(try self.rule("directory /")) { $0.directory = "/anywhere" } == nil)
     }
 
@@ -174,7 +177,7 @@ import Vocabulary
         let rule = try rule(text)
         let said = refusal(rule) { $0.files = [TaskFile(name: ".gitconfig", text: "")] }
         #expect((said == nil) == isAllowed)
-        #expect(said?.contains("write `job-files yes`") != false)
+        #expect(said?.contains("add `job-files yes`") != false)
         #expect(refusal(rule) { $0 = ShellTask(script: "#!/bin/sh\n") } == nil)
     }
 
@@ -197,7 +200,7 @@ import Vocabulary
             ),
             (
                 "user # nobody",
-                ", line 1: user says nothing; write names of users, such as user backup www-data"
+                ", line 1: user has no value; write names of users, such as user backup www-data"
             ),
             (
                 "program rsync",
@@ -296,7 +299,7 @@ import Vocabulary
         for mode in [UInt32(0o664), 0o646] {
             try write("user backup\n", mode: mode)
             let octal = String(mode, radix: 8)
-            #expect(problem()?.contains("others may write this, its mode is \(octal)") == true)
+            #expect(problem()?.contains("the file is writable by others (mode \(octal))") == true)
         }
     }
 
@@ -304,7 +307,7 @@ import Vocabulary
         defer { try? FileManager.default.removeItem(atPath: path) }
         try write("user backup\n")
         unsafe chown(path, 65_534, 65_534)
-        #expect(problem()?.contains("this belongs to user 65534") == true)
+        #expect(problem()?.contains("the file is owned by user 65534") == true)
     }
 
     @Test func `what is no rule is refused whole`() throws {
@@ -315,6 +318,6 @@ import Vocabulary
         #expect(problem()?.contains("line 1 is not UTF-8") == true)
         try FileManager.default.removeItem(atPath: path)
         unsafe mkfifo(path, 0o600)
-        #expect(problem()?.contains("no regular file") == true)
+        #expect(problem()?.contains("not a regular file") == true)
     }
 }

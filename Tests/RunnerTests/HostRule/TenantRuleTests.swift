@@ -112,10 +112,12 @@ import Vocabulary
         #expect(try user("backup", of: "shop", under: text).hasSuffix("one of clerk, packer"))
         #expect(try user(nil, of: "lab", under: text) == "everybody")
         #expect(try user("backup", of: "lab", under: text) == "backup")
-        #expect(try user("clerk", of: "lab", under: text).contains("who is another tenant's"))
+        #expect(
+            try user("clerk", of: "lab", under: text).contains("which belongs to another tenant")
+        )
         #expect(try user("root", of: "lab", under: text).hasSuffix("one of everybody, backup"))
         let taken = try user(nil, of: "lab", under: "tenant shop user everybody")
-        #expect(taken.contains("the user everybody, who is another tenant's"))
+        #expect(taken.contains("the user everybody, which belongs to another tenant"))
     }
 
     @Test(arguments: [
@@ -137,12 +139,12 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("serve", "serve says nothing; write names of tenants, such as serve shop bank"),
-        ("serve shop,bank", "\"shop,bank\" is no name of a tenant"),
+        ("serve", "serve has no value; write names of tenants, such as serve shop bank"),
+        ("serve shop,bank", "\"shop,bank\" is not a valid tenant name"),
         ("serve " + (0..<99).map { "team\($0)" }.joined(separator: " "), "more than 400 bytes"),
         ("tenant shop", "tenant is \"shop\"; write tenant shop user rota-shop, or"),
         ("tenant shop users a", "tenant is \"shop users a\""),
-        ("tenant * user a", "\"*\" is no name of a tenant"),
+        ("tenant * user a", "\"*\" is not a valid tenant name"),
         ("tenant shop secrets here", "tenant is \"here\""),
         ("tenant shop user a secrets /b", "begin a new line with tenant shop secrets"),
     ])
