@@ -1,9 +1,9 @@
 import Testing
 
 /// ARCHITECTURE.md's table of modules agrees with the imports and with the folders.
-@Suite struct `The floors` {
+@Suite struct `The layers` {
     struct Module {
-        let floor: Int
+        let layer: Int
         let group: String?
     }
 
@@ -27,8 +27,8 @@ import Testing
         for (name, imports) in found {
             let module = try #require(drawn[name], "\(name)")
             for other in imports {
-                guard let below = drawn[other]?.floor else { continue }
-                #expect(below < module.floor, "\(name) imports \(other)")
+                guard let below = drawn[other]?.layer else { continue }
+                #expect(below < module.layer, "\(name) imports \(other)")
             }
         }
     }
@@ -66,10 +66,10 @@ import Testing
         // Text between two tables begins a new one.
         let tables = try SourceTree.text("ARCHITECTURE.md").split(separator: "\n\n")
         for table in tables {
-            let floors = table.split(separator: "\n").compactMap { row in
-                try? Self.table(in: String(row)).values.first?.floor
+            let layers = table.split(separator: "\n").compactMap { row in
+                try? Self.table(in: String(row)).values.first?.layer
             }
-            #expect(floors == floors.sorted(by: >), "\(table.prefix(80))")
+            #expect(layers == layers.sorted(by: >), "\(table.prefix(80))")
         }
     }
 
@@ -104,8 +104,8 @@ import Testing
             let cells = line.split(separator: "|", omittingEmptySubsequences: false)
                 .map { $0.filter { $0 != "`" } }
                 .map { $0.split(separator: " ").joined(separator: " ") }
-            guard cells.count == 6, let floor = Int(cells[1]) else { continue }
-            modules[cells[2]] = Module(floor: floor, group: cells[3] == "–" ? nil : cells[3])
+            guard cells.count == 6, let layer = Int(cells[1]) else { continue }
+            modules[cells[2]] = Module(layer: layer, group: cells[3] == "–" ? nil : cells[3])
         }
         return modules
     }
