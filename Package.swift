@@ -93,9 +93,9 @@ let package = Package(
     name: "rota",
     products: [.library(name: "RotaWorker", targets: ["RotaWorker"])],
     targets: [
-        // The floors are those of ARCHITECTURE.md.
+        // The layers are those of ARCHITECTURE.md.
 
-        // Floor 0: C. A library is seen by exactly one Swift target.
+        // Layer 0: C. A library is seen by exactly one Swift target.
         .target(name: "CLinux", path: Group.c.path(of: "CLinux")),
         .target(name: "CConsole", path: Group.c.path(of: "CConsole")),
         library("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
@@ -109,10 +109,10 @@ let package = Package(
         library("CODBC", pkgConfig: "odbc", apt: "unixodbc-dev"),
         library("CXLSXWriter", pkgConfig: "xlsxwriter", apt: "libxlsxwriter-dev"),
 
-        // Floor 1: words.
+        // Layer 1: words.
         module("Vocabulary", in: .model),
 
-        // Floor 2: the only places that touch the system or a C library.
+        // Layer 2: the only places that touch the system or a C library.
         module("Platform", in: .system, on: ["CLinux", "Vocabulary"]),
         module("SQLite", in: .system, on: ["CSQLite"]),
         module("Postgres", in: .system, on: ["CPostgres"]),
@@ -125,7 +125,7 @@ let package = Package(
         module("Documents", in: .model, on: ["CYAML", "Vocabulary"]),
         module("CommandTable", in: .clients, on: ["Vocabulary"]),
 
-        // Floor 3: none imports another.
+        // Layer 3: none imports another.
         module("ClusterAccess", in: .cluster, on: ["Documents", "Sealing", "Vocabulary"]),
         module("CronEval", on: ["Vocabulary"]),
         module("Workers", in: .features, on: ["Vocabulary"]),
@@ -134,7 +134,7 @@ let package = Package(
         module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
         module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
 
-        // Floor 4: the store's back ends, decisions about time, and tables of fields.
+        // Layer 4: the store's back ends, decisions about time, and tables of fields.
         module("Fields", in: .model, on: ["CronEval", "Vocabulary"]),
         module("SQLiteStore", in: .stores, on: ["LockLease", "Platform", "SQLite", "Vocabulary"]),
         module(
@@ -149,7 +149,7 @@ let package = Package(
         ),
         module("Scheduler", in: .cluster, on: ["Vocabulary", "CronEval", "LockLease"]),
 
-        // Floor 5: opening a store, and the rules of messages.
+        // Layer 5: opening a store, and the rules of messages.
         module(
             "StoreOpening",
             in: .stores,
@@ -163,7 +163,7 @@ let package = Package(
             on: ["CronEval", "Documents", "Fields", "LockLease", "Sealing", "Vocabulary"]
         ),
 
-        // Floor 6: what the objects of the list say.
+        // Layer 6: what the objects of the list say.
         module(
             "Manifests",
             in: .model,
@@ -172,7 +172,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 7: the API's types, the list's copy, the runner, and other schedulers' jobs.
+        // Layer 7: the API's types, the list's copy, the runner, and other schedulers' jobs.
         module(
             "API",
             in: .model,
@@ -202,7 +202,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 8: the cluster that a member belongs to, and what people can have done.
+        // Layer 8: the cluster that a member belongs to, and what people can have done.
         module(
             "Membership",
             in: .cluster,
@@ -221,7 +221,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 9: what a master works out, and what every member answers over HTTP.
+        // Layer 9: what a master works out, and what every member answers over HTTP.
         module(
             "Verdicts",
             in: .control,
@@ -248,7 +248,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 10: how people sign in, how a host is set up, and other schedulers' protocols.
+        // Layer 10: how people sign in, how a host is set up, and other schedulers' protocols.
         module(
             "Notifier",
             in: .features,
@@ -288,7 +288,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 11: shells.
+        // Layer 11: shells.
         module(
             "PeerNode",
             on: [
@@ -320,7 +320,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 12: a main file each.
+        // Layer 12: a main file each.
         program("rota-node", on: ["PeerNode"]),
         program("rota-master", on: ["Master"]),
         program("rota", on: ["RotaCLI"]),

@@ -264,7 +264,4 @@ extension MonotonicInstant {
         let microseconds = (attoseconds + 999_999_999_999) / 1_000_000_000_000
         return Self(sinceBoot: .seconds(seconds) + .microseconds(microseconds))
     }
-
-    static func + (lhs: Self, rhs: Duration) -> Self { lhs + rhs }
-    static func - (lhs: Self, rhs: Duration) -> Self { lhs - rhs }
 }

@@ -49,7 +49,10 @@ import Vocabulary
         try await Desk.furnished { desk in
             for line in ["job pause hello", "silence add hello", "incident ack hello"] {
                 let outcome = await desk.rota("\(line) --until yesterday")
-                #expect(outcome.code == .usage && outcome.errors.contains("is over"), "\(line)")
+                #expect(
+                    outcome.code == .usage && outcome.errors.contains("is in the past"),
+                    "\(line)"
+                )
             }
             let past = await desk.done("job add past --at yesterday --shell true")
             #expect(past.errors.contains("That time is in the past"))

@@ -222,8 +222,4 @@ extension SessionMachine {
 
 extension MonotonicInstant {
     static let boot = Self(sinceBoot: .zero)
-
-    static func + (instant: Self, duration: Duration) -> Self {
-        instant.advanced(by: duration)
-    }
 }

@@ -26,7 +26,9 @@ import Vocabulary
         ("@at 1970-01-01T04:34:09Z", "@at 1970-01-01T04:34:09Z"),
     ])
     func `has short times, except in commands and schedules`(sentence: String, short: String) {
-        let times = { TimeText(now: .epoch, zone: "UTC", catalog: ZoneCatalog(), form: $0) }
+        let times = {
+            TimeText(now: .epoch, zone: "UTC", catalog: ZoneCatalog { _ in nil }, form: $0)
+        }
         #expect(times(.relative).localized(sentence) == short)
         #expect(times(.iso).localized(sentence) == sentence)
     }

@@ -14,6 +14,7 @@ export const words = {
   'a number': '数字',
   'a script or files': '脚本或文件',
   'authorities, replicas, or a new form of address': 'authorities、replicas 或新形式的地址',
+  'a reference to the results of all shards': '对所有分片结果的引用',
   'an apply set': '所属集合',
   admin: '管理员',
   apps: '应用',

@@ -57,7 +57,7 @@ package struct WhyReport: Equatable, Sendable {
     /// The report as text, with the remedies before the next scheduled time.
     package var lines: [String] {
         let isPaused = entries.contains { $0.topic == .paused } && !isUndeclared
-        let lacksResume = isPaused && !remedies.contains { $0.kind == .resume }
+        let lacksResume = isPaused && !remedies.contains { $0.action == .resume }
         let found = entries.filter { $0.topic != .next }.map {
             $0.text + ($0.topic == .paused && lacksResume ? "    fix: rota job resume" : "")
         }
@@ -395,7 +395,7 @@ extension VerdictView.Line {
         guard topic != .attempt else { return "attempt \(reason)" }
         guard topic != .ran else { return "ran: \(reason)" }
         let label =
-            switch topic {
+            switch topic.known {
             case .more: ""
             case .era: "schedule"
             case .turn, .place: "nodes"

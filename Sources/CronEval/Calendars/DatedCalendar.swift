@@ -40,7 +40,7 @@ package struct DatedCalendar: Hashable, Sendable {
     }
 
     /// The version at an index returned by ``versionIndex(at:)``.
-    package subscript(place: Int) -> DayCalendar {
+    package subscript(versionIndex: Int) -> DayCalendar {
         versionIndex < eras.count ? eras[versionIndex].calendar : current
     }
 

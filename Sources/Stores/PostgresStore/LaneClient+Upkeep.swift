@@ -10,7 +10,7 @@ extension LaneClient {
     func sweepUnlessLocked(_ steps: [Step]) throws(StoreError) -> [Rows]? {
         let noWait = [Step.setLocal("lock_timeout", to: "1ms")]
         for attempt in 0..<5 {
-            do throws(LinkFailure) {
+            do throws(QueryFailure) {
                 return Array(try write(noWait + steps, within: settings.sweepTimeout).dropFirst())
             } catch {
                 guard case .blocked = error else { throw storeError(error) }

@@ -44,7 +44,7 @@ extension PostgresLeaseStore {
 
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let deadline = client.deadline(settings.sweepTimeout)
-        do throws(LinkFailure) {
+        do throws(QueryFailure) {
             try client.prepare(until: deadline)
             // Lock the tables too, to block calls that do not take the job list lock.
             let rows = try client.roundTrip(

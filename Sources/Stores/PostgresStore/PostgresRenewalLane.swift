@@ -39,7 +39,7 @@ actor PostgresRenewalLane {
 
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         let results: [Rows]
-        do throws(LinkFailure) {
+        do throws(QueryFailure) {
             let id: [Parameter] = [.integer(session)]
             let steps = [Step(Self.incrementBeat, id), Step(Self.killOrders, id), Step(Self.state)]
             results = try client.write(steps)

@@ -67,7 +67,7 @@ actor PulseLane {
     ) async throws(StoreError) -> StorePulse {
         let end = SystemClock.monotonic + limit
         while true {
-            do throws(LinkFailure) {
+            do throws(QueryFailure) {
                 try client.listen(to: channel, with: Listener(loop: loop, lane: self))
             } catch { throw client.storeError(error) }
             let found = try pulse()

@@ -36,7 +36,7 @@ def store_calls() -> list[str]:
 
 
 def loops() -> dict[str, bool]:
-    """All background loops and the courier's patrol, and whether each may take many minutes."""
+    """All background loops and the notifier's health scan, and whether each may take many minutes."""
     sources = "".join(path.read_text() for path in sorted((ROOT / "Sources").rglob("*.swift")))
     calls = re.findall(r'(?:monitor\.loop|monitor\.attempt|InjectedFault\.check)\(\s*"([\w-]+)"([^{]*)', sources)
     return {name: "isSlow" in rest for name, rest in calls}

@@ -1,5 +1,7 @@
 // Fits lines of prose to the width of a terminal.
 
+internal import Platform
+
 extension String {
     /// Breaks this line between words to fit `width` columns, and indents the further lines.
     ///

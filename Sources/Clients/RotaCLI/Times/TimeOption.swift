@@ -146,7 +146,7 @@ extension Session {
                 let end = try time(period.end, from: start)
             else { return nil }
             guard end > start ?? times.now else {
-                let mistake = start == nil ? "over" : "not after --from"
+                let mistake = start == nil ? "in the past" : "not after --from"
                 throw .usage(
                     "--until is \(text.quoted), which is \(mistake). Use a later time"
                 )

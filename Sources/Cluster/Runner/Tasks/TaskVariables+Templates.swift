@@ -56,7 +56,7 @@ extension TaskVariables {
 }
 
 extension RunOrder {
-    subscript(fact: RunVariable) -> String? {
+    subscript(variable: RunVariable) -> String? {
         switch variable {
         case .job: name.name
         case .tenant: name.tenant

@@ -80,7 +80,7 @@ extension AppService {
         guard host.utf8.count <= 255, host == host.sanitized else {
             throw Problems.apps.workerNameInvalid()
         }
-        let drained = try await apps.drained(in: caller.tenant)
+        let drained = try await registry.drained(in: caller.tenant)
         if !drained.contains(host) {
             guard isDrained else {
                 throw Problems.apps.notDrained(host)

@@ -61,7 +61,7 @@ extension AppRegistry {
         let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
-            let outdated = operations.fleet.lacking(.manualExecutors)
+            let outdated = service.fleet.lacking(.manualExecutors)
             guard outdated.isEmpty || group.addresses.isEmpty else {
                 throw Problems.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }
@@ -80,7 +80,7 @@ extension AppRegistry {
             }
             try await ledger.post(
                 writes
-                    + operations.audit(
+                    + service.audit(
                         group == nil ? "group.delete" : "group.save",
                         app,
                         by: caller

@@ -261,7 +261,7 @@ extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
     {
-        let record = try await tenancy.withStore { store async throws(StoreError) in
+        let record = try await tenancy.withStore { () async throws(StoreError) in
             try await store.object(Restore.key)
         }
         guard let record, let body = JSON.parseIfValid(record.body),

@@ -162,7 +162,7 @@ package struct MemberView: Payload {
                 "troubles",
                 \.incidents,
                 "Descriptions of the member's problems.",
-                as: ["its list is too old to decide by"]
+                as: ["its job list is out of date"]
             ),
             .coded("troubles", \.codedIncidents),
         ]
