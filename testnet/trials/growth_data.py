@@ -50,7 +50,7 @@ def insert_runs(table: str, size: Size) -> str:
     """SQL for the daily runs of each job, and for as many runs of `second` as there are jobs, times `busy_runs`.
 
     At every size the same jobs have failed last, `second` has failed once long ago,
-    and only the small tenant's job has run on the node n9.
+    and only the small tenant's job has run on the node n9. CROSS JOIN keeps SQLite from reading all jobs for each run of `second`.
     """
     end = int(time.time() - 7200) * 1000
     return f"""INSERT INTO {table}({FIELDS})
@@ -62,7 +62,7 @@ def insert_runs(table: str, size: Size) -> str:
             FROM (SELECT *, row_number() OVER (ORDER BY name) AS n FROM cursor WHERE name NOT IN ('second', 'later', 'last')) AS job,
                 {series(size.runs)}
             UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, i = 170
-            FROM cursor, {series(max(200, size.jobs * size.busy_runs))} WHERE name = 'second'
+            FROM cursor CROSS JOIN {series(max(200, size.jobs * size.busy_runs))} WHERE name = 'second'
         ) AS runs ORDER BY at;"""
 
 
