@@ -44,17 +44,14 @@ extension Format<[String: String]> {
 extension Format {
     /// This format, checking that each string is a template for `parse` that uses no job secret.
     package func templates(
-        _ parse: @escaping @Sendable (String) throws(TaskTemplate.ValidationError) -> TaskTemplate =
-            MessageTemplate.parse
+        _ parse: @escaping @Sendable (String) throws -> TaskTemplate = MessageTemplate.parse
     ) -> Self {
         inspected { value, location in
             for text in value.allStrings.sorted() {
-                do throws(TaskTemplate.ValidationError) {
-                    guard let secret = try parse(text).secrets.min() else { continue }
-                    location.report(Reasons.messages.secretInMessage(secret))
-                } catch {
-                    location.report(.relaying(error.detail))
+                guard let secret = location.validate({ try parse(text) })?.secrets.min() else {
+                    continue
                 }
+                location.report(Reasons.messages.secretInMessage(secret))
             }
         }
     }

@@ -41,6 +41,17 @@ package struct Place {
         report(Reasons.validation.wrongValue(value.forDisplay, advice()))
     }
 
+    /// Returns the result of `parse`, or reports its error here and returns `nil`.
+    @discardableResult
+    package func validate<Parsed>(_ parse: () throws -> Parsed) -> Parsed? {
+        do {
+            return try parse()
+        } catch {
+            report(.relaying((error as? ValidationError)?.detail ?? "\(error)"))
+            return nil
+        }
+    }
+
     /// Reports an error unless a constraint `holds`, and returns whether to accept the value.
     package func require(_ holds: Bool, _ reason: @autoclosure () -> Reason) -> Bool {
         if holds || context.isLenient { return true }

@@ -11,7 +11,7 @@ package import Vocabulary
 /// cluster may have the object.
 package struct ManifestCheck {
     /// Something that a master would refuse.
-    package struct Fault: Equatable, Sendable {
+    package struct ManifestError: Equatable, Sendable {
         /// The index of the manifest; `nil` if the fault concerns all of them together.
         package let index: Int?
         /// The location in the manifest, as in `#/spec/timeout`.
@@ -20,7 +20,7 @@ package struct ManifestCheck {
     }
 
     /// The faults found, in the order of the manifests.
-    package private(set) var errors: [Fault] = []
+    package private(set) var errors: [ManifestError] = []
     /// The sorted titles of the objects that are referenced but have no manifest.
     package private(set) var externalReferences: [String] = []
     /// The titles of the manifests with a placeholder for a secret that only a cluster has.
@@ -57,13 +57,11 @@ package struct ManifestCheck {
             let detail =
                 "found \(items.count) manifests; at most \(Limits.manifestEntries) can be applied "
                 + "at once"
-            errors.append(Fault(index: nil, pointer: "#", detail: detail))
+            add(detail, of: nil)
         }
         let subjects = Set(items.compactMap(Manifest.Subject.init(of:)))
         for refusal in Problem.problems(toPrune: pruned, beside: subjects, assignment) {
-            errors.append(
-                Fault(index: nil, pointer: "#", detail: "\(refusal.detail) \(refusal.hint)")
-            )
+            add("\(refusal.detail) \(refusal.hint)", of: nil)
         }
         let tenant = tenant ?? items.lazy.compactMap(Manifest.tenant).first ?? ""
         var manifests: [(index: Int, manifest: Manifest)] = []
@@ -93,12 +91,12 @@ package struct ManifestCheck {
     }
 
     private mutating func add(_ problem: Problem, of index: Int?) {
-        let fieldErrors = problem.errors.map {
-            Fault(index: index, pointer: $0.pointer, detail: $0.detail)
-        }
-        errors +=
-            fieldErrors.isEmpty
-            ? [Fault(index: index, pointer: "#", detail: problem.detail)] : fieldErrors
+        for error in problem.errors { add(error.detail, at: error.pointer, of: index) }
+        if problem.errors.isEmpty { add(problem.detail, of: index) }
+    }
+
+    private mutating func add(_ detail: String, at pointer: String = "#", of index: Int?) {
+        errors.append(ManifestError(index: index, pointer: pointer, detail: detail))
     }
 
     private mutating func recordIndex(of manifest: Manifest, _ index: Int) throws(Problem) {
@@ -128,20 +126,15 @@ package struct ManifestCheck {
         case .calendar: calendars[name] = CalendarSpec(lenient: spec).calendar
         case .job: try check(job: name, spec)
         case .channel:
-            if let validationError = Channel(spec)?.errorInHost {
-                throw .invalid(
-                    .relaying(validationError.detail),
-                    at: "#/spec/\(validationError.field)"
-                )
+            if let error = Channel(spec)?.errorInHost {
+                throw .invalid(.relaying(error.detail), at: "#/spec/\(error.field)")
             }
         case .pool, .secret, .template, .policy: break
         }
         for reference in references where reference.kind == .channel {
-            guard let validationError = specs[reference.title].flatMap(reference.errorInRecipients)
-            else {
-                continue
+            if let error = specs[reference.title].flatMap(reference.errorInRecipients) {
+                throw .invalid(.relaying(error), at: "#/spec")
             }
-            throw .invalid(.relaying(validationError), at: "#/spec")
         }
     }
 
@@ -158,7 +151,7 @@ package struct ManifestCheck {
             let detail =
                 "this refers to \(reference.title), which has no manifest and would be pruned; add "
                 + "its manifest, or do not prune \(reference.kind.plural)"
-            errors.append(Fault(index: indices[manifest.title], pointer: "#/spec", detail: detail))
+            add(detail, at: "#/spec", of: indices[manifest.title])
         }
     }
 
@@ -181,7 +174,7 @@ package struct ManifestCheck {
     /// Reports every cycle, and other errors in chains that lie entirely within the manifests.
     private mutating func checkGraph() {
         for _ in 0..<Problem.errorLimit {
-            do throws(JobGraph.ValidationError) {
+            do throws(JobGraph.LinkError) {
                 _ = try JobGraph(checking: members)
                 return
             } catch {

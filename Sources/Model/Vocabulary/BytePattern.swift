@@ -21,10 +21,7 @@ package struct BytePattern: Equatable, Sendable {
         case either(Int, Int)
     }
 
-    /// The reason why a pattern is invalid, with a suggested fix.
-    package struct ValidationError: Error, Equatable, Sendable {
-        package let detail: String
-    }
+    package typealias ValidationError = Vocabulary.ValidationError
 
     private let steps: [Step]
     /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.

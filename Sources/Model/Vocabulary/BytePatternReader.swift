@@ -3,7 +3,6 @@
 /// A recursive descent over the expression; groups nest at most 20 deep.
 struct BytePatternReader {
     private typealias Step = BytePattern.Step
-    private typealias ValidationError = BytePattern.ValidationError
 
     private indirect enum Tree {
         case bytes(ByteSet)
@@ -25,7 +24,7 @@ struct BytePatternReader {
         bytes = Array(text.utf8)
     }
 
-    mutating func steps() throws(BytePattern.ValidationError) -> [BytePattern.Step] {
+    mutating func steps() throws(ValidationError) -> [BytePattern.Step] {
         if bytes.starts(with: "(?i)".utf8) {
             ignoresCase = true
             position = 4

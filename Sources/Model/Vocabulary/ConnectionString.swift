@@ -14,9 +14,7 @@ package struct ConnectionString: Hashable, Sendable {
     }
 
     /// The reason why a string is invalid, with a suggested fix; it never quotes a value.
-    package struct ValidationError: Error, Equatable, Sendable {
-        package let detail: String
-    }
+    package typealias ValidationError = Vocabulary.ValidationError
 
     package let pairs: [Pair]
 
@@ -98,7 +96,7 @@ private struct ConnectionReader {
         isTemplate = templates
     }
 
-    mutating func read() throws(ConnectionString.ValidationError) -> [ConnectionString.Pair] {
+    mutating func read() throws(ValidationError) -> [ConnectionString.Pair] {
         if isTemplate, rest == "\(Self.placeholder)" { return [] }
         guard rest.contains("=") else {
             guard !rest.contains(where: { ";{}/".contains($0) }) else {
@@ -116,7 +114,7 @@ private struct ConnectionReader {
         return pairs
     }
 
-    private mutating func readPair() throws(ConnectionString.ValidationError) {
+    private mutating func readPair() throws(ValidationError) {
         let written = rest.prefix { $0 != "=" && $0 != ";" }
         let key = written.filter { $0 != " " }.lowercased()
         let isPlain = key.utf8.allSatisfy {
@@ -135,9 +133,7 @@ private struct ConnectionReader {
         pairs.append(ConnectionString.Pair(key: key, value: try readValue(of: key)))
     }
 
-    private mutating func readValue(
-        of key: String
-    ) throws(ConnectionString.ValidationError) -> String {
+    private mutating func readValue(of key: String) throws(ValidationError) -> String {
         rest = rest.drop { $0 == " " }
         guard rest.first == "{" else {
             let value = rest.prefix { $0 != ";" }
@@ -170,8 +166,8 @@ private struct ConnectionReader {
         throw validationError("the { of \(key) has no closing }")
     }
 
-    private func validationError(_ detail: String) -> ConnectionString.ValidationError {
-        ConnectionString.ValidationError(detail: "invalid connection string: \(detail)")
+    private func validationError(_ detail: String) -> ValidationError {
+        ValidationError(detail: "invalid connection string: \(detail)")
     }
 
     private static func withPlaceholders(_ text: String) -> String {

@@ -7,14 +7,13 @@ extension JobSpec {
     /// of messages are bounded where they are filled, together with their rows and recipients.
     ///
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
-    package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.ValidationError)
-    {
+    package func checkFilledSize(with values: [String: String]) throws(ValidationError) {
         // A node holds the payloads of many runs, and sends up to a thousand in one response.
         let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         var budget = ByteBudget(limit)
         for template in taskTemplates {
             let remaining = budget.remaining
-            do throws(TaskTemplate.ValidationError) {
+            do throws(ValidationError) {
                 let filled = try template.filled(with: values, limit: remaining)
                 if budget.spend(filled.utf8.count) { continue }
             } catch {
@@ -30,7 +29,7 @@ extension TaskTemplate {
     package static let byteLimit = 4 << 20
 }
 
-extension TaskTemplate.ValidationError {
+extension ValidationError {
     /// The error for templates that would exceed `limit` bytes when filled.
     package static func exceeding(_ limit: Int) -> Self {
         Self(

@@ -20,14 +20,7 @@ package struct TaskTemplate: Hashable, Sendable {
     /// The unrecognized names in double braces in application data, which are kept as literal text.
     package private(set) var unknownNames: [String] = []
 
-    /// The reason why a template is invalid, with a suggested fix.
-    package struct ValidationError: Error, Equatable, Sendable {
-        package let detail: String
-
-        package init(detail: String) {
-            self.detail = detail
-        }
-    }
+    package typealias ValidationError = Vocabulary.ValidationError
 
     /// Parses `text`; `extraNames` lists additional allowed names, where one that ends in a dot is
     /// a prefix.

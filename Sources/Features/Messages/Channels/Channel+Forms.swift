@@ -9,7 +9,7 @@ extension Channel {
     package static let fieldBytes = 64 << 10
 
     /// Parses a channel's `url`, `body`, header or variable as a template.
-    package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
+    package static func parse(_ text: String) throws(ValidationError) -> TaskTemplate {
         try TaskTemplate(
             text,
             allowing: ["title", "text", "to", "id", "secret", "receipt", "field."]
@@ -53,7 +53,7 @@ extension Channel {
             )
         }
         let request = filledRequest(message)
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             // A field that the message lacks is empty.
             try ifValid { try Self.parse(url) }?.checkSegments(of: request.url) { _ in true }
             return request

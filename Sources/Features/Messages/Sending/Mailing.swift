@@ -17,7 +17,7 @@ package struct Mailing {
     /// The maximum number of entries in one `to` field.
     package static let recipientLimit = 50
 
-    static let tooLong = TaskTemplate.ValidationError(
+    static let tooLong = ValidationError(
         detail: "a message is larger than \(SizeText.format(byteLimit)); send fewer rows, or a link"
     )
 
@@ -31,7 +31,7 @@ package struct Mailing {
         _ task: MessageTask,
         in tenant: String,
         rules: MessageRules
-    ) throws(TaskTemplate.ValidationError) {
+    ) throws(ValidationError) {
         guard let channel = rules.channel(task.channel, in: tenant) else {
             throw .init(
                 detail: "there is no channel \(task.channel.sanitized); see rota channel list"
@@ -64,7 +64,7 @@ package struct Mailing {
         table: [[String]],
         limit: Int = Mailing.runBytes,
         at now: Instant
-    ) throws(TaskTemplate.ValidationError) -> [Message] {
+    ) throws(ValidationError) -> [Message] {
         let header = (table.first ?? []).map { MessageTask.rowPrefix + $0 }
         let inText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
         let columns = try namedColumns(of: table.first ?? [])
@@ -78,7 +78,7 @@ package struct Mailing {
             guard let rows = groups.removeValue(forKey: cells) else { continue }
             var values = values.merging(zip(columns.map { header[$0] }, cells)) { $1 }
             values["rows"] = "\(rows.count)"
-            func fill(_ text: String) throws(TaskTemplate.ValidationError) -> String {
+            func fill(_ text: String) throws(ValidationError) -> String {
                 try filler.fill(text, with: values)
             }
             var document = try template.document(values)
@@ -119,7 +119,7 @@ package struct Mailing {
     }
 
     /// The indices in `header` of the columns that the task references.
-    private func namedColumns(of header: [String]) throws(TaskTemplate.ValidationError) -> [Int] {
+    private func namedColumns(of header: [String]) throws(ValidationError) -> [Int] {
         let names = header.map { MessageTask.rowPrefix + $0 }
         let named = Set(
             template.names
@@ -138,7 +138,7 @@ package struct Mailing {
         return names.indices.filter { named.contains(names[$0]) }
     }
 
-    private static func totalTooLarge(_ limit: Int) -> TaskTemplate.ValidationError {
+    private static func totalTooLarge(_ limit: Int) -> ValidationError {
         .init(
             detail:
                 "the messages exceed \(SizeText.format(limit)) in total; use fewer recipients, or "
@@ -146,9 +146,7 @@ package struct Mailing {
         )
     }
 
-    private static func distinct(
-        _ messages: [Message]
-    ) throws(TaskTemplate.ValidationError) -> [Message] {
+    private static func distinct(_ messages: [Message]) throws(ValidationError) -> [Message] {
         var (kept, documents): ([Message], [String: MessageDocument]) = ([], [:])
         for message in messages {
             switch documents.updateValue(message.document, forKey: message.id) {

@@ -23,7 +23,7 @@ package struct MessageTemplate: Sendable {
     }
 
     /// Parses one string of a template.
-    package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
+    package static func parse(_ text: String) throws(ValidationError) -> TaskTemplate {
         try TaskTemplate(text, allowing: alertNames + MessageTask.names)
     }
 
@@ -41,9 +41,9 @@ package struct MessageTemplate: Sendable {
     package func document(
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
-    ) throws(TaskTemplate.ValidationError) -> MessageDocument {
+    ) throws(ValidationError) -> MessageDocument {
         var filler = TextFiller(limit: limit, limitError: Mailing.tooLong)
-        func fill(_ text: String) throws(TaskTemplate.ValidationError) -> String {
+        func fill(_ text: String) throws(ValidationError) -> String {
             try filler.fill(text, with: values)
         }
         var document = MessageDocument(

@@ -5,10 +5,10 @@ internal import Vocabulary
 /// Renders templates against a shared byte budget.
 struct TextFiller {
     private var budget: ByteBudget
-    private let limitError: TaskTemplate.ValidationError
+    private let limitError: ValidationError
 
     /// Creates a budget of `limit` bytes; exceeding it throws `limitError`.
-    init(limit: Int, limitError: TaskTemplate.ValidationError) {
+    init(limit: Int, limitError: ValidationError) {
         budget = ByteBudget(limit)
         self.limitError = limitError
     }
@@ -18,10 +18,10 @@ struct TextFiller {
         _ text: String,
         with values: [String: String],
         escape: (String) -> String = { $0 }
-    ) throws(TaskTemplate.ValidationError) -> String {
+    ) throws(ValidationError) -> String {
         let remaining = budget.remaining
         let filled: String
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             filled = try MessageTemplate.parse(text).filled(
                 with: values,
                 limit: remaining,
@@ -35,7 +35,7 @@ struct TextFiller {
     }
 
     /// Charges the budget for bytes that were produced elsewhere.
-    mutating func spend(_ bytes: Int) throws(TaskTemplate.ValidationError) {
+    mutating func spend(_ bytes: Int) throws(ValidationError) {
         guard budget.spend(bytes) else { throw limitError }
     }
 }

@@ -7,9 +7,18 @@ package struct JobGraph: Sendable {
     package typealias Member = (uid: UID, job: Job)
 
     /// The reason that the jobs do not form a valid graph, and the job where it was detected.
-    struct ValidationError: Error {
+    struct LinkError: Error {
         let job: String
         let problem: Problem
+
+        init(_ job: String, _ cause: Problem) {
+            self.job = job
+            let reason = Reasons.validation.singleError(cause.reason)
+            problem = Problem(.fieldInvalid, reason, hint: cause.hint).at(
+                "#/spec/after",
+                cause.reason
+            )
+        }
     }
 
     /// The maximum number of jobs in a chain, since one run's end may update them all in one
@@ -30,30 +39,28 @@ package struct JobGraph: Sendable {
         do { try self.init(checking: members) } catch { throw error.problem }
     }
 
-    init(checking members: [String: Member]) throws(ValidationError) {
+    init(checking members: [String: Member]) throws(LinkError) {
         self.members = members
         for name in members.keys { self.members[name]?.job.links = JobLinks() }
         for name in members.keys.sorted() { try visit(name, from: []) }
         for (first, chain) in Dictionary(grouping: chainRoots.values, by: \.self)
-        where chain.count > Self.limit { throw Self.tooLong(first) }
+        where chain.count > Self.limit {
+            throw LinkError(first, Problems.manifests.chainTooLong(first, Self.limit))
+        }
     }
 
-    private mutating func visit(_ name: String, from path: [String]) throws(ValidationError) {
+    private mutating func visit(_ name: String, from path: [String]) throws(LinkError) {
         guard chainRoots[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {
-            throw Self.validationError(
-                of: name,
-                Problems.manifests.chainCycle(path[start...] + [name])
-            )
+            throw LinkError(name, Problems.manifests.chainCycle(path[start...] + [name]))
         }
-        guard path.count <= Self.limit else { throw Self.tooLong(name) }
+        guard path.count <= Self.limit else {
+            throw LinkError(name, Problems.manifests.chainTooLong(name, Self.limit))
+        }
         let upstream = job.spec.flow.after.keys.sorted()
         for other in upstream {
             guard let upstreamUID = members[other]?.uid else {
-                throw Self.validationError(
-                    of: name,
-                    Problems.manifests.chainBroken(name, other)
-                )
+                throw LinkError(name, Problems.manifests.chainBroken(name, other))
             }
             try visit(other, from: path + [name])
             let first = job.spec.isFollower ? nil : chainRoots[other].flatMap { members[$0]?.uid }
@@ -65,10 +72,7 @@ package struct JobGraph: Sendable {
             let mismatched = upstream.first(where: { chainRoots[$0] != chainRoots[upstream[0]] })
         {
             let paths = [upstream[0], mismatched].map { [name] + pathToRoot(from: $0) }
-            throw Self.validationError(
-                of: name,
-                Problems.manifests.chainForked(name, paths[0], paths[1])
-            )
+            throw LinkError(name, Problems.manifests.chainForked(name, paths[0], paths[1]))
         }
         chainRoots[name] = job.spec.isFollower ? chainRoots[upstream[0]] : name
         order.append(name)
@@ -80,22 +84,6 @@ package struct JobGraph: Sendable {
             return [name]
         }
         return [name] + pathToRoot(from: next)
-    }
-
-    private static func tooLong(_ name: String) -> ValidationError {
-        validationError(
-            of: name,
-            Problems.manifests.chainTooLong(name, limit)
-        )
-    }
-
-    private static func validationError(of job: String, _ refusal: Problem) -> ValidationError {
-        let problem = Problem(
-            .fieldInvalid,
-            Reasons.validation.singleError(refusal.reason),
-            hint: refusal.hint
-        ).at("#/spec/after", refusal.reason)
-        return ValidationError(job: job, problem: problem)
     }
 
     /// The jobs that run after `first` in its chain if every run succeeds, in order.

@@ -88,7 +88,7 @@ extension Format<ScheduleList> {
         return Self(ScheduleList.shape(entry: entry.shape)) { value, location in
             let whole = value.array.map { joined($0, at: location) } ?? text.read(value, location)
             guard let whole else { return nil }
-            do throws(ScheduleSentence.Fault) {
+            do throws(ScheduleSentence.ParseError) {
                 return ScheduleList(
                     text: location.context.isStored ? whole : try ScheduleSentence.cron(of: whole)
                 )

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// Days and the times on them, such as "weekdays at 9"; each component may occur only once.
 struct Clause {
-    typealias Fault = ScheduleSentence.Fault
+    typealias ParseError = ScheduleSentence.ParseError
 
     private var interval: Phrase.Every?
     private var period: Phrase.Every?
@@ -17,8 +17,8 @@ struct Clause {
     /// Whether the parser guessed that days after a list of times narrow an earlier "every day".
     private(set) var narrowsEveryDay = false
 
-    init(_ phrases: ArraySlice<Phrase>) throws(Fault) {
-        func set<Part>(_ slot: inout Part?, _ part: Part) throws(Fault) {
+    init(_ phrases: ArraySlice<Phrase>) throws(ParseError) {
+        func set<Part>(_ slot: inout Part?, _ part: Part) throws(ParseError) {
             guard slot == nil else { throw .unclearClauses }
             slot = part
         }
@@ -73,7 +73,7 @@ struct Clause {
     }
 
     /// Returns one cron line, or several if the clause's hours have different minutes.
-    func cronLines() throws(Fault) -> [String] {
+    func cronLines() throws(ParseError) -> [String] {
         if times == nil, window == nil, minutesPast == nil, days == nil, months == nil,
             except == nil
         {
@@ -90,12 +90,12 @@ struct Clause {
 
     // MARK: Times
 
-    private func timeFields() throws(Fault) -> [String] {
+    private func timeFields() throws(ParseError) -> [String] {
         let written = times ?? window.map { [$0.from, $0.to] } ?? []
         guard !zip(written, written.dropFirst()).contains(where: { $0.isAmbiguous(before: $1) })
         else { throw .unclearTime }
         guard isEveryDay || !written.contains(where: \.isAfterMidnight) else {
-            throw Fault(reason: Reasons.sentences.nightUnclear())
+            throw ParseError(reason: Reasons.sentences.nightUnclear())
         }
         guard let interval else {
             guard window == nil, minutesPast == nil else { throw .unclearInterval }
@@ -148,7 +148,7 @@ struct Clause {
     // MARK: Days
 
     /// The day of month, month and day of week fields, and a cycle if there is one.
-    private func dateFields() throws(Fault) -> String {
+    private func dateFields() throws(ParseError) -> String {
         let days = try chosenDays()
         let months = try chosenMonths(for: days).subtracting(except?.months ?? [])
         let excluded = except?.weekdays ?? []
@@ -171,7 +171,7 @@ struct Clause {
     }
 
     /// Returns the days that the clause names, or else those that its period implies.
-    private func chosenDays() throws(Fault) -> Phrase.Days {
+    private func chosenDays() throws(ParseError) -> Phrase.Days {
         let unit = period?.unit ?? .day
         guard let days else {
             if unit == .day, months == nil || period != nil || interval != nil {
@@ -185,7 +185,7 @@ struct Clause {
         return days
     }
 
-    private func chosenMonths(for chosen: Phrase.Days) throws(Fault) -> Set<Int> {
+    private func chosenMonths(for chosen: Phrase.Days) throws(ParseError) -> Set<Int> {
         guard let period, period.unit == .quarter || period.unit == .year else {
             return months ?? Set(1...12)
         }

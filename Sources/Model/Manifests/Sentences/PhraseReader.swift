@@ -12,7 +12,7 @@ struct PhraseReader {
         words = SentenceWords(sentence)
     }
 
-    mutating func phrases() throws(ScheduleSentence.Fault) -> [Phrase] {
+    mutating func phrases() throws(ScheduleSentence.ParseError) -> [Phrase] {
         let rules: [(inout SentenceWords) -> [Phrase]?] = [
             { $0.separator() }, { $0.minutesPast() }, { $0.alternating() }, { $0.countedDays() },
             { $0.every() }, { $0.exception() }, { $0.monthsAndDay() }, { $0.window() },

@@ -10,7 +10,7 @@ package import Vocabulary
 /// ambiguous sentence is refused.
 package enum ScheduleSentence {
     /// Why a sentence is refused, and what to write instead.
-    package struct Fault: Error {
+    package struct ParseError: Error {
         package let reason: Reason
 
         static var unclearClauses: Self { Self(reason: Reasons.sentences.clausesUnclear()) }
@@ -26,8 +26,10 @@ package enum ScheduleSentence {
     ///
     /// With `narrowsEveryDay`, the days in "daily at 9am and 5pm mon-fri" apply to both times, as
     /// they did in release 0.3.0. Otherwise that sentence is refused, since it may be two clauses.
-    package static func cron(of text: String, narrowsEveryDay: Bool = false) throws(Fault) -> String
-    {
+    package static func cron(
+        of text: String,
+        narrowsEveryDay: Bool = false
+    ) throws(ParseError) -> String {
         let entries = Schedule.alternatives(in: text)
         guard entries.contains(where: isSentence) else { return text }
         var lines: [String] = []
@@ -52,10 +54,10 @@ package enum ScheduleSentence {
     private static func lines(
         of sentence: String,
         _ narrowsEveryDay: Bool
-    ) throws(Fault) -> [String] {
+    ) throws(ParseError) -> [String] {
         guard sentence.utf8.count <= byteLimit else { throw .tooLong }
         guard !["holiday", "假日"].contains(where: { sentence.lowercased().contains($0) }) else {
-            throw Fault(reason: Reasons.sentences.holidaysNeedCalendar())
+            throw ParseError(reason: Reasons.sentences.holidaysNeedCalendar())
         }
         // Like "every 2d" and unlike "every day", this is elapsed time.
         if sentence.lowercased().trimmed.wholeMatch(of: /every\s+1?\s*d(ays)?/) != nil {
@@ -71,7 +73,7 @@ package enum ScheduleSentence {
     }
 
     /// Splits `phrases` into clauses at every "and", and at commas that cannot be mere punctuation.
-    private static func clauses(of phrases: [Phrase]) throws(Fault) -> [Clause] {
+    private static func clauses(of phrases: [Phrase]) throws(ParseError) -> [Clause] {
         var clauses: [Clause] = []
         for part in phrases.split(separator: .and) {
             let pieces = part.split(separator: .comma)

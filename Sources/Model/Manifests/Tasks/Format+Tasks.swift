@@ -6,14 +6,7 @@ internal import Vocabulary
 extension Place {
     /// Parses `text` as a template, and records a fault if it is invalid.
     @discardableResult
-    func checkTemplate(_ text: String) -> TaskTemplate? {
-        do throws(TaskTemplate.ValidationError) {
-            return try TaskTemplate(text)
-        } catch {
-            report(.relaying(error.detail))
-            return nil
-        }
-    }
+    func checkTemplate(_ text: String) -> TaskTemplate? { validate { try TaskTemplate(text) } }
 
     /// Validates a template that must not use secrets, because their values would be exposed.
     func checkPublicTemplate(_ text: String) {

@@ -133,7 +133,7 @@ extension HTTPTask: Document {
         guard isLine else {
             return "a header cannot contain control characters; remove them"
         }
-        do throws(TaskTemplate.ValidationError) {
+        do throws(ValidationError) {
             _ = try TaskTemplate(text)
             return nil
         } catch {
@@ -142,11 +142,7 @@ extension HTTPTask: Document {
     }
 
     private static func checkPattern(_ text: String, at location: Place) {
-        do throws(BytePattern.ValidationError) {
-            _ = try BytePattern(text)
-        } catch {
-            location.report(.relaying(error.detail))
-        }
+        location.validate { try BytePattern(text) }
     }
 }
 

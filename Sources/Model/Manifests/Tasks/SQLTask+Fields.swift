@@ -105,11 +105,7 @@ extension SQLTask: Document {
 
     private static func checkConnection(_ connection: String, at location: Place) {
         location.checkTemplate(connection)
-        do throws(ConnectionString.ValidationError) {
-            _ = try ConnectionString(template: connection)
-        } catch {
-            location.report(.relaying(error.detail))
-        }
+        location.validate { try ConnectionString(template: connection) }
     }
 }
 
