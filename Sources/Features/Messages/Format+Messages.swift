@@ -13,6 +13,11 @@ extension Format<String> {
     /// A short string, such as a name or a few lines of description.
     package static var shortText: Self { .text(bytes: 1_000) }
 
+    /// The name of an object; anything else is refused with "write `advice`".
+    package static func objectName(advice: String) -> Self {
+        parsed(.text(bytes: 127), advice: advice) { ObjectKey.isValid(name: $0) ? $0 : nil }
+    }
+
     /// An absolute path on the node.
     package static var path: Self {
         text(bytes: ShellTask.Limits.pathBytes).only("a path that starts with /") {

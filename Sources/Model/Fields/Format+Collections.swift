@@ -73,8 +73,6 @@ extension Format<[String]> {
             $0.array == nil
         } expand: {
             [$0]
-        } shorten: { _ in
-            nil
         }
     }
 }

@@ -26,28 +26,20 @@ extension Format<String> {
     /// A string for a password or key, which error messages never quote.
     package static func secretText(bytes limit: Int) -> Self {
         let text = text(bytes: limit)
-        return Self(
-            text.shape,
-            read: { value, location in
-                guard value.string == nil else { return text.read(value, location) }
-                location.report(Reasons.fields.textNeeded())
-                return nil
-            },
-            write: text.write
-        )
+        return text.reading { value, location in
+            guard value.string == nil else { return text.read(value, location) }
+            location.report(Reasons.fields.textNeeded())
+            return nil
+        }
     }
 
     /// Like ``text(bytes:)``, but also accepts values such as `8080` and `true` as strings.
     package static func looseText(bytes limit: Int) -> Self {
         let text = text(bytes: limit)
-        return Self(
-            .scalar(bytes: limit),
-            read: { value, location in
-                let isLikeText = value.integer != nil || value.bool != nil
-                return text.read(isLikeText ? .of(value.scalarText) : value, location)
-            },
-            write: text.write
-        )
+        return text.described(as: .scalar(bytes: limit)).reading { value, location in
+            let isLikeText = value.integer != nil || value.bool != nil
+            return text.read(isLikeText ? .of(value.scalarText) : value, location)
+        }
     }
 }
 
@@ -59,13 +51,23 @@ extension Format {
         parse: @escaping @Sendable (String) -> Content?,
         text: @escaping @Sendable (Content) -> String
     ) -> Self {
-        Self(shape) { value, location in
-            let content = value.string.flatMap(parse)
-            if content == nil { location.reportInvalid(value, write: advice) }
-            return content
-        } write: {
-            .string(text($0))
-        }
+        Self(
+            shape,
+            advice: advice,
+            parse: { $0.string.flatMap(parse) },
+            write: { .string(text($0)) }
+        )
+    }
+}
+
+extension Format where Content: CustomStringConvertible & SendableMetatype {
+    /// Like ``parsed(_:advice:parse:text:)``, for a type that is written as its description.
+    package static func parsed(
+        _ shape: Shape,
+        advice: String,
+        parse: @escaping @Sendable (String) -> Content?
+    ) -> Self {
+        parsed(shape, advice: advice, parse: parse, text: { $0.description })
     }
 }
 
@@ -92,12 +94,7 @@ extension Format where Content: CaseIterable & RawRepresentable<String> & Sendab
 extension Format<Bool> {
     /// `true` or `false`.
     package static var flag: Self {
-        Self(.flag) { value, location in
-            if value.bool == nil { location.reportInvalid(value, write: "true or false") }
-            return value.bool
-        } write: {
-            .bool($0)
-        }
+        Self(.flag, advice: "true or false", parse: \.bool, write: Value.bool)
     }
 }
 
@@ -147,8 +144,6 @@ extension Format<Instant> {
     package static var instant: Format<Instant> {
         parsed(.instant, advice: #"a time such as "2026-11-21T05:00:00Z""#) {
             Instant(rfc3339: $0)
-        } text: {
-            $0.description
         }
     }
 }

@@ -28,7 +28,7 @@ extension Format {
 
     /// Returns a format that substitutes `fallback` for a value that cannot be decoded.
     package func otherwise(_ fallback: Content) -> Self where Content: Sendable {
-        Self(shape, read: { read($0, $1) ?? fallback }, write: write)
+        reading { read($0, $1) ?? fallback }
     }
 }
 
@@ -36,10 +36,6 @@ extension Format where Content: Document {
     /// The table's mapping, with `defaults` supplying everything that cannot be decoded.
     package static func document(defaults: Content) -> Self {
         let table = Content.table
-        return Self(
-            table.format.shape,
-            read: { table.read($0, at: $1, over: defaults)?.document ?? defaults },
-            write: { table.write($0) }
-        )
+        return table.format.reading { table.read($0, at: $1, over: defaults)?.document ?? defaults }
     }
 }

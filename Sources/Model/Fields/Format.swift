@@ -22,6 +22,27 @@ package struct Format<Content>: Sendable {
         self.write = write
     }
 
+    /// Creates a format that refuses what `parse` does not understand with "write `advice`".
+    package init(
+        _ shape: Shape,
+        advice: String,
+        parse: @escaping @Sendable (Value) -> Content?,
+        write: @escaping @Sendable (Content) -> Value
+    ) {
+        self.shape = shape
+        self.write = write
+        read = { value, location in
+            let content = parse(value)
+            if content == nil { location.reportInvalid(value, write: advice) }
+            return content
+        }
+    }
+
+    /// Returns a format with the same shape and encoding, which decodes with `read`.
+    package func reading(by read: @escaping @Sendable (Value, Place) -> Content?) -> Self {
+        Self(shape, read: read, write: write)
+    }
+
     /// Returns a format for another type; `convert` must report an error when it returns `nil`.
     package func converted<Other>(
         _ convert: @escaping @Sendable (Content, Place) -> Other?,
@@ -46,10 +67,8 @@ package struct Format<Content>: Sendable {
 
     /// Returns a format that rejects values failing `accepts`, which must report their errors.
     package func refined(_ accepts: @escaping @Sendable (Content, Place) -> Bool) -> Self {
-        converted {
-            accepts($0, $1) ? $0 : nil
-        } back: {
-            $0
+        reading { value, location in
+            read(value, location).flatMap { accepts($0, location) ? $0 : nil }
         }
     }
 
@@ -61,17 +80,21 @@ package struct Format<Content>: Sendable {
         }
     }
 
+    /// Like ``only(_:where:)``, but keeps an invalid value, so that later checks still see it.
+    package func expecting(
+        _ advice: String,
+        where isValid: @escaping @Sendable (Content) -> Bool
+    ) -> Self {
+        checked { if !isValid($0) { $1.reportInvalid(write($0), write: advice) } }
+    }
+
     /// Returns a format that also runs `check` on the raw value, even if decoding failed.
     package func inspected(_ check: @escaping @Sendable (Value, Place) -> Void) -> Self {
-        Self(
-            shape,
-            read: { value, location in
-                let content = read(value, location)
-                if location.context.collectsErrors { check(value, location) }
-                return content
-            },
-            write: write
-        )
+        reading { value, location in
+            let content = read(value, location)
+            if location.context.collectsErrors { check(value, location) }
+            return content
+        }
     }
 
     /// Returns a copy with a `shape` that describes the accepted values more precisely.
@@ -85,7 +108,7 @@ package struct Format<Content>: Sendable {
         _ short: Format<Short>,
         where isShort: @escaping @Sendable (Value) -> Bool,
         expand: @escaping @Sendable (Short) -> Content,
-        shorten: @escaping @Sendable (Content) -> Short?
+        shorten: @escaping @Sendable (Content) -> Short? = { _ in nil }
     ) -> Self {
         Self(.oneOf([short.shape, shape])) { value, location in
             isShort(value) ? short.read(value, location).map(expand) : read(value, location)
@@ -96,11 +119,9 @@ package struct Format<Content>: Sendable {
 
     /// A format that reports the same errors, but returns the raw value.
     package var raw: Format<Value> {
-        Format<Value>(shape) { value, location in
+        Format<Value>.data.described(as: shape).reading { value, location in
             _ = read(value, location)
             return value
-        } write: {
-            $0
         }
     }
 }

@@ -47,13 +47,8 @@ package struct SetAssignment: Equatable, Sendable {
 extension Format<String> {
     /// The format of a set's name, which follows the rule for object names.
     package static var applySet: Self {
-        text(bytes: 127).checked { name, location in
-            guard !ObjectKey.isValid(name: name) else { return }
-            location.reportInvalid(
-                .string(name),
-                write: "a-z, 0-9, and . _ / - after the first letter"
-            )
-        }
+        text(bytes: 127)
+            .expecting("a-z, 0-9, and . _ / - after the first letter", where: ObjectKey.isValid)
     }
 }
 

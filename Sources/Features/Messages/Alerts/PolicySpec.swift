@@ -202,37 +202,30 @@ extension PolicySpec.Escalation: Document {
 extension Format<[Incident.Kind]> {
     fileprivate static var incidentKinds: Self {
         let names = Incident.Kind.subscribable.map(\.rawValue)
+        let kind = Format<Incident.Kind>.parsed(
+            .word(names),
+            advice: "one or more of \(names.joined(separator: ", "))",
+            parse: { name in Incident.Kind.subscribable.first { $0.rawValue == name } },
+            text: \.rawValue
+        )
         let kinds = Format<[String]>.names().converted { written, location in
-            written.compactMap { word in
-                let kind = Incident.Kind.subscribable.first { $0.rawValue == word }
-                if kind == nil {
-                    location.reportInvalid(
-                        .string(word),
-                        write: "one or more of \(names.joined(separator: ", "))"
-                    )
-                }
-                return kind
-            }
+            written.compactMap { kind.read(.string($0), location) }
         } back: {
             $0.map(\.rawValue)
         }
-        return kinds.described(
-            as: .oneOf([.word(names), .list(of: .word(names), count: names.count)])
-        )
+        return kinds.described(as: .oneOf([kind.shape, .list(of: kind.shape, count: names.count)]))
     }
 }
 
 extension Format<String> {
     fileprivate static var zoneName: Self {
-        Self(.text(bytes: 256)) { value, location in
+        text(bytes: 256).reading { value, location in
             let isKnown = location.context.zones.map { $0.rules(named: value.string ?? "") != nil }
             guard let name = value.string, isKnown != false else {
                 location.reportInvalid(value, write: "a zone such as Europe/Berlin")
                 return nil
             }
             return name
-        } write: {
-            .string($0)
         }
     }
 }

@@ -68,14 +68,12 @@ extension ChannelSpec: Document {
         let variants = ChannelType.allCases.map {
             Shape.Variant(word: $0.rawValue, fields: table(of: $0).descriptions)
         }
-        return Format(
-            .variants(key: key, variants),
-            read: { value, location in
-                let type = value[key]?.string.flatMap(ChannelType.init)
-                return (type.flatMap { formats[$0] } ?? untyped).read(value, location)
-            },
-            write: table.format.write
-        )
+        return table.format.described(as: .variants(key: key, variants)).reading {
+            value,
+            location in
+            let type = value[key]?.string.flatMap(ChannelType.init)
+            return (type.flatMap { formats[$0] } ?? untyped).read(value, location)
+        }
     }()
 
     private static func table(of type: ChannelType?) -> FieldTable<Self> {

@@ -79,16 +79,12 @@ extension TemplateParts: Document {
 
 extension TemplateParts {
     /// The format of a translation, in which `null` removes a part of the base template.
-    fileprivate static let translation = Format<Self>(
-        format.shape,
-        read: { value, location in
-            let nulls = (value.object ?? [:]).filter { $1 == .null }
-            let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
-            let blanks = (empty.encoded.object ?? [:]).filter { nulls[$0.key] != nil }
-            return format.read(blanks.isEmpty ? value : value.with(blanks), location)
-        },
-        write: format.write
-    )
+    fileprivate static let translation = format.reading { value, location in
+        let nulls = (value.object ?? [:]).filter { $1 == .null }
+        let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
+        let blanks = (empty.encoded.object ?? [:]).filter { nulls[$0.key] != nil }
+        return format.read(blanks.isEmpty ? value : value.with(blanks), location)
+    }
 }
 
 /// The user-defined configuration of a template.
@@ -152,18 +148,11 @@ extension TemplateSpec: Document {
 extension Format<Value> {
     /// A template's name or an inline template, kept as written.
     package static var templateUse: Format<Value> {
-        let name = Format<String>.parsed(
-            .text(bytes: 127),
-            advice: "a template's name, or {text: …}",
-            parse: { ObjectKey.isValid(name: $0) ? $0 : nil },
-            text: \.self
+        let name = Format<String>.objectName(advice: "a template's name, or {text: …}")
+        return TemplateSpec.table.format.raw.or(
+            name.raw,
+            where: { $0.string != nil },
+            expand: \.self
         )
-        return TemplateSpec.table.format.raw.or(name.raw) {
-            $0.string != nil
-        } expand: {
-            $0
-        } shorten: { _ in
-            nil
-        }
     }
 }

@@ -31,8 +31,7 @@ extension PoolSpec: Document {
                 .phrase(forms: ["N/s", "N/m", "N/h"], pattern: "^[0-9]+/[smh]$"),
                 advice:
                     "1 to \(StartRate.counts.upperBound) per second, minute or hour, as in 500/s",
-                parse: StartRate.init,
-                text: \.description
+                parse: StartRate.init
             ),
             help:
                 "The maximum number of starts per second, minute or hour in the pool, across the "

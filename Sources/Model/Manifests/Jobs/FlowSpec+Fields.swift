@@ -174,15 +174,9 @@ extension Format<Sharding> {
             forms: [Sharding.nodes.text, Sharding.executors.text, "{{after.JOB.NAME}}"],
             pattern: #"^ *(nodes|executors|\+?[0-9]+|\{\{ *after\..*\}\}) *$"#
         )
-        return Self(.oneOf([.integer(1...Sharding.limit), words])) { value, location in
-            let sharding = value.scalarText.flatMap { Sharding(text: $0.filter { $0 != " " }) }
-            if sharding == nil {
-                location.reportInvalid(
-                    value,
-                    write: #"1 to \#(Sharding.limit), nodes, or "{{after.JOB.NAME}}""#
-                )
-            }
-            return sharding
+        let advice = #"1 to \#(Sharding.limit), nodes, or "{{after.JOB.NAME}}""#
+        return Self(.oneOf([.integer(1...Sharding.limit), words]), advice: advice) { value in
+            value.scalarText.flatMap { Sharding(text: $0.filter { $0 != " " }) }
         } write: {
             Int64($0.text).map(Value.integer) ?? .string($0.text)
         }

@@ -140,10 +140,6 @@ extension JobLinks: Document {
 extension Format<JobLinks> {
     /// Decodes links leniently, since only masters write them and a later release may add fields.
     fileprivate static var links: Self {
-        Self(
-            JobLinks.format.shape,
-            read: { value, _ in JobLinks(lenient: value) },
-            write: JobLinks.format.write
-        )
+        JobLinks.format.reading { value, _ in JobLinks(lenient: value) }
     }
 }

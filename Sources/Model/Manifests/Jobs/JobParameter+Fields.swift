@@ -33,21 +33,17 @@ extension JobParameter: Document {
         Field(
             "pattern",
             \.pattern,
-            .text(bytes: valueBytes).checked(checkPattern),
+            .text(bytes: valueBytes).expecting("a regular expression such as [a-z]+") { pattern in
+                ifValid { try BytePattern("^(\(pattern))$") } != nil
+            },
             help: "A regular expression that the entire value must match.",
             example: "[a-z]+"
         ),
-        Field(
-            "min",
-            \.minimum,
-            .integer(in: .min ... .max),
-            help: "The minimum value.",
-            example: 1
-        ),
+        Field("min", \.minimum, .anyInteger, help: "The minimum value.", example: 1),
         Field(
             "max",
             \.maximum,
-            .integer(in: .min ... .max),
+            .anyInteger,
             help: "The maximum value.",
             example: 31,
             narrowed: { .integer(in: ($0.minimum ?? .min) ... .max) }
@@ -65,11 +61,6 @@ extension JobParameter: Document {
                 location.reportInvalid(value, write: advice)
             }
         }
-    }
-
-    private static func checkPattern(_ pattern: String, at location: Place) {
-        guard ifValid({ try BytePattern("^(\(pattern))$") }) == nil else { return }
-        location.reportInvalid(.string(pattern), write: "a regular expression such as [a-z]+")
     }
 }
 
@@ -150,12 +141,8 @@ extension Format<[String: String]> {
 
 extension Format<String> {
     fileprivate static var anyScalar: Self {
-        Self(.scalar(bytes: JobParameter.valueBytes)) { value, location in
-            if value.scalarText == nil { location.reportInvalid(value, write: "a string") }
-            return value.scalarText
-        } write: {
-            .string($0)
-        }
+        let shape = Shape.scalar(bytes: JobParameter.valueBytes)
+        return Self(shape, advice: "a string", parse: \.scalarText, write: Value.string)
     }
 }
 

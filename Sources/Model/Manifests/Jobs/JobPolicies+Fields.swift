@@ -73,11 +73,7 @@ extension NodeSelector: Document {
     ])
 
     private static let nodeNames = Format.strings(count: Limits.nodes, bytes: Limits.tagBytes)
-        .converted { names, _ in
-            names.map { NodeName($0) }
-        } back: {
-            $0.map(\.text)
-        }
+        .mapped({ $0.map(NodeName.init) }, back: { $0.map(\.text) })
 }
 
 extension Retention: Document {

@@ -3,24 +3,12 @@
 internal import Fields
 package import Vocabulary
 
-/// A word with an optional number in parentheses.
-private struct PolicyExpression {
-    let word: String
-    let number: Int?
-
-    init?(_ text: String) {
-        guard let open = text.firstIndex(of: "(") else {
-            word = text
-            number = nil
-            return
-        }
-        let inside = text[text.index(after: open)...].dropLast()
-        guard text.hasSuffix(")"), inside.allSatisfy(\.isWholeNumber), inside.count <= 9,
-            let number = Int(inside)
-        else { return nil }
-        word = String(text[..<open])
-        self.number = number
-    }
+/// Parses `word(N)`, and returns the number if it is in `range`.
+private func argument(of word: String, in text: String, range: ClosedRange<Int>) -> Int? {
+    guard text.hasPrefix(word + "("), text.hasSuffix(")") else { return nil }
+    let digits = text.dropFirst(word.count + 1).dropLast()
+    guard digits.allSatisfy(\.isWholeNumber), digits.count <= 9 else { return nil }
+    return Int(digits).flatMap { range.contains($0) ? $0 : nil }
 }
 
 extension OverlapPolicy {
@@ -34,19 +22,6 @@ extension OverlapPolicy {
         case .replace: "replace"
         }
     }
-
-    init?(text: String) {
-        guard let call = PolicyExpression(text) else { return nil }
-        switch (call.word, call.number) {
-        case ("forbid", nil): self = .forbid
-        case ("queue", nil): self = .queue
-        case ("replace", nil): self = .replace
-        case ("allow", nil): self = .allow(limit: nil)
-        case ("allow", let limit?) where Limits.overlappingRuns.contains(limit):
-            self = .allow(limit: limit)
-        default: return nil
-        }
-    }
 }
 
 extension MisfirePolicy {
@@ -58,16 +33,6 @@ extension MisfirePolicy {
         case .all(let limit): "all(\(limit))"
         }
     }
-
-    init?(text: String) {
-        guard let call = PolicyExpression(text) else { return nil }
-        switch (call.word, call.number) {
-        case ("latest", nil): self = .latest
-        case ("skip", nil): self = .skip
-        case ("all", let limit?) where Limits.catchUpRuns.contains(limit): self = .all(limit: limit)
-        default: return nil
-        }
-    }
 }
 
 extension NodeLossPolicy {
@@ -75,16 +40,6 @@ extension NodeLossPolicy {
         switch self {
         case .lost: "lost"
         case .retry(let limit): "retry(\(limit))"
-        }
-    }
-
-    init?(text: String) {
-        guard let call = PolicyExpression(text) else { return nil }
-        switch (call.word, call.number) {
-        case ("lost", nil): self = .lost
-        case ("retry", let limit?) where Limits.nodeLossRetries.contains(limit):
-            self = .retry(limit: limit)
-        default: return nil
         }
     }
 }
@@ -124,7 +79,14 @@ extension Format<OverlapPolicy> {
         parsed(
             .calls(["forbid", "queue", "allow", "allow(N)", "replace"]),
             advice: #""forbid", "queue", "allow", "allow(3)" or "replace""#,
-            parse: OverlapPolicy.init(text:),
+            parse: { text in
+                [OverlapPolicy.forbid, .queue, .replace, .allow(limit: nil)].first {
+                    $0.text == text
+                }
+                    ?? argument(of: "allow", in: text, range: Limits.overlappingRuns).map(
+                        OverlapPolicy.allow
+                    )
+            },
             text: \.text
         )
     }
@@ -135,7 +97,12 @@ extension Format<MisfirePolicy> {
         parsed(
             .calls(["latest", "skip", "all(N)"]),
             advice: #""latest", "skip" or "all(100)", with a number from 1 to 10000"#,
-            parse: MisfirePolicy.init(text:),
+            parse: { text in
+                [MisfirePolicy.latest, .skip].first { $0.text == text }
+                    ?? argument(of: "all", in: text, range: Limits.catchUpRuns).map(
+                        MisfirePolicy.all
+                    )
+            },
             text: \.text
         )
     }
@@ -146,7 +113,12 @@ extension Format<NodeLossPolicy> {
         parsed(
             .calls(["lost", "retry(N)"]),
             advice: #""lost", or "retry(1)" with a number from 1 to 100"#,
-            parse: NodeLossPolicy.init(text:),
+            parse: { text in
+                if text == NodeLossPolicy.lost.text { return .lost }
+                return argument(of: "retry", in: text, range: Limits.nodeLossRetries).map(
+                    NodeLossPolicy.retry
+                )
+            },
             text: \.text
         )
     }

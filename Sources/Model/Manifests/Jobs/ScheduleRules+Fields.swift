@@ -83,12 +83,9 @@ extension Format<ScheduleBounds.Bound> {
     fileprivate static var bound: Self {
         parsed(
             .phrase(forms: ["YYYY-MM-DD"], pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}"),
-            advice: ScheduleBounds.Bound.form
-        ) {
-            ScheduleBounds.Bound($0)
-        } text: {
-            $0.description
-        }
+            advice: ScheduleBounds.Bound.form,
+            parse: ScheduleBounds.Bound.init
+        )
     }
 }
 

@@ -1,6 +1,7 @@
 // The fields of a job's timers and of its webhook.
 
 package import Fields
+internal import Messages
 package import Vocabulary
 
 extension TimerSpec: Document {
@@ -41,11 +42,9 @@ extension HookSpec: Document {
         Field(
             "secret",
             \.secret,
-            .parsed(.scalar(bytes: 127), advice: "the name of a secret, as in rota secret list") {
-                ObjectKey.isValid(name: $0) ? $0 : nil
-            } text: {
-                $0
-            },
+            .objectName(advice: "the name of a secret, as in rota secret list").described(
+                as: .scalar(bytes: 127)
+            ),
             help: "The name of the tenant's secret that signs requests, or that is their token.",
             example: "github-hook"
         )
@@ -55,8 +54,6 @@ extension HookSpec: Document {
             \.header,
             .parsed(.scalar(bytes: 200), advice: "the name of a header") {
                 HookSelector($0).flatMap { $0.path == nil ? $0.text : nil }
-            } text: {
-                $0
             },
             help:
                 "With `token`: the header that carries the token. By default, `Authorization: "
@@ -84,7 +81,7 @@ extension HookSpec: Document {
         Field(
             "parameters",
             \.parameters,
-            .map(of: .part, count: 64) { _, _ in nil },
+            .map(of: .part, count: 64),
             help: "The header or JSON pointer from which each of the job's parameters is taken.",
             example: ["commit": "/after"]
         ),

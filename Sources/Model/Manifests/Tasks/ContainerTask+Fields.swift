@@ -126,19 +126,11 @@ extension Format<Mount> {
         parsed(
             .phrase(forms: ["HOST:CONTAINER", "HOST:CONTAINER:ro"], pattern: "^/"),
             advice: "two paths that start with /, such as /srv/out:/out or /srv/in:/in:ro",
-            parse: { Mount($0) },
-            text: { $0.description }
+            parse: { Mount($0) }
         )
     }
 }
 
 extension Format<[String]> {
-    fileprivate static var containerArguments: Self {
-        let limit = ShellTask.Limits.commandBytes
-        return list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
-            .refined { arguments, location in
-                let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
-                return location.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))
-            }
-    }
+    fileprivate static var containerArguments: Self { argumentList.refined(fitsCommandLine) }
 }

@@ -54,19 +54,13 @@ extension Format<String> {
     /// This format with ``FileReference`` added to its shape; an unresolved reference is refused.
     var orFileReference: Self {
         let reference = FileReference.format
-        return Self(
-            .oneOf([shape, reference.shape]),
-            read: { value, location in
-                guard value.object != nil else { return read(value, location) }
-                if reference.read(value, location) != nil {
-                    location.report(
-                        Reasons.tasks.fileBesideManifest()
-                    )
-                }
-                return nil
-            },
-            write: write
-        )
+        return described(as: .oneOf([shape, reference.shape])).reading { value, location in
+            guard value.object != nil else { return read(value, location) }
+            if reference.read(value, location) != nil {
+                location.report(Reasons.tasks.fileBesideManifest())
+            }
+            return nil
+        }
     }
 }
 

@@ -281,10 +281,8 @@ extension Format<String> {
 
     fileprivate static var method: Self {
         let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
-        return text(bytes: 32).described(as: .word(methods)).checked { method, location in
-            guard !methods.contains(method) else { return }
-            location.reportInvalid(.string(method), write: methods.joined(separator: ", "))
-        }
+        return text(bytes: 32).described(as: .word(methods))
+            .expecting(methods.joined(separator: ", ")) { methods.contains($0) }
     }
 }
 
@@ -293,18 +291,16 @@ extension Format<ClosedRange<Int>> {
     fileprivate static var statuses: Self {
         let all = Limits.expectedStatus
         let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "[0-9]{3}-.*[0-9]{3}")
-        return Self(.oneOf([.integer(all), range])) { value, location in
+        let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
+        let advice = #"\#(codes), or a range such as "200-299""#
+        return Self(.oneOf([.integer(all), range]), advice: advice) { value in
             let ends =
                 value.integer.map { [Int($0)] }
                 ?? value.string?.split(separator: "-", omittingEmptySubsequences: false)
                 .compactMap { Int($0) } ?? []
             guard let low = ends.first, let high = ends.last, low <= high, all.contains(low),
                 all.contains(high), value.integer != nil || ends.count == 2
-            else {
-                let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
-                location.reportInvalid(value, write: #"\#(codes), or a range such as "200-299""#)
-                return nil
-            }
+            else { return nil }
             return low...high
         } write: {
             $0.count == 1 ? .of($0.lowerBound) : .string("\($0.lowerBound)-\($0.upperBound)")

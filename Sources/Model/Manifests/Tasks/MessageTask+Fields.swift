@@ -32,7 +32,9 @@ extension MessageTask: Document {
         Field(
             "attach",
             \.attachment,
-            .text(bytes: 200).templates().checked(checkFileName),
+            .text(bytes: 200).templates().expecting("a name that ends in .xlsx or .csv") {
+                $0.hasSuffix(".xlsx") || $0.hasSuffix(".csv")
+            },
             help: "The name of the file that the rows of `sql` are attached as: `.xlsx` or `.csv`.",
             example: "orders.xlsx"
         ),
@@ -63,11 +65,9 @@ extension MessageTask: Document {
 
     /// The task's format, which returns even an incomplete task, so that related job fields are
     /// checked.
-    package static let format = Format<Self>(
-        table.format.shape,
-        read: { table.read($0, at: $1)?.document },
-        write: table.format.write
-    )
+    package static let format: Format<Self> = table.format.reading {
+        table.read($0, at: $1)?.document
+    }
 
     /// Whether the message requires the rows of an SQL statement.
     var needsRows: Bool { attachment != nil || names.contains { $0.hasPrefix(Self.rowPrefix) } }
@@ -77,11 +77,6 @@ extension MessageTask: Document {
         (texts + template.allStrings.sorted()).flatMap { text in
             ifValid { try MessageTemplate.parse(text) }?.names ?? []
         }
-    }
-
-    private static func checkFileName(_ name: String, at location: Place) {
-        guard !name.hasSuffix(".xlsx"), !name.hasSuffix(".csv") else { return }
-        location.reportInvalid(.string(name), write: "a name that ends in .xlsx or .csv")
     }
 }
 

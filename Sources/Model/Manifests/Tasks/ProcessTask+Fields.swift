@@ -85,10 +85,6 @@ extension Format<[Int]> {
         exitCodes.inspected { value, location in
             if value == [] { location.report(Reasons.tasks.noSuccessfulExit()) }
         }
-        .converted { codes, _ in
-            codes == [0] ? [] : codes
-        } back: {
-            $0
-        }
+        .mapped({ $0 == [0] ? [] : $0 }, back: \.self)
     }
 }

@@ -202,37 +202,32 @@ extension Format<String> {
 }
 
 extension Format<[String]> {
+    static var argumentList: Self {
+        list(of: Format<String>.text(bytes: Limits.commandBytes), count: Limits.arguments)
+    }
+
+    static func fitsCommandLine(_ arguments: [String], at location: Place) -> Bool {
+        let limit = Limits.commandBytes
+        let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
+        return location.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))
+    }
+
     /// The format of a program's path and arguments; one invalid item rejects the whole list.
     fileprivate static var program: Self {
-        let limit = Limits.commandBytes
-        let list = list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
-        return Self(
-            list.shape,
-            read: { value, location in
-                guard let items = value.array, !items.isEmpty else {
-                    let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
-                    location.reportInvalid(value, write: "a list of strings such as \(example)")
-                    return nil
-                }
-                guard let arguments = list.read(value, location), arguments.count == items.count
-                else {
-                    return nil
-                }
-                let bytes = arguments.reduce(0) { $0 + $1.utf8.count + 1 }
-                let isValid =
-                    location.require(
-                        bytes <= limit,
-                        Reasons.tasks.commandTooLong(limit)
-                    )
-                    && location[0].require(
-                        arguments[0].hasPrefix("/"),
-                        of: items[0],
-                        write: "a path that starts with /"
-                    )
-                return isValid ? arguments : nil
-            },
-            write: list.write
-        )
+        let list = argumentList
+        return list.reading { value, location in
+            guard let items = value.array, !items.isEmpty else {
+                let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
+                location.reportInvalid(value, write: "a list of strings such as \(example)")
+                return nil
+            }
+            guard let arguments = list.read(value, location), arguments.count == items.count,
+                fitsCommandLine(arguments, at: location)
+            else { return nil }
+            let isPath = arguments[0].hasPrefix("/")
+            return location[0].require(isPath, of: items[0], write: "a path that starts with /")
+                ? arguments : nil
+        }
     }
 }
 

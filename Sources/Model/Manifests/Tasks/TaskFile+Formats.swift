@@ -6,12 +6,9 @@ internal import Vocabulary
 extension Format<TaskFile> {
     /// The format of a script, which must begin with a `#!` line.
     static var script: Self {
-        Format<String>.fileText.converted { text, _ in
-            TaskFile(script: text)
-        } back: {
-            $0.text
-        }
-        .refined { script, location in
+        Format<String>.fileText.mapped(TaskFile.init(script:), back: \.text).refined {
+            script,
+            location in
             let validationError = script.scriptError
             return location.require(validationError == nil, .relaying(validationError ?? ""))
         }
