@@ -52,19 +52,13 @@ package struct DocumentError: Error, Equatable, Sendable {
             "the document has more than \(limit) values; split it"
         case .notUTF8: "these bytes are not UTF-8; save the file as UTF-8"
         case .controlCharacter(let code):
-            "the control character \(Self.codePoint(code)) is not allowed here; remove it, or write"
-                + " it as an escape in double quotes"
+            "the control character U+\(code.padded(to: 4, radix: 16)) is not allowed here; remove"
+                + " it, or write it as an escape in double quotes"
         case .duplicateKey(let key, let firstLine):
             "the key \(quoted(key)) is already "
                 + (firstLine.map { "on line \($0)" } ?? "in this object")
                 + "; remove one of the two"
         case .nonStringKey: "a key must be plain text, not a list or mapping"
-        default: syntaxMessage
-        }
-    }
-
-    private var syntaxMessage: String {
-        switch kind {
         case .unexpected(let found, let expected): "expected \(expected), found \(found)"
         case .unexpectedEnd(let expected): "the document ends here; expected \(expected)"
         case .unknownLiteral(let word):
@@ -94,7 +88,6 @@ package struct DocumentError: Error, Equatable, Sendable {
             "\(quoted(number)) cannot be stored as a number; write a finite one, or put it in "
                 + "quotes"
         case .syntax(let detail, let advice): advice.isEmpty ? detail : "\(detail); \(advice)"
-        default: ""
         }
     }
 
@@ -105,11 +98,6 @@ package struct DocumentError: Error, Equatable, Sendable {
 
     private static func start(of text: String, scalars count: Int) -> String {
         String(text.unicodeScalars.prefix(count)).escapingInvisibles
-    }
-
-    private static func codePoint(_ code: UInt32) -> String {
-        let digits = String(code, radix: 16, uppercase: true)
-        return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
     }
 }
 

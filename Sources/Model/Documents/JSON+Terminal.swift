@@ -12,15 +12,8 @@ extension JSON {
         // Outside strings, the only control characters are the newlines of pretty printing.
         let needsEscape = { (scalar: Unicode.Scalar) in scalar.isControl && scalar != "\n" }
         guard canonical.unicodeScalars.contains(where: needsEscape) else { return canonical }
-        var text = ""
-        for scalar in canonical.unicodeScalars {
-            if needsEscape(scalar) {
-                let digits = String(scalar.value, radix: 16)
-                text += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-            } else {
-                text.unicodeScalars.append(scalar)
-            }
+        return canonical.replacingScalars {
+            needsEscape($0) ? "\\u" + $0.value.padded(to: 4, radix: 16).lowercased() : nil
         }
-        return text
     }
 }

@@ -21,15 +21,7 @@ struct YAMLWriter {
         for (index, item) in items.enumerated() {
             if index > 0 { text += spaces(indent) }
             text += "-"
-            switch item {
-            case .array(let items) where !items.isEmpty:
-                text += " "
-                write(items, order, indent: indent + 2)
-            case .object(let fields) where !fields.isEmpty:
-                text += " "
-                write(fields, order, indent: indent + 2)
-            default: writeLeaf(item, indent: indent + 2)
-            }
+            write(nested: item, order, after: " ", indent: indent + 2)
         }
     }
 
@@ -39,28 +31,31 @@ struct YAMLWriter {
             let written = quotedIfNeeded(key)
             let isLong = written.utf8.count > Self.longestPlainKey
             text += isLong ? "? \(written)\n\(spaces(indent)):" : "\(written):"
-            switch value {
-            case .array(let items) where !items.isEmpty:
-                text += "\n" + spaces(indent + 2)
-                write(items, order, indent: indent + 2)
-            case .object(let fields) where !fields.isEmpty:
-                text += "\n" + spaces(indent + 2)
-                write(fields, order, indent: indent + 2)
-            default: writeLeaf(value, indent: indent + 2)
-            }
+            write(nested: value, order, after: "\n" + spaces(indent + 2), indent: indent + 2)
         }
     }
 
-    /// Writes the scalar that follows `key:` or `-`, and the newline.
-    private mutating func writeLeaf(_ value: Value, indent: Int) {
-        if case .string(let string) = value, Self.fitsBlock(string) {
+    /// Writes the value that follows `key:` or `-`; `gap` precedes a list or mapping.
+    private mutating func write(
+        nested value: Value,
+        _ order: KeyOrder,
+        after gap: String,
+        indent: Int
+    ) {
+        switch value {
+        case .array(let items) where !items.isEmpty:
+            text += gap
+            write(items, order, indent: indent)
+        case .object(let fields) where !fields.isEmpty:
+            text += gap
+            write(fields, order, indent: indent)
+        case .string(let string) where Self.fitsBlock(string):
             text += " \(Self.blockHeader(of: string))\n"
             let body = string.hasSuffix("\n") ? string.dropLast() : string[...]
             for line in body.split(separator: "\n", omittingEmptySubsequences: false) {
                 text += line.isEmpty ? "\n" : "\(spaces(indent))\(line)\n"
             }
-        } else {
-            text += " \(scalar(value))\n"
+        default: text += " \(scalar(value))\n"
         }
     }
 
@@ -137,20 +132,16 @@ struct YAMLWriter {
     }
 
     private func quoted(_ text: String) -> String {
-        var result = "\""
-        for scalar in text.unicodeScalars {
+        let escaped = text.replacingScalars { scalar in
             switch scalar {
-            case "\"": result += "\\\""
-            case "\\": result += "\\\\"
-            case "\n": result += "\\n"
-            case "\t": result += "\\t"
-            case _ where scalar == " " || Self.isVisible(scalar):
-                result.unicodeScalars.append(scalar)
-            default:
-                let digits = String(scalar.value, radix: 16, uppercase: true)
-                result += "\\U" + String(repeating: "0", count: 8 - digits.count) + digits
+            case "\"": "\\\""
+            case "\\": "\\\\"
+            case "\n": "\\n"
+            case "\t": "\\t"
+            case _ where scalar == " " || Self.isVisible(scalar): nil
+            default: "\\U" + scalar.value.padded(to: 8, radix: 16)
             }
         }
-        return result + "\""
+        return "\"\(escaped)\""
     }
 }

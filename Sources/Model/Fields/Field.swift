@@ -107,9 +107,7 @@ extension Field {
 
     /// Returns a copy whose omission is an error; `advice` says what to write.
     package func required(write advice: String? = nil) -> Self {
-        var field = markedRequired
-        field.missingError = Reasons.validation.fieldMissing(advice)
-        return field
+        modified(markedRequired) { $0.missingError = Reasons.validation.fieldMissing(advice) }
     }
 
     /// A copy that is always encoded, and is described as required.
@@ -129,52 +127,38 @@ extension Field {
 
     /// A copy that treats `null` as a value rather than as an omission.
     package var readingNull: Self {
-        var field = self
-        field.readsNull = true
-        return field
+        modified(self) { $0.readsNull = true }
     }
 
     /// Returns a copy that is one of its table's alternatives, unless `other` is present too.
     package func alternative(unless other: String? = nil) -> Self {
-        var field = self
-        field.description.presence = .alternative(unless: other)
-        return field
+        modified(self) { $0.description.presence = .alternative(unless: other) }
     }
 
     /// Returns a copy that records how the short `form` accepted by its format expands to a
     /// mapping.
     package func shortened(to form: ShortForm) -> Self {
-        var field = self
-        field.description.shortForm = form
-        return field
+        modified(self) { $0.description.shortForm = form }
     }
 
     /// Returns a copy that is suggested when a user writes one of `synonyms`, which stay invalid.
     package func known(as synonyms: String...) -> Self {
-        var field = self
-        field.description.synonyms = synonyms
-        return field
+        modified(self) { $0.description.synonyms = synonyms }
     }
 
     /// Returns a copy that is encoded exactly when `condition` holds, even at its default.
     package func encoded(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
-        var field = self
-        field.isEncoded = condition
-        return field
+        modified(self) { $0.isEncoded = condition }
     }
 
     /// Returns a copy that decoding ignores unless `condition` holds.
     package func read(if condition: @escaping @Sendable (MappingMembers<Owner>) -> Bool) -> Self {
-        var field = self
-        field.isRead = condition
-        return field
+        modified(self) { $0.isRead = condition }
     }
 
     /// Returns a copy with a `rule` that completes the document after this field is processed.
     package func then(_ rule: @escaping Rule) -> Self {
-        var field = self
-        field.rules.append(rule)
-        return field
+        modified(self) { $0.rules.append(rule) }
     }
 
     /// Returns a copy with a `check` that validates it against the earlier fields.

@@ -42,16 +42,12 @@ package struct FieldTable<Owner: Document>: Sendable {
         for noun: String,
         ifNone reportMissing: @escaping @Sendable (MappingMembers<Owner>) -> Void
     ) -> Self {
-        var table = self
-        table.choice = Choice(noun: noun, reportMissing: reportMissing)
-        return table
+        modified(self) { $0.choice = Choice(noun: noun, reportMissing: reportMissing) }
     }
 
     /// Returns a copy with a `rule` that completes the document after its last field.
     package func then(_ rule: @escaping Field<Owner>.Rule) -> Self {
-        var table = self
-        table.rules.append(rule)
-        return table
+        modified(self) { $0.rules.append(rule) }
     }
 
     /// Returns a copy that rejects each of `names` with `advice` instead of listing the valid

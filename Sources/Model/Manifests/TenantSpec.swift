@@ -45,9 +45,7 @@ package struct TenantSpec: Equatable, Sendable {
 
     /// Returns a copy with its quotas replaced.
     package func with(quotas: [Quota: Int]) -> Self {
-        var spec = self
-        spec.quotas = quotas
-        return spec
+        modified(self) { $0.quotas = quotas }
     }
 
     /// Returns a job's `spec` with omitted fields filled in from the defaults.

@@ -37,11 +37,8 @@ package struct User: Equatable, Sendable {
 
     /// Whether `name` is `[a-z0-9][a-z0-9._@+-]{0,99}`.
     package static func isValid(name: String) -> Bool {
-        let isLetter = { (byte: UInt8) in
-            (0x61...0x7A).contains(byte) || (0x30...0x39).contains(byte)
-        }
-        return name.utf8.count <= 100 && name.utf8.first.map(isLetter) == true
-            && name.utf8.allSatisfy { isLetter($0) || "._@+-".utf8.contains($0) }
+        name.utf8.count <= 100 && name.utf8.first?.isLowercaseOrDigit == true
+            && name.utf8.allSatisfy { $0.isLowercaseOrDigit || "._@+-".utf8.contains($0) }
     }
 
     /// The user's stored form.

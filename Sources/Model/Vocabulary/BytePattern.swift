@@ -132,13 +132,7 @@ struct ByteSet: Equatable, Sendable {
 
     static let digits = Self(0x30...0x39)
     static let spaces = Self([0x20, 0x09, 0x0A, 0x0B, 0x0C, 0x0D])
-    static let wordBytes: Self = {
-        var set = Self(0x30...0x39)
-        set.formUnion(Self(0x41...0x5A))
-        set.formUnion(Self(0x61...0x7A))
-        set.insert(0x5F)
-        return set
-    }()
+    static let wordBytes = Self((0...UInt8.max).filter(\.isLetterOrDigit) + [UInt8(ascii: "_")])
 }
 
 extension JobSpec {

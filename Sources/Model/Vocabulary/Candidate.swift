@@ -115,9 +115,7 @@ package struct Eligibility: Equatable, Sendable {
     package struct Requirements: Hashable, Sendable {
         /// Requirements that every node meets, whichever tenants it serves.
         package static let anyNode = {
-            var requirements = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
-            requirements.tenant = nil
-            return requirements
+            modified(Self(of: JobSpec(task: .shell(ShellTask(command: ""))))) { $0.tenant = nil }
         }()
 
         private(set) var tenant: String?

@@ -107,8 +107,7 @@ private struct ConnectionReader {
             return [ConnectionString.Pair(key: "dsn", value: String(rest))]
         }
         while !rest.isEmpty {
-            let lead = rest.prefix { $0 == ";" || $0.isWhitespace }
-            rest = rest[lead.endIndex...]
+            rest = rest.drop { $0 == ";" || $0.isWhitespace }
             if !rest.isEmpty { try readPair() }
         }
         return pairs
@@ -117,9 +116,7 @@ private struct ConnectionReader {
     private mutating func readPair() throws(ValidationError) {
         let written = rest.prefix { $0 != "=" && $0 != ";" }
         let key = written.filter { $0 != " " }.lowercased()
-        let isPlain = key.utf8.allSatisfy {
-            (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x5F || $0 == 0x2D
-        }
+        let isPlain = key.utf8.allSatisfy { $0.isLowercaseOrDigit || "_-".utf8.contains($0) }
         guard !key.isEmpty, isPlain, written.endIndex < rest.endIndex, rest[written.endIndex] == "="
         else {
             throw validationError(
@@ -136,19 +133,19 @@ private struct ConnectionReader {
     private mutating func readValue(of key: String) throws(ValidationError) -> String {
         rest = rest.drop { $0 == " " }
         guard rest.first == "{" else {
-            let value = rest.prefix { $0 != ";" }
+            var value = rest.prefix { $0 != ";" }
             rest = rest[value.endIndex...]
             guard !value.contains(where: { "{}".contains($0) }) else {
                 throw validationError(
                     "the value of \(key) contains braces; write { before and } after it"
                 )
             }
-            return value.trimmed
+            while value.last == " " { value.removeLast() }
+            return String(value)
         }
         rest = rest.dropFirst()
         var value = ""
-        while let next = rest.first {
-            rest = rest.dropFirst()
+        while let next = rest.popFirst() {
             guard next == "}" else {
                 value.append(next)
                 continue
@@ -183,13 +180,5 @@ private struct ConnectionReader {
             }
         }
         return result
-    }
-}
-
-extension Substring {
-    fileprivate var trimmed: String {
-        var text = drop { $0 == " " }
-        while text.last == " " { text.removeLast() }
-        return String(text)
     }
 }

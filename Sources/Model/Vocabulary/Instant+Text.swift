@@ -67,10 +67,9 @@ private struct DigitScanner {
         guard accept(".") else { return 0 }
         var value = 0
         var count = 0
-        while let digit = rest.first, (0x30...0x39).contains(digit) {
-            if count < 3 { value = value * 10 + Int(digit - 0x30) }
+        while let digit = number(digits: 1) {
+            if count < 3 { value = value * 10 + digit }
             count += 1
-            rest.removeFirst()
         }
         guard count > 0 else { return nil }
         for _ in count..<max(count, 3) { value *= 10 }
@@ -95,6 +94,12 @@ extension BinaryInteger {
         let digits = String(self)
         let padding = width - digits.utf8.count
         return padding > 0 ? String(repeating: "0", count: padding) + digits : digits
+    }
+
+    /// The upper-case digits in base `radix`, with leading zeros up to `width`.
+    package func padded(to width: Int, radix: Int) -> String {
+        let digits = String(self, radix: radix, uppercase: true)
+        return String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
     }
 }
 

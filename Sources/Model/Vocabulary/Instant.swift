@@ -18,10 +18,7 @@ package struct Instant: Hashable, Comparable, Sendable {
     package static let epoch = Self(unixMilliseconds: 0)
 
     /// Whole seconds since the epoch, rounded towards the past.
-    package var unixSeconds: Int64 {
-        let (seconds, rest) = unixMilliseconds.quotientAndRemainder(dividingBy: 1_000)
-        return rest < 0 ? seconds - 1 : seconds
-    }
+    package var unixSeconds: Int64 { unixMilliseconds.floorDivided(by: 1_000) }
 
     /// The instant `duration` later; parts of a millisecond are dropped.
     package func advanced(by duration: Duration) -> Self {

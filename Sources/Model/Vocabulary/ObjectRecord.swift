@@ -46,13 +46,12 @@ package struct ObjectKey: Hashable, Comparable, Sendable {
     /// Clients and proxies remove such segments from URLs (RFC 3986, 6.2.2.3), and would reach
     /// another object.
     package static func isValid(name: String) -> Bool {
-        let letters = Set("abcdefghijklmnopqrstuvwxyz0123456789".utf8)
-        guard let first = name.utf8.first, letters.contains(first), name.utf8.count <= 127 else {
+        guard name.utf8.first?.isLowercaseOrDigit == true, name.utf8.count <= 127 else {
             return false
         }
         let segments = name.split(separator: "/", omittingEmptySubsequences: false)
         return !segments.contains { ["", ".", ".."].contains($0) }
-            && name.utf8.allSatisfy { letters.contains($0) || "._/-".utf8.contains($0) }
+            && name.utf8.allSatisfy { $0.isLowercaseOrDigit || "._/-".utf8.contains($0) }
     }
 }
 

@@ -5,9 +5,18 @@ extension String {
     /// terminal.
     package var sanitized: String {
         guard unicodeScalars.contains(where: \.isControl) else { return self }
+        return replacingScalars { $0.isControl ? "·" : nil }
+    }
+
+    /// Returns the string with each scalar's `replacement`; `nil` keeps the scalar.
+    package func replacingScalars(_ replacement: (Unicode.Scalar) -> String?) -> String {
         var text = ""
         for scalar in unicodeScalars {
-            text.unicodeScalars.append(scalar.isControl ? "·" : scalar)
+            if let new = replacement(scalar) {
+                text += new
+            } else {
+                text.unicodeScalars.append(scalar)
+            }
         }
         return text
     }

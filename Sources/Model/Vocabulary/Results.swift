@@ -9,10 +9,7 @@ package enum ResultName {
     /// Whether `name` has only lower-case letters, digits, `_`, `.` and `-`, and is not too long.
     package static func isValid(_ name: some StringProtocol) -> Bool {
         (1...byteLimit).contains(name.utf8.count)
-            && name.utf8.allSatisfy { byte in
-                (0x61...0x7A).contains(byte) || (0x30...0x39).contains(byte)
-                    || "_.-".utf8.contains(byte)
-            }
+            && name.utf8.allSatisfy { $0.isLowercaseOrDigit || "_.-".utf8.contains($0) }
     }
 }
 

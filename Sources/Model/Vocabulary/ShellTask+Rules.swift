@@ -13,8 +13,8 @@ extension ShellTask {
 
     /// Why `name` cannot name a variable of a task's environment, or `nil`.
     package static func validationError(ofVariable name: String) -> String? {
-        let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || isLetterOrDigit($0) }
-        guard let first = name.utf8.first, isPlain, !(0x30...0x39).contains(first) else {
+        let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || $0.isLetterOrDigit }
+        guard let first = name.utf8.first, isPlain, !first.isDigit else {
             let shown = String(name.unicodeScalars.prefix(40)).escapingInvisibles
             let dots = name.unicodeScalars.count > 40 ? "…" : ""
             return """
@@ -33,11 +33,7 @@ extension ShellTask {
     /// - SeeAlso: useradd(8), "Caveats".
     package static func isUser(_ name: String) -> Bool {
         guard let first = name.utf8.first, name.utf8.count <= Limits.userBytes else { return false }
-        return name.utf8.allSatisfy { "_-.".utf8.contains($0) || isLetterOrDigit($0) }
-            && (first == UInt8(ascii: "_") || (0x41...0x5A).contains(first & 0xDF))
-    }
-
-    private static func isLetterOrDigit(_ byte: UInt8) -> Bool {
-        (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte & 0xDF)
+        return name.utf8.allSatisfy { "_-.".utf8.contains($0) || $0.isLetterOrDigit }
+            && (first == UInt8(ascii: "_") || first.isLetter)
     }
 }

@@ -82,9 +82,7 @@ package struct ShellTask: Hashable, ProcessTask {
             pasted.interpreter.first?.hasPrefix("/") == true,
             !pasted.interpreter.joined().contains("\r")
         else { return self }
-        var task = self
-        task.form = .script(pasted)
-        return task
+        return modified(self) { $0.form = .script(pasted) }
     }
 
     /// The task's script and files; if there are any, each run gets its own folder.

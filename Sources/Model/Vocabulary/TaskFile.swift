@@ -54,10 +54,7 @@ package struct TaskFile: Hashable, Sendable {
     /// Splits `path` into components by bytes, as the kernel does.
     ///
     /// A slash with a combining accent is a different `Character`, but still a separator.
-    package static func segments(of path: String) -> [String] {
-        path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-            .map { String(decoding: $0, as: UTF8.self) }
-    }
+    package static func segments(of path: String) -> [String] { path.parts(between: "/") }
 
     /// Why `name` cannot name a file beside a script, or `nil`.
     package static func validationError(ofName name: String) -> String? {

@@ -27,13 +27,8 @@ extension TaskTemplate {
                     followsBackslash = byte == UInt8(ascii: "\\") && !followsBackslash
                 }
             case .name(let name):
-                placeholders.append(
-                    JSONPlaceholder(
-                        name: name,
-                        isEscaped: piece != piece.bare,
-                        isInString: isInString
-                    )
-                )
+                let isEscaped = piece != piece.bare
+                placeholders.append(.init(name: name, isEscaped: isEscaped, isInString: isInString))
             case .secret: break
             }
         }
@@ -44,20 +39,17 @@ extension TaskTemplate {
     ///
     /// - SeeAlso: RFC 8259, section 7.
     package static func escapedForJSON(_ value: String) -> String {
-        var text = ""
-        for scalar in value.unicodeScalars {
+        value.replacingScalars { scalar in
             switch scalar {
-            case "\"": text += #"\""#
-            case "\\": text += #"\\"#
-            case "\n": text += #"\n"#
-            case "\r": text += #"\r"#
-            case "\t": text += #"\t"#
-            case ..<" ":
-                text += (scalar.value < 16 ? #"\u000"# : #"\u00"#) + String(scalar.value, radix: 16)
-            default: text.unicodeScalars.append(scalar)
+            case "\"": #"\""#
+            case "\\": #"\\"#
+            case "\n": #"\n"#
+            case "\r": #"\r"#
+            case "\t": #"\t"#
+            case ..<" ": #"\u"# + scalar.value.padded(to: 4, radix: 16).lowercased()
+            default: nil
             }
         }
-        return text
     }
 
     /// Whether `name` is `json.` followed by a variable that is available to every task.

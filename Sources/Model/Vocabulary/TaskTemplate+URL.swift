@@ -67,25 +67,10 @@ extension TaskTemplate {
     ///
     /// Windows takes a backslash for a slash, and servlet containers drop what follows a `;`.
     private static func hasDotSegment(_ segment: ArraySlice<UInt8>) -> Bool {
-        percentDecoded(segment).split { "/\\".utf8.contains($0) }.contains { part in
+        let decoded = PercentCoding.decode(String(decoding: segment, as: UTF8.self))
+        return Array(decoded.utf8).split { "/\\".utf8.contains($0) }.contains { part in
             let name = part.prefix { $0 != UInt8(ascii: ";") }
             return name.elementsEqual(".".utf8) || name.elementsEqual("..".utf8)
         }
-    }
-
-    private static func percentDecoded(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
-        var decoded: [UInt8] = []
-        var rest = bytes
-        while let byte = rest.popFirst() {
-            if byte == UInt8(ascii: "%"), rest.count >= 2,
-                let meant = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16)
-            {
-                decoded.append(meant)
-                rest = rest.dropFirst(2)
-            } else {
-                decoded.append(byte)
-            }
-        }
-        return decoded
     }
 }

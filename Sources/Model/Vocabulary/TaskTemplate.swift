@@ -181,17 +181,7 @@ package struct TaskTemplate: Hashable, Sendable {
     /// Percent-encodes everything in `value` except unreserved characters.
     ///
     /// - SeeAlso: RFC 3986, section 2.3.
-    package static func escapedForURL(_ value: String) -> String {
-        let digits = Array("0123456789ABCDEF".utf8)
-        var bytes: [UInt8] = []
-        for byte in value.utf8 {
-            let isPlain =
-                (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte)
-                || (0x61...0x7A).contains(byte) || "-._~".utf8.contains(byte)
-            bytes += isPlain ? [byte] : [0x25, digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-        }
-        return String(decoding: bytes, as: UTF8.self)
-    }
+    package static func escapedForURL(_ value: String) -> String { PercentCoding.encode(value) }
 }
 
 extension Substring {

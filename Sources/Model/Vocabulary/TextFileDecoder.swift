@@ -179,17 +179,9 @@ extension StringProtocol {
     /// Ordinary spaces are kept. Characters such as `U+00A0` and `U+FEFF` make invalid input look
     /// valid.
     package var escapingInvisibles: String {
-        var shown = ""
-        for scalar in unicodeScalars {
-            if scalar == " " || !scalar.isInvisible {
-                shown.unicodeScalars.append(scalar)
-            } else {
-                let digits = String(scalar.value, radix: 16, uppercase: true)
-                shown += "U+" + String(repeating: "0", count: Swift.max(0, 4 - digits.count))
-                shown += digits
-            }
+        String(self).replacingScalars {
+            $0 != " " && $0.isInvisible ? "U+" + $0.value.padded(to: 4, radix: 16) : nil
         }
-        return shown
     }
 }
 

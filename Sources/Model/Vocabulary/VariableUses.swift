@@ -39,7 +39,7 @@ package struct VariableUses: Sendable {
         while position < bytes.count {
             let rest = bytes[position...]
             let word = rest.prefix(while: Self.isNameByte)
-            if let first = word.first, !Self.isDigit(first) {
+            if let first = word.first, !first.isDigit {
                 let name = String(decoding: word, as: UTF8.self)
                 words.insert(name)
                 let after = rest.dropFirst(word.count)
@@ -136,8 +136,6 @@ package struct VariableUses: Sendable {
     }
 
     private static func isNameByte(_ byte: UInt8) -> Bool {
-        isDigit(byte) || byte == UInt8(ascii: "_") || (0x61...0x7A).contains(byte | 0x20)
+        byte.isLetterOrDigit || byte == UInt8(ascii: "_")
     }
-
-    private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
 }

@@ -309,9 +309,7 @@ extension Incident.Progress: Document {
     ])
 
     fileprivate static func byPolicy(since: Instant) -> Format<[String: Self]> {
-        var defaults = blank
-        defaults.notifiedAt = since
-        return .map(of: .document(defaults: defaults), count: .max)
+        .map(of: .document(defaults: Self(levels: 0, notifiedAt: since)), count: .max)
     }
 }
 
@@ -327,9 +325,7 @@ extension Incident.Listener: Document {
     )
 
     fileprivate static func list(since: Instant) -> Format<[Self]> {
-        var defaults = blank
-        defaults.since = since
-        return .list(of: .document(defaults: defaults), count: .max)
+        .list(of: .document(defaults: Self(address: .blank, policy: "", since: since)), count: .max)
     }
 }
 

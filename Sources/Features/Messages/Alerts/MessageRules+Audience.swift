@@ -79,10 +79,7 @@ extension MessageRules {
             $0.levels.prefix(max(0, incident.progress[$0.name]?.levels ?? 0))
         }
         let listening = (incident.listeners + incident.pendingListeners).map(\.address)
-        var seen: Set<MessageAddress> = []
-        return (listening + levels.flatMap { addresses($0, incident) }).filter {
-            seen.insert($0).inserted
-        }
+        return (listening + levels.flatMap { addresses($0, incident) }).withoutDuplicates
     }
 
     /// The alerts that will be sent unless `incident` is acknowledged, earliest first.

@@ -70,11 +70,8 @@ package struct Channel: Equatable, Sendable {
 
     /// Returns `wanted` or the default recipients; `[""]` stands for a channel's only audience.
     package func recipients(_ wanted: [String]) -> [String] {
-        var seen: Set<String> = []
-        let names = (wanted.isEmpty ? spec.recipients : wanted).map { String($0.trimmed) }.filter {
-            seen.insert($0).inserted
-        }
-        return names.isEmpty ? [""] : names
+        let names = (wanted.isEmpty ? spec.recipients : wanted).map { String($0.trimmed) }
+        return names.isEmpty ? [""] : names.withoutDuplicates
     }
 
     /// The reason `recipient` is invalid for this channel, or `nil` if it is valid.

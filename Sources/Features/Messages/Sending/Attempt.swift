@@ -38,23 +38,17 @@ package struct Attempt: Equatable, Sendable {
 
     /// Returns an attempt that failed because of a fault on the sending node.
     package static func hostFailure(_ outcome: Outcome, _ response: String) -> Self {
-        var attempt = Self(outcome, response)
-        attempt.isHostFailure = true
-        return attempt
+        modified(Self(outcome, response)) { $0.isHostFailure = true }
     }
 
     /// A copy of the attempt with `isHeldUp` set.
     package var heldUp: Self {
-        var attempt = self
-        attempt.isHeldUp = true
-        return attempt
+        modified(self) { $0.isHeldUp = true }
     }
 
     /// Returns a copy with `remark` prepended to `response`.
     package func prefixing(_ remark: String) -> Self {
-        var attempt = self
-        attempt.response = Self.abridged("\(remark): \(response)")
-        return attempt
+        modified(self) { $0.response = Self.abridged("\(remark): \(response)") }
     }
 
     private static func abridged(_ response: String) -> String {

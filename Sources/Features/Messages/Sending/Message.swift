@@ -127,9 +127,7 @@ package struct Message: Equatable, Sendable {
 
     /// A copy whose document is reduced to the headline.
     package var abridged: Self {
-        var message = self
-        message.document = MessageDocument(title: document.headline)
-        return message
+        modified(self) { $0.document = MessageDocument(title: document.headline) }
     }
 
     /// Returns a new message with the same text and recipient, deduplicated by `key`.

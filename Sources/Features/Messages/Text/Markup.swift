@@ -27,9 +27,7 @@ struct Markup: Sendable {
     )
 
     static var html: Self {
-        var markup = telegram
-        markup.hasTables = true
-        return markup
+        modified(telegram) { $0.hasTables = true }
     }
 
     /// Renders `document` in at most `limit` bytes.

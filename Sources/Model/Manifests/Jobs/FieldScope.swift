@@ -54,16 +54,12 @@ struct ScopedField<Owner: Document>: Sendable {
 
     /// Returns a copy that is rejected outside its scope whenever `rejection` returns a reason.
     func rejectedElsewhere(_ rejection: @escaping @Sendable (JobSpec) -> Reason?) -> Self {
-        var row = self
-        row.scope.rejection = rejection
-        return row
+        modified(self) { $0.scope.rejection = rejection }
     }
 
     /// Returns a copy whose warning includes `advice` if the job has timers.
     func advisingTimers(_ advice: Reason) -> Self {
-        var row = self
-        row.scope.adviceForTimers = advice
-        return row
+        modified(self) { $0.scope.adviceForTimers = advice }
     }
 
     func within(_ part: Field<JobSpec>.Path<Owner>) -> ScopedField<JobSpec> {

@@ -32,18 +32,13 @@ extension RetryPolicy: Document {
     /// The mapping, or `limit` alone.
     package static let format = table.format.or(count) {
         $0.object == nil
-    } expand: {
-        Self(limit: $0)
+    } expand: { limit in
+        modified(Self()) { $0.limit = limit }
     } shorten: {
-        $0 == Self(limit: $0.limit) ? $0.limit : nil
+        $0.backoff == blank.backoff && $0.backoffLimit == blank.backoffLimit ? $0.limit : nil
     }
 
     private static let count = Format.integer(in: Limits.retries)
-
-    private init(limit: Int) {
-        self.init()
-        self.limit = limit
-    }
 
     /// The default for the longest delay, raised if needed so that it never shortens the first.
     private var defaultBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }

@@ -30,8 +30,7 @@ extension JobSpec {
             let field = "\(Self.name(of: \.hook)).\(HookSpec.name(of: \.passesBody))"
             all.append(Reasons.warnings.hookBodyUnused(field, "{{\(InputName.payload)}}"))
         }
-        var seen: Set<Reason> = []
-        return all.filter { seen.insert($0).inserted }
+        return all.withoutDuplicates
     }
 
     /// The limit on warnings about names, as a payload may hold an application's own whole

@@ -27,9 +27,7 @@ package enum PingUUID {
         guard record.key.kind == .job, mentionsUUID(record.body),
             let body = JSON.parseIfValid(record.body, limit: Limits.storedBodyBytes)
         else { return record }
-        var shown = record
-        shown.body = JSON.bytes(hidden(in: body))
-        return shown
+        return modified(record) { $0.body = JSON.bytes(hidden(in: body)) }
     }
 
     /// Replaces the placeholder in `spec` with the UUID of the `present` job, if that has one.

@@ -119,8 +119,7 @@ extension HTTPTask: Document {
     /// - SeeAlso: RFC 9110, section 5.
     private static func headerError(_ name: String, _ text: String) -> String? {
         let isToken = name.utf8.allSatisfy {
-            "!#$%&'*+-.^_`|~".utf8.contains($0)
-                || Character(Unicode.Scalar($0)).isASCIILetterOrDigit
+            $0.isLetterOrDigit || "!#$%&'*+-.^_`|~".utf8.contains($0)
         }
         guard isToken, !name.isEmpty, name.utf8.count <= Limits.tagBytes else {
             let shown = Value.string(name).forDisplay

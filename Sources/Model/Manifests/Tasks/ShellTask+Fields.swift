@@ -244,8 +244,7 @@ extension Format<Int> {
             else { return nil }
             return mask
         } text: { mask in
-            let digits = String(mask, radix: 8)
-            return String(repeating: "0", count: max(0, 3 - digits.count)) + digits
+            mask.padded(to: 3, radix: 8)
         }
     }
 }

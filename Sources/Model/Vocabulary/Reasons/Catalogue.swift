@@ -81,8 +81,7 @@ package struct Declaration: Sendable {
     ) {
         var types: [any ReasonValue.Type] = []
         for type in repeat each given { types.append(type) }
-        var seen: Set<String> = []
-        let names = (wording.names + hint.names).filter { seen.insert($0).inserted }
+        let names = (wording.names + hint.names).withoutDuplicates
         precondition(names.count == types.count, "\(code) has \(types.count) types for \(names)")
         self.code = code
         self.wording = wording

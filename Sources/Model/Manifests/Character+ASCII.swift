@@ -1,5 +1,0 @@
-// Letters and digits that names are made of.
-
-extension Character {
-    var isASCIILetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
-}
