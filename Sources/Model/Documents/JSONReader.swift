@@ -134,8 +134,7 @@ struct JSONReader {
         let start = position
         _ = accept("-")
         let digits = position
-        skipDigits()
-        guard position > digits else { throw unexpected(expected: "a digit") }
+        try requireDigits()
         let hasLeadingZero = bytes[digits] == UInt8(ascii: "0") && position > digits + 1
         var isWhole = true
         if accept(".") {
@@ -158,15 +157,11 @@ struct JSONReader {
         return roundsNumbers ? .number(number) : Value(decimal: text, nearest: number)
     }
 
-    private mutating func skipDigits() {
+    private mutating func requireDigits() throws(DocumentError) {
+        let start = position
         while let byte = current, (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) {
             position += 1
         }
-    }
-
-    private mutating func requireDigits() throws(DocumentError) {
-        let start = position
-        skipDigits()
         guard position > start else { throw unexpected(expected: "a digit") }
     }
 
@@ -189,7 +184,8 @@ struct JSONReader {
                 let whole = unescaped.isEmpty ? rest : (unescaped + rest)[...]
                 position += 1
                 if isASCII { return String(decoding: whole, as: UTF8.self) }
-                return try string(whole, at: open)
+                if let text = String(validating: whole, as: UTF8.self) { return text }
+                throw makeError(.notUTF8, at: open)
             } else if byte == backslash {
                 unescaped += bytes[start..<position]
                 UTF8.encode(try escape()) { unescaped.append($0) }
@@ -201,13 +197,6 @@ struct JSONReader {
             }
         }
         throw makeError(.unexpectedEnd(expected: "the closing quote of this string"), at: open)
-    }
-
-    private func string(_ slice: ArraySlice<UInt8>, at open: Int) throws(DocumentError) -> String {
-        guard let text = String(validating: slice, as: UTF8.self) else {
-            throw makeError(.notUTF8, at: open)
-        }
-        return text
     }
 
     private mutating func escape() throws(DocumentError) -> Unicode.Scalar {

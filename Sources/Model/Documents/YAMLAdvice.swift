@@ -4,11 +4,7 @@ internal import Vocabulary
 
 /// Infers the likely mistake behind a libyaml error.
 struct YAMLAdvice {
-    private let bytes: [UInt8]
-
-    init(_ bytes: [UInt8]) {
-        self.bytes = bytes
-    }
+    let bytes: [UInt8]
 
     func error(for failure: YAMLParseFailure) -> DocumentError {
         DocumentError(kind(of: failure), line: failure.line, column: failure.column)

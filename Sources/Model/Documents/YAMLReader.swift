@@ -44,7 +44,7 @@ struct YAMLReader: ~Copyable {
 
     private mutating func next() throws(DocumentError) -> YAMLEvent {
         guard let event = events.next() else {
-            throw YAMLAdvice(bytes).error(for: events.failure)
+            throw YAMLAdvice(bytes: bytes).error(for: events.failure)
         }
         if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
         if let anchor = event.anchor, aliasLimit == nil {

@@ -11,18 +11,13 @@ package final class DecodingContext {
     package let isLenient: Bool
     package private(set) var errors: [FieldError] = []
 
-    package init(zones: ZoneCatalog? = nil) {
+    package init(zones: ZoneCatalog? = nil, isLenient: Bool = false) {
         self.zones = zones
-        isLenient = false
-    }
-
-    private init(lenient: ()) {
-        zones = nil
-        isLenient = true
+        self.isLenient = isLenient
     }
 
     /// A decoding pass that reports no errors.
-    package static var lenient: DecodingContext { DecodingContext(lenient: ()) }
+    package static var lenient: DecodingContext { DecodingContext(isLenient: true) }
 
     /// Whether the document was validated when stored, so checks that need time zones are skipped.
     package var isStored: Bool { zones == nil }
@@ -42,7 +37,7 @@ package final class DecodingContext {
 
     /// Decodes the document at `pointer` with `read`, and returns the result.
     ///
-    /// - Throws: All faults at once.
+    /// - Throws: All errors at once.
     package static func result<Result>(
         zones: ZoneCatalog? = nil,
         at pointer: String,

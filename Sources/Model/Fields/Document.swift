@@ -18,7 +18,7 @@ extension Document {
 
     /// Decodes and validates user input that is located at `pointer` in a request.
     ///
-    /// - Throws: All faults at once.
+    /// - Throws: All errors at once.
     package init(
         checking value: Value,
         zones: ZoneCatalog? = nil,

@@ -45,14 +45,7 @@ extension Field {
         let encoded = format.write(defaultValue)
         let isEmpty = encoded == "" || encoded.array?.isEmpty ?? encoded.object?.isEmpty ?? false
         self.init(
-            description: FieldDescription(
-                name: name,
-                shape: format.shape,
-                help: help,
-                traits: traits,
-                defaultValue: isEmpty || encoded == .null ? nil : encoded,
-                example: example
-            ),
+            description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
                 guard let content = (narrowed?(owner) ?? format).read(value, location) else {
@@ -64,6 +57,7 @@ extension Field {
             write: { format.write($0[keyPath: path]) },
             isEncoded: { $0[keyPath: path] != defaultValue }
         )
+        description.defaultValue = isEmpty || encoded == .null ? nil : encoded
     }
 
     /// Creates a field without a default, whose property is `nil` when it is omitted.
@@ -79,13 +73,7 @@ extension Field {
         narrowed: (@Sendable (Owner) -> Format<Content>)? = nil
     ) {
         self.init(
-            description: FieldDescription(
-                name: name,
-                shape: format.shape,
-                help: help,
-                traits: traits,
-                example: example
-            ),
+            description: .init(name, format.shape, traits: traits, help: help, example: example),
             path: path,
             read: { value, owner, location in
                 guard let content = (narrowed?(owner) ?? format).read(value, location) else {
@@ -126,9 +114,7 @@ extension Field {
     }
 
     /// A copy that treats `null` as a value rather than as an omission.
-    package var readingNull: Self {
-        modified(self) { $0.readsNull = true }
-    }
+    package var readingNull: Self { modified(self) { $0.readsNull = true } }
 
     /// Returns a copy that is one of its table's alternatives, unless `other` is present too.
     package func alternative(unless other: String? = nil) -> Self {
@@ -184,13 +170,5 @@ extension Field {
         if let isRead { outer = outer.read { isRead(MappingMembers($0)) } }
         for rule in rules { outer = outer.then { rule(&$0[keyPath: part], MappingMembers($1)) } }
         return outer
-    }
-}
-
-extension Array {
-    /// Returns these fields with a `rule` that completes the document after the last of them.
-    package func then<Owner>(_ rule: @escaping Field<Owner>.Rule) -> Self
-    where Element == Field<Owner> {
-        dropLast() + suffix(1).map { $0.then(rule) }
     }
 }

@@ -24,7 +24,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         known = KnownNames(of: index.descriptions)
     }
 
-    // MARK: Rules of the whole
+    // MARK: Rules for the whole document
 
     /// Returns a copy in which these fields must be present and not empty.
     package func requiring(_ paths: [PartialKeyPath<Owner>]) -> Self {
@@ -77,7 +77,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         return table
     }
 
-    // MARK: What follows from it
+    // MARK: Describing, encoding and decoding
 
     /// The names of all fields.
     package var names: [String] { descriptions.map(\.name) }

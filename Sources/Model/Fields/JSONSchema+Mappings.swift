@@ -48,7 +48,7 @@ extension JSONSchema {
             : ["properties": .object([key: ["enum": [word, .null]]])]
     }
 
-    // MARK: Which fields stand
+    // MARK: Required fields and alternatives
 
     private static func required(among fields: [FieldDescription]) -> Value? {
         let names = fields.filter { $0.presence == .required }.map(\.name)
@@ -87,7 +87,7 @@ extension JSONSchema {
         ]
     }
 
-    // MARK: What they mean
+    // MARK: Descriptions
 
     private func properties(_ fields: [FieldDescription], in parent: TextFields.Place) -> Keywords {
         Dictionary(fields.map { ($0.name, schema(of: $0, in: parent)) }) { first, _ in first }

@@ -118,15 +118,16 @@ package struct FieldDescription: Sendable {
 }
 
 extension FieldDescription {
-    /// A field that no table reads.
+    /// Describes a field without a default.
     package init(
         _ name: String,
         _ shape: Shape,
         _ presence: Presence = .optional,
+        traits: Set<FieldTrait> = [],
         help: String,
         example: Value? = nil
     ) {
-        self.init(name: name, shape: shape, help: help, traits: [], example: example)
+        self.init(name: name, shape: shape, help: help, traits: traits, example: example)
         self.presence = presence
     }
 }

@@ -46,7 +46,7 @@ package struct CalendarBody: Equatable, Sendable {
 package enum CalendarDocument {
     /// Decodes and validates a user's spec, which is located at `pointer`.
     ///
-    /// - Throws: All faults at once.
+    /// - Throws: All errors at once.
     package static func decodeSpec(
         _ value: Value,
         at pointer: String = "#/spec"
@@ -66,7 +66,7 @@ package enum CalendarDocument {
 
     /// Decodes the output of ``encodeBody(_:)``; a field unknown to this release is an error.
     ///
-    /// - Throws: All faults at once; invalid JSON is one fault at `#`.
+    /// - Throws: All errors at once; invalid JSON is one error at `#`.
     package static func decodeBody(_ bytes: [UInt8]) throws(FieldErrors) -> CalendarBody {
         try CalendarBody(stored: bytes)
     }

@@ -52,11 +52,8 @@ extension Manifest {
     /// Exports write the empty name, because scripts rely on every item having one. Masters of
     /// 0.3.0 accept only the form without it.
     package static func removingEmptyTenantName(from item: Value) -> Value {
-        guard Subject(of: item) == .tenant, item[Key.name] == "", var members = item.object else {
-            return item
-        }
-        members[Key.name.rawValue] = nil
-        return .object(members)
+        guard Subject(of: item) == .tenant, item[Key.name] == "" else { return item }
+        return item.removingMember(Key.name.rawValue)
     }
 
     private static func keysOfTenant(in subject: Subject?) -> [Key] {
@@ -121,20 +118,14 @@ private struct Envelope {
     func require(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
         guard let named = item[key], named != .string(tenant) else { return }
         let reason = Problems.manifests.forOtherTenant(named.string, tenant)
-        throw Problems.manifests.manifestOfOtherTenant(reason).at(
-            "\(pointer)/\(key.rawValue)",
-            reason
-        )
+        throw Problems.manifests.manifestOfOtherTenant(reason).at(pointer(to: key), reason)
     }
 
     /// Refuses the fields that only other kinds have.
     func requireFields(of subject: Manifest.Subject) throws(Problem) {
         if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
-            let fieldPointer = "\(pointer)/\(Manifest.Key.pause.rawValue)"
-            throw Problems.manifests.pauseOnlyForJobs().at(
-                fieldPointer,
-                Problems.manifests.calendarNotPausable()
-            )
+            throw Problems.manifests.pauseOnlyForJobs()
+                .at(pointer(to: .pause), Problems.manifests.calendarNotPausable())
         }
         try item.rejectUnknownMembers(Self.names[subject] ?? [], at: pointer)
     }
@@ -147,10 +138,16 @@ private struct Envelope {
         return Version(number)
     }
 
+    /// Decodes the pause, which begins at `time`; `nil` if it has ended by then.
     func pause(from time: Instant) throws(Problem) -> Pause? {
         guard let value = given(.pause) else { return nil }
         do {
-            return try JobDocument.decodePause(value, from: time)
+            var pause = try DecodingContext.result(at: "#/pause") {
+                Pause.manifestFormat.read(value, $0)
+            }
+            if let until = pause.until, until <= time { return nil }
+            pause.since = time
+            return pause
         } catch {
             throw Problem(error, pointer: pointer)
         }
@@ -170,8 +167,9 @@ private struct Envelope {
     func applySet() throws(Problem) -> String? {
         guard let value = given(.set) else { return nil }
         do {
-            let fieldPointer = "\(pointer)/\(Manifest.Key.set.rawValue)"
-            return try DecodingContext.result(at: fieldPointer) { Format.applySet.read(value, $0) }
+            return try DecodingContext.result(at: pointer(to: .set)) {
+                Format.applySet.read(value, $0)
+            }
         } catch {
             throw Problem(error)
         }
@@ -188,6 +186,8 @@ private struct Envelope {
     private func given(_ key: Manifest.Key) -> Value? { item[key] == .null ? nil : item[key] }
 
     private func fieldProblem(_ reason: Reason, at key: Manifest.Key) -> Problem {
-        .invalid(reason, at: "\(pointer)/\(key.rawValue)")
+        .invalid(reason, at: pointer(to: key))
     }
+
+    private func pointer(to key: Manifest.Key) -> String { "\(pointer)/\(key.rawValue)" }
 }

@@ -12,14 +12,14 @@ package import Vocabulary
 package struct ManifestCheck {
     /// Something that a master would refuse.
     package struct ManifestError: Equatable, Sendable {
-        /// The index of the manifest; `nil` if the fault concerns all of them together.
+        /// The index of the manifest; `nil` if the error concerns all of them together.
         package let index: Int?
         /// The location in the manifest, as in `#/spec/timeout`.
         package let pointer: String
         package let detail: String
     }
 
-    /// The faults found, in the order of the manifests.
+    /// The errors found, in the order of the manifests.
     package private(set) var errors: [ManifestError] = []
     /// The sorted titles of the objects that are referenced but have no manifest.
     package private(set) var externalReferences: [String] = []
@@ -139,7 +139,7 @@ package struct ManifestCheck {
     }
 
     /// Records references that have no manifest; for a pruned kind they would dangle, and are
-    /// faults.
+    /// errors.
     private mutating func recordExternal(_ references: [Reference], of manifest: Manifest) {
         var seen: Set<String> = []
         for reference in references where indices[reference.title] == nil {

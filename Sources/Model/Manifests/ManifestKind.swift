@@ -12,15 +12,13 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     /// The properties of a kind that kind-independent code needs.
     struct Descriptor {
         let objectKind: ObjectKind
-        let plural: String
         let spec: any ObjectSpec.Type
         /// The type that fully parses the stored body; `nil` to parse it leniently as a mapping
         /// with a `spec`.
-        let body: (any Document.Type)?
-        let owner: ObjectKind.Owner
+        var body: (any Document.Type)?
+        var owner = ObjectKind.Owner.tenantSupporting
         let quota: Quota
-        let referencedKinds: [ManifestKind]
-        let isMessageRule: Bool
+        var referencedKinds: [ManifestKind] = []
     }
 
     var descriptor: Descriptor {
@@ -28,91 +26,49 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         case .calendar:
             Descriptor(
                 objectKind: .calendar,
-                plural: "calendars",
                 spec: CalendarSpec.self,
                 body: CalendarBody.self,
                 owner: .tenantPrimary,
-                quota: .calendars,
-                referencedKinds: [],
-                isMessageRule: false
+                quota: .calendars
             )
-        case .pool:
-            Descriptor(
-                objectKind: .pool,
-                plural: "pools",
-                spec: PoolSpec.self,
-                body: nil,
-                owner: .tenantSupporting,
-                quota: .pools,
-                referencedKinds: [],
-                isMessageRule: false
-            )
-        case .secret:
-            Descriptor(
-                objectKind: .secret,
-                plural: "secrets",
-                spec: SecretSpec.self,
-                body: nil,
-                owner: .tenantSupporting,
-                quota: .secrets,
-                referencedKinds: [],
-                isMessageRule: false
-            )
+        case .pool: Descriptor(objectKind: .pool, spec: PoolSpec.self, quota: .pools)
+        case .secret: Descriptor(objectKind: .secret, spec: SecretSpec.self, quota: .secrets)
         case .channel:
             Descriptor(
                 objectKind: .channel,
-                plural: "channels",
                 spec: ChannelSpec.self,
-                body: nil,
-                owner: .tenantSupporting,
                 quota: .channels,
-                referencedKinds: [.secret],
-                isMessageRule: true
+                referencedKinds: [.secret]
             )
         case .template:
-            Descriptor(
-                objectKind: .template,
-                plural: "templates",
-                spec: TemplateSpec.self,
-                body: nil,
-                owner: .tenantSupporting,
-                quota: .templates,
-                referencedKinds: [],
-                isMessageRule: true
-            )
+            Descriptor(objectKind: .template, spec: TemplateSpec.self, quota: .templates)
         case .policy:
             Descriptor(
                 objectKind: .policy,
-                plural: "policies",
                 spec: PolicySpec.self,
-                body: nil,
-                owner: .tenantSupporting,
                 quota: .policies,
-                referencedKinds: [.channel, .template],
-                isMessageRule: true
+                referencedKinds: [.channel, .template]
             )
         case .job:
             Descriptor(
                 objectKind: .job,
-                plural: "jobs",
                 spec: JobSpec.self,
                 body: Job.self,
                 owner: .tenantPrimary,
                 quota: .jobs,
-                referencedKinds: [.calendar, .pool, .secret, .channel, .template, .job],
-                isMessageRule: false
+                referencedKinds: [.calendar, .pool, .secret, .channel, .template, .job]
             )
         }
     }
 
     /// The kind under which these objects are stored in the job list.
     package var objectKind: ObjectKind { descriptor.objectKind }
-    /// The plural name used in routes, topics and messages.
-    package var plural: String { descriptor.plural }
+    /// The plural name used in routes, topics and messages, which also names the kind's quota.
+    package var plural: String { descriptor.quota.rawValue }
     /// The kinds that a spec of this kind may refer to.
     package var referencedKinds: [Self] { descriptor.referencedKinds }
     /// Whether objects of this kind configure the notifier.
-    package var isMessageRule: Bool { descriptor.isMessageRule }
+    package var isMessageRule: Bool { self == .channel || self == .template || self == .policy }
     /// The type that parses a `spec` of this kind.
     package var specType: any NamedSpec.Type { descriptor.spec }
     /// The schema of a `spec` of this kind.
@@ -120,9 +76,9 @@ package enum ManifestKind: String, CaseIterable, Sendable {
 
     /// Validates a user's `spec`, and returns it in the form that is stored and shown.
     ///
-    /// Values that must be encrypted are still in the result, but never appear in a fault.
+    /// Values that must be encrypted are still in the result, but never appear in an error.
     ///
-    /// - Throws: All faults at once, each below `pointer`.
+    /// - Throws: All errors at once, each below `pointer`.
     package func checked(
         _ value: Value,
         zones: ZoneCatalog,

@@ -6,7 +6,7 @@ extension Problems {
     package static let manifests = ManifestProblems()
 }
 
-/// Refusals of manifests, and the faults that they list.
+/// Refusals of manifests, and the errors that they list.
 package final class ManifestProblems: Catalogue {
     package let manifestMalformed = PlainProblemType(
         "manifest-malformed",

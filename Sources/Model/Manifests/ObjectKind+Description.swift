@@ -15,31 +15,18 @@ extension ObjectKind {
         case namedInBody
     }
 
-    /// Where the objects of a kind come from.
-    enum Origin {
-        case manifests(ManifestKind)
-        case tokens
-        case members
-    }
-
-    var origin: Origin {
-        switch self {
-        case .job: .manifests(.job)
-        case .calendar: .manifests(.calendar)
-        case .channel: .manifests(.channel)
-        case .template: .manifests(.template)
-        case .policy: .manifests(.policy)
-        case .pool: .manifests(.pool)
-        case .secret: .manifests(.secret)
-        case .token: .tokens
-        case .node, .member, .keyring: .members
-        }
-    }
-
     /// The manifest kind, if any; only objects that have one are keyed by their tenant's name.
     package var manifestKind: ManifestKind? {
-        guard case .manifests(let kind) = origin else { return nil }
-        return kind
+        switch self {
+        case .job: .job
+        case .calendar: .calendar
+        case .channel: .channel
+        case .template: .template
+        case .policy: .policy
+        case .pool: .pool
+        case .secret: .secret
+        case .token, .node, .member, .keyring: nil
+        }
     }
 
     /// The plural name used in routes and messages.
@@ -49,21 +36,11 @@ extension ObjectKind {
     package var nameInBackupCounts: String { rawValue + "s" }
 
     package var owner: Owner {
-        switch origin {
-        case .manifests(let kind): kind.descriptor.owner
-        case .tokens: .namedInBody
-        case .members: .cluster
-        }
+        self == .token ? .namedInBody : manifestKind?.descriptor.owner ?? .cluster
     }
 
     /// The quota that counts objects of this kind; `nil` for kinds that the cluster owns.
-    package var quota: Quota? {
-        switch origin {
-        case .manifests(let kind): kind.descriptor.quota
-        case .tokens: .tokens
-        case .members: nil
-        }
-    }
+    package var quota: Quota? { self == .token ? .tokens : manifestKind?.descriptor.quota }
 
     /// Returns the tenant that owns the object with `key` and `body`, or `nil` if the cluster does.
     package static func tenant(of key: ObjectKey, body: [UInt8]) -> String? {

@@ -50,6 +50,8 @@ protocol ObjectSpec: NamedSpec {
 }
 
 extension ObjectSpec {
+    var references: [Reference] { [] }
+
     static func encryptedFields(in spec: Value) -> [String] { [] }
 }
 
@@ -80,20 +82,12 @@ extension PolicySpec: ObjectSpec {
     }
 }
 
-extension CalendarSpec: ObjectSpec {
-    var references: [Reference] { [] }
-}
-
-extension PoolSpec: ObjectSpec {
-    var references: [Reference] { [] }
-}
-
 extension ChannelSpec: ObjectSpec {
     var references: [Reference] { secretReferences.storedNames.map { Reference(.secret, $0) } }
 
     static func encryptedFields(in spec: Value) -> [String] { Channel.encryptedFields(in: spec) }
 }
 
-extension TemplateSpec: ObjectSpec {
-    var references: [Reference] { [] }
-}
+extension CalendarSpec: ObjectSpec {}
+extension PoolSpec: ObjectSpec {}
+extension TemplateSpec: ObjectSpec {}

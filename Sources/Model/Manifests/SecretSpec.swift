@@ -43,7 +43,5 @@ extension SecretSpec: Document {
 }
 
 extension SecretSpec: ObjectSpec {
-    var references: [Reference] { [] }
-
     static func encryptedFields(in spec: Value) -> [String] { [name(of: \.value)] }
 }

@@ -20,7 +20,7 @@ package struct SetAssignment: Equatable, Sendable {
 
     /// Returns the set that the manifest's object will be in, given its current set `present`.
     ///
-    /// - Throws: A fault if the manifest at `pointer` names another set, or the object is in
+    /// - Throws: An error if the manifest at `pointer` names another set, or the object is in
     ///   another.
     package func set(
         of manifest: Manifest,

@@ -9,20 +9,17 @@ package enum StoredBodyCheck {
     /// The size limit for a token's name, which is shown in tables and with every change it makes.
     package static let tokenNameBytes = 256
 
-    /// Parses the edit's body and returns the faults, each with its location in the stored
+    /// Parses the edit's body and returns the errors, each with its location in the stored
     /// document.
     package static func errors(of edit: ObjectEdit) -> [FieldError] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
         do throws(FieldErrors) {
-            switch edit.key.kind.origin {
-            case .manifests(let kind):
-                if let type = kind.descriptor.body {
-                    _ = try type.init(stored: body)
-                } else {
-                    _ = try mapping(body)
-                }
-            case .tokens: try checkToken(body)
-            case .members: _ = try mapping(body)
+            if let type = edit.key.kind.manifestKind?.descriptor.body {
+                _ = try type.init(stored: body)
+            } else if edit.key.kind == .token {
+                try checkToken(body)
+            } else {
+                _ = try mapping(body)
             }
             return []
         } catch {

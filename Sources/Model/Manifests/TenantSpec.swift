@@ -33,11 +33,9 @@ package struct TenantSpec: Equatable, Sendable {
 
     /// The stored form: the part of ``value`` that every release can parse, and any newer quotas.
     package var stored: (spec: Value, laterQuotas: Value?) {
-        var legacy = self
-        legacy.quotas = quotas.filter { Quota.legacyQuotas.contains($0.key) }
-        var newer = self
-        newer.quotas = quotas.filter { !Quota.legacyQuotas.contains($0.key) }
-        return (legacy.value, newer.quotas.isEmpty ? nil : Quotas(limits: newer.quotas).encoded)
+        let legacy = with(quotas: quotas.filter { Quota.legacyQuotas.contains($0.key) })
+        let newer = quotas.filter { !Quota.legacyQuotas.contains($0.key) }
+        return (legacy.value, newer.isEmpty ? nil : Quotas(limits: newer).encoded)
     }
 
     /// The name of the field that holds its quotas.

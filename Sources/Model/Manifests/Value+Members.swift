@@ -1,4 +1,4 @@
-// The check for unknown members in a mapping.
+// The check for unknown members in a mapping, and the removal of a member.
 
 package import Vocabulary
 
@@ -15,5 +15,10 @@ extension Value {
             )
         }
         throw Problems.manifests.noSuchFields(Array(unknown), known).with(errors: errors)
+    }
+
+    /// Returns this mapping without the member `name`; any other value is unchanged.
+    func removingMember(_ name: String) -> Value {
+        object.map { .object($0.filter { $0.key != name }) } ?? self
     }
 }

@@ -6,9 +6,7 @@ struct BytePatternReader {
 
     private indirect enum Tree {
         case bytes(ByteSet)
-        case atStart
-        case atEnd
-        case atBoundary
+        case anchor(Step)
         case sequence([Tree])
         case either([Tree])
         case repeated(Tree, minimum: Int, maximum: Int?)
@@ -76,10 +74,8 @@ struct BytePatternReader {
         position += 1
         switch Character(Unicode.Scalar(byte)) {
         case "(":
-            if accept("?") {
-                guard accept(":") else {
-                    throw validationError("unsupported (? syntax; use only (?:…) or a leading (?i)")
-                }
+            if accept("?"), !accept(":") {
+                throw validationError("unsupported (? syntax; use only (?:…) or a leading (?i)")
             }
             let inner = try alternatives(depth: depth + 1)
             guard accept(")") else {
@@ -88,12 +84,12 @@ struct BytePatternReader {
             return inner
         case "[": return .bytes(cased(try set()))
         case ".": return .bytes(ByteSet([0x0A]).inverted)
-        case "^": return .atStart
-        case "$": return .atEnd
+        case "^": return .anchor(.atStart)
+        case "$": return .anchor(.atEnd)
         case "\\":
             guard accept("b") else { return .bytes(cased(try escaped())) }
             usesNewerSyntax = true
-            return .atBoundary
+            return .anchor(.atBoundary)
         case "*", "+", "?", "{":
             position -= 1
             throw validationError(
@@ -125,15 +121,13 @@ struct BytePatternReader {
     }
 
     private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
-        guard let minimum = number() else {
-            throw validationError("write counts such as {3}, {2,} or {2,5}")
+        if let minimum = number() {
+            let maximum = accept(",") ? number() : minimum
+            if accept("}"), maximum ?? minimum >= minimum {
+                return .repeated(atom, minimum: minimum, maximum: maximum)
+            }
         }
-        var maximum: Int? = minimum
-        if accept(",") { maximum = number() }
-        guard accept("}"), maximum ?? minimum >= minimum else {
-            throw validationError("write counts such as {3}, {2,} or {2,5}")
-        }
-        return .repeated(atom, minimum: minimum, maximum: maximum)
+        throw validationError("write counts such as {3}, {2,} or {2,5}")
     }
 
     /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.
@@ -220,9 +214,7 @@ struct BytePatternReader {
         }
         switch tree {
         case .bytes(let set): steps.append(.bytes(set))
-        case .atStart: steps.append(.atStart)
-        case .atEnd: steps.append(.atEnd)
-        case .atBoundary: steps.append(.atBoundary)
+        case .anchor(let step): steps.append(step)
         case .sequence(let all):
             for part in all { try emit(part, into: &steps) }
         case .either(let all): try emit(all[...], into: &steps)

@@ -115,7 +115,9 @@ package struct Eligibility: Equatable, Sendable {
     package struct Requirements: Hashable, Sendable {
         /// Requirements that every node meets, whichever tenants it serves.
         package static let anyNode = {
-            modified(Self(of: JobSpec(task: .shell(ShellTask(command: ""))))) { $0.tenant = nil }
+            var requirements = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
+            requirements.tenant = nil
+            return requirements
         }()
 
         private(set) var tenant: String?

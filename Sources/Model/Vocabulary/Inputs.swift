@@ -4,8 +4,7 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
-    /// The inputs of a timer's run: its key, its payload if any, and its round if after the first.
-    package static let timer = RunVariable.timer.rawValue
+    /// The inputs of a timer's run: its payload if any, and its round if after the first.
     package static let payload = RunVariable.payload.rawValue
     package static let round = "timer-round"
     /// The size limit in bytes for the results passed to the next job, including their names.
@@ -193,7 +192,7 @@ extension JobSpec {
 
 extension TaskSpec {
     /// The templates for the task's credentials and connection string.
-    fileprivate var credentialTemplates: [String?] {
+    package var credentialTemplates: [String?] {
         switch self {
         case .http(let task):
             switch task.credentials {

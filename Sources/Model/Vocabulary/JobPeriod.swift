@@ -27,33 +27,21 @@ extension Job {
     package var periods: [JobPeriod] {
         var periods: [JobPeriod] = []
         var last = Instant.startOfTime
-        for era in eras where era.until > last {
-            last = era.until
-            periods.append(
-                JobPeriod(
-                    schedule: era.schedule,
-                    timeZone: era.timeZone,
-                    rules: era.rules,
-                    isPaused: era.isPaused,
-                    isPast: true,
-                    through: last
-                )
-            )
-        }
-        func append(isPaused: Bool, through: Instant) {
+        func append(_ era: Era? = nil, isPaused: Bool, through: Instant) {
             guard through > last else { return }
             last = through
             periods.append(
                 JobPeriod(
-                    schedule: spec.schedule,
-                    timeZone: spec.timeZone,
-                    rules: spec.rules,
+                    schedule: era == nil ? spec.schedule : era?.schedule,
+                    timeZone: era?.timeZone ?? spec.timeZone,
+                    rules: era?.rules ?? spec.rules,
                     isPaused: isPaused,
-                    isPast: false,
+                    isPast: era != nil,
                     through: through
                 )
             )
         }
+        for era in eras { append(era, isPaused: era.isPaused, through: era.until) }
         for pause in [pause].compactMap(\.self) + plannedPauses.map(\.activated) {
             append(isPaused: false, through: pause.since)
             append(isPaused: true, through: pause.end)

@@ -26,7 +26,7 @@ package struct Problem: Error, Equatable, Sendable {
         case rateLimited = "rate-limited"
     }
 
-    /// One fault in a request.
+    /// One error in a request.
     package struct Fault: Equatable, Sendable {
         /// A JSON pointer, such as `#/spec/schedule`.
         package let pointer: String
@@ -40,7 +40,7 @@ package struct Problem: Error, Equatable, Sendable {
         package var detail: String { reason.text }
     }
 
-    /// The maximum number of faults reported; validation stops after finding one more.
+    /// The maximum number of errors reported; validation stops after finding one more.
     package static let errorLimit = 100
     /// The size limit in bytes for each string of a refusal, since it may quote the request.
     package static let textBytes = 4_096
@@ -77,12 +77,12 @@ package struct Problem: Error, Equatable, Sendable {
 }
 
 extension Problem {
-    /// Returns a copy with its faults replaced.
+    /// Returns a copy with its errors replaced.
     package func with(errors: [Fault]) -> Self {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
-    /// Returns a copy with one fault at `pointer`; `fault` defaults to the refusal's own reason.
+    /// Returns a copy with one error at `pointer`; `cause` defaults to the refusal's own reason.
     package func at(_ pointer: String, _ cause: Reason? = nil) -> Self {
         with(errors: [Fault(pointer: pointer, cause ?? reason)])
     }
@@ -92,7 +92,7 @@ extension Problem {
         Self(kind, reason, hint: hint, errors: errors, extra: extra)
     }
 
-    /// Returns a copy with fault pointers rebased from `prefix` to `other`, to match the caller's
+    /// Returns a copy with error pointers rebased from `prefix` to `other`, to match the caller's
     /// input.
     package func rebased(from prefix: String, to other: String) -> Self {
         with(
@@ -108,7 +108,7 @@ extension Problem {
         Self(.fieldInvalid, Reasons.validation.atField(name, cause)).at("#/\(name)", cause)
     }
 
-    /// Returns a refusal whose message is one fault, written as a full sentence.
+    /// Returns a refusal whose message is one error, written as a full sentence.
     package static func invalid(
         _ cause: Reason,
         at pointer: String,

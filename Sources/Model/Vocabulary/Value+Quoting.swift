@@ -33,9 +33,7 @@ extension String {
         }
         return map { $0 == "~" ? "~0" : $0 == "/" ? "~1" : String($0) }.joined()
     }
-}
 
-extension String {
     /// The text as a refusal shows it between quotes: shortened, and in one line.
     package var forDisplay: String {
         let start = String(unicodeScalars.prefix(40))

@@ -47,7 +47,7 @@ package struct AlertMachine: Sendable {
     var notices: [Incident] = []
     /// When each policy last suppressed each incident because it alerts on the cause.
     var inhibitedAt: [String: [String: Instant]] = [:]
-    /// The silences of the last ``tell(at:silences:offset:)``.
+    /// The silences of the last ``takeMessages(at:silences:offset:)``.
     var silences: [Silence] = []
     /// When each incident was first attributed to a cause, which may itself be detected later.
     var causeAwaited: [String: Instant] = [:]
@@ -146,8 +146,8 @@ package struct AlertMachine: Sendable {
         at now: Instant
     ) {
         incidents[incident.id]?.last = max(now, incident.last)
-        guard let wellSince = incident.healthySince else { return }
-        let settleTime = Self.settleTime(afterHealthy: wellSince.duration(to: now))
+        guard let healthySince = incident.healthySince else { return }
+        let settleTime = Self.settleTime(afterHealthy: healthySince.duration(to: now))
         change(incident.topic) { incident in
             incident.healthySince = nil
             incident.facts = facts
@@ -171,8 +171,8 @@ package struct AlertMachine: Sendable {
     /// Closes incidents that have been healthy long enough; process all pending events first.
     package mutating func settle(at now: Instant) {
         for topic in open.keys {
-            guard let incident = self[topic], let wellSince = incident.healthySince,
-                wellSince.duration(to: now) >= incident.settleTime ?? topic.kind.settleTime
+            guard let incident = self[topic], let healthySince = incident.healthySince,
+                healthySince.duration(to: now) >= incident.settleTime ?? topic.kind.settleTime
             else { continue }
             close(topic, as: .recovered, at: now)
         }

@@ -255,7 +255,9 @@ package struct AlertRenderer {
             if messages.count <= Self.detailLimit {
                 addDetails(of: messages, to: &merged.document)
             } else if let last = messages.last(where: \.isFiringAlert) {
-                addAckCommand(from: last, to: &merged.document)
+                // A digest of names has space only for a generic acknowledgement command.
+                let command = Self.acknowledgement(of: "NAME", in: last.tenant)
+                merged.document.fields.append(.init(ackLabel, command))
             }
             merged.document.people = Array(
                 Set(messages.flatMap(\.document.people)).sorted().prefix(10)
@@ -269,13 +271,6 @@ package struct AlertRenderer {
                 + localized(" (possibly sent before)", "（可能已发送过）")
         }
         return merged
-    }
-
-    /// Adds a generic acknowledgement command to a digest that only has room for names.
-    private func addAckCommand(from message: Message, to digest: inout MessageDocument) {
-        digest.fields.append(
-            .init(ackLabel, Self.acknowledgement(of: "NAME", in: message.tenant))
-        )
     }
 
     private func addDetails(of messages: [Message], to digest: inout MessageDocument) {

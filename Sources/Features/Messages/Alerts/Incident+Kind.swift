@@ -102,14 +102,11 @@ extension Incident.Kind {
 
     /// The kinds that subsume this one when they have the same subject.
     var broader: [Self] {
-        Self.broaderKinds[self] ?? []
-    }
-
-    private static var broaderKinds: [Self: [Self]] {
-        [
-            .late: [.notStarted, .noNode, .overdue], .notStarted: [.noNode],
-            .endsLate: [.sessionLost],
-            .listDiverged: [.sessionLost],
-        ]
+        switch self {
+        case .late: [.notStarted, .noNode, .overdue]
+        case .notStarted: [.noNode]
+        case .endsLate, .listDiverged: [.sessionLost]
+        default: []
+        }
     }
 }

@@ -46,7 +46,8 @@ extension MessageRules {
         labels: [String]
     ) -> some Sequence<Policy> {
         (policies[job.tenant] ?? []).lazy.filter {
-            $0.kinds.contains(.failed) && $0.covers(job: job.name, owner: owner, labels: labels)
+            $0.kinds.contains(.failed)
+                && $0.spec.covers(job: job.name, owner: owner, labels: labels)
         }
     }
 

@@ -40,13 +40,7 @@ package struct Policy: Sendable {
         guard topic.kind.isOfJob else { return true }
         let threshold = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
         if let threshold, now < incident.since + threshold { return false }
-        return covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
-    }
-
-    /// Whether a job with this name, owner and labels matches the policy's selectors.
-    func covers(job name: String, owner: String?, labels: [String]) -> Bool {
-        (spec.owner == nil || spec.owner == owner) && spec.labels.allSatisfy(labels.contains)
-            && spec.jobs?.contains(where: name.matchesPattern) != false
+        return spec.covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
     }
 
     /// Whether the policy subscribes to individual run outcomes such as `notice`.

@@ -251,6 +251,12 @@ extension PolicySpec {
         return .object(fields)
     }
 
+    /// Whether a job with this name, owner and labels matches the policy's selectors.
+    func covers(job name: String, owner: String?, labels: [String]) -> Bool {
+        (self.owner == nil || self.owner == owner) && self.labels.allSatisfy(labels.contains)
+            && jobs?.contains(where: name.matchesPattern) != false
+    }
+
     /// The index of a default policy from 0.2.0, unless some policy alerts on store outages.
     package static func outdated(among policies: [Self]) -> Int? {
         guard !policies.contains(where: { $0.kinds.contains(.storeTrouble) }) else { return nil }

@@ -27,7 +27,7 @@ package enum FollowUp: Sendable {
 }
 
 extension Channel {
-    /// The follow-up request, if any, that the response `response` requires for `message`.
+    /// The follow-up request, if any, that `response` requires for `message`.
     package func followUp(to response: ChannelResponse, for message: Message) -> FollowUp? {
         if type == .telegram, let chat = response.json["parameters"]?["migrate_to_chat_id"]?.integer
         {

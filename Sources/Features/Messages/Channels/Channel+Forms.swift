@@ -46,11 +46,8 @@ extension Channel {
     }
 
     func generic(_ message: Message) -> ChannelRequest {
-        if let validationError = errorInHost {
-            return ChannelRequest(
-                url: "",
-                refusal: "\(validationError.field): \(validationError.detail)"
-            )
+        if let error = errorInHost {
+            return ChannelRequest(url: "", refusal: "\(error.field): \(error.detail)")
         }
         let request = filledRequest(message)
         do throws(ValidationError) {

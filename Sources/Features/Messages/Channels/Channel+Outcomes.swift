@@ -4,9 +4,9 @@ internal import Vocabulary
 
 extension Channel {
     /// An outcome, and the number of seconds to pause the whole channel, if any.
-    private typealias Verdict = (outcome: Attempt.Outcome, restSeconds: Int?)
+    private typealias Verdict = (outcome: Attempt.Outcome, pauseSeconds: Int?)
 
-    /// Interprets the response `response` as the result of a delivery attempt.
+    /// Interprets `response` as the result of a delivery attempt.
     package func outcome(_ response: ChannelResponse) -> Attempt {
         let body = response.json
         let verdict = verdict(response, body)
@@ -18,7 +18,7 @@ extension Channel {
             let asked =
                 response.retryAfterSeconds
                 ?? body.text(at: "parameters.retry_after").flatMap { Int($0) }
-            attempt.pause = (asked ?? verdict.restSeconds).map {
+            attempt.pause = (asked ?? verdict.pauseSeconds).map {
                 min(.seconds(max(1, $0)), ChannelQueue.longestWait)
             }
         }

@@ -22,9 +22,7 @@ package struct ChannelRequest: Sendable {
     }
 
     static func query(_ fields: [String: String]) -> String {
-        fields.filter { !$1.isEmpty }.sorted { $0.key < $1.key }.map { "\($0)=\($1.inURL)" }.joined(
-            separator: "&"
-        )
+        fields.filter { !$1.isEmpty }.byName.map { "\($0)=\($1.inURL)" }.joined(separator: "&")
     }
 
     /// Adds authorization if the channel has a secret: Basic with a user, otherwise Bearer.

@@ -68,9 +68,8 @@ extension ChannelSpec: Document {
         let variants = ChannelType.allCases.map {
             Shape.Variant(word: $0.rawValue, fields: table(of: $0).descriptions)
         }
-        return table.format.described(as: .variants(key: key, variants)).reading {
-            value,
-            location in
+        let shape = Shape.variants(key: key, variants)
+        return table.format.described(as: shape).reading { value, location in
             let type = value[key]?.string.flatMap(ChannelType.init)
             return (type.flatMap { formats[$0] } ?? untyped).read(value, location)
         }

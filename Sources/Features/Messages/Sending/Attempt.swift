@@ -42,9 +42,7 @@ package struct Attempt: Equatable, Sendable {
     }
 
     /// A copy of the attempt with `isHeldUp` set.
-    package var heldUp: Self {
-        modified(self) { $0.isHeldUp = true }
-    }
+    package var heldUp: Self { modified(self) { $0.isHeldUp = true } }
 
     /// Returns a copy with `remark` prepended to `response`.
     package func prefixing(_ remark: String) -> Self {

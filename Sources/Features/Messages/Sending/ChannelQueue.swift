@@ -134,7 +134,7 @@ package struct ChannelQueue: Sendable {
 
     /// The indices of the messages that are not blocked by an earlier one.
     private var heads: [Int] {
-        var keys: Set<Message.Line> = []
+        var keys: Set<Message.OrderingKey> = []
         return messages.indices.filter {
             !messages[$0].isOfIncident || keys.insert(messages[$0].orderingKey).inserted
         }
@@ -196,7 +196,7 @@ package struct ChannelQueue: Sendable {
         let blocking = attempt.outcome == .refused ? blockingClosings : []
         let ended = change(where: { $0.state == .sending }) { message in
             message.record(attempt, isPhone: isPhone)
-            message.due = now.advanced(by: attempt.pause ?? Self.backoff(of: message, attempt))
+            message.due = now + (attempt.pause ?? Self.backoff(of: message, attempt))
             if message.state == .waiting, unwanted.contains(message.id) {
                 message.state = .withdrawn
             }
@@ -306,14 +306,14 @@ package struct ChannelQueue: Sendable {
 
 extension Message {
     /// The key of an ordered stream of messages: one recipient, incident kind and subject.
-    fileprivate struct Line: Hashable {
+    fileprivate struct OrderingKey: Hashable {
         let kind: Incident.Kind?
         let subject: String?
         let recipient: String
     }
 
-    fileprivate var orderingKey: Line {
-        Line(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
+    fileprivate var orderingKey: OrderingKey {
+        OrderingKey(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
     /// Records an attempt's result; `isPhone` means each attempt may ring a phone and costs money.

@@ -121,12 +121,8 @@ package struct Mailing {
     /// The indices in `header` of the columns that the task references.
     private func namedColumns(of header: [String]) throws(ValidationError) -> [Int] {
         let names = header.map { MessageTask.rowPrefix + $0 }
-        let named = Set(
-            template.names
-                + task.texts.flatMap { text in
-                    ifValid { try MessageTemplate.parse(text) }?.names ?? []
-                }
-        ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
+        let named = Set(template.names + MessageTemplate.names(in: task.texts))
+            .filter { $0.hasPrefix(MessageTask.rowPrefix) }
         if let unknown = named.subtracting(names).min() {
             throw .init(
                 detail: """

@@ -26,9 +26,7 @@ struct Markup: Sendable {
         link: { "<a href=\"\($1.inXML)\">\($0)</a>" }
     )
 
-    static var html: Self {
-        modified(telegram) { $0.hasTables = true }
-    }
+    static let html = modified(telegram) { $0.hasTables = true }
 
     /// Renders `document` in at most `limit` bytes.
     ///

@@ -28,10 +28,11 @@ package struct MessageTemplate: Sendable {
     }
 
     /// The names of the variables that the template uses.
-    package var names: [String] {
-        parts.encoded.allStrings.sorted().flatMap { text in
-            ifValid { try Self.parse(text) }?.names ?? []
-        }
+    package var names: [String] { Self.names(in: parts.encoded.allStrings.sorted()) }
+
+    /// Returns the names of the variables in those of `texts` that are valid templates.
+    package static func names(in texts: [String]) -> [String] {
+        texts.flatMap { text in ifValid { try parse(text) }?.names ?? [] }
     }
 
     /// Renders the document with `values`, omitting fields that come out empty.

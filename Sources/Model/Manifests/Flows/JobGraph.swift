@@ -14,10 +14,8 @@ package struct JobGraph: Sendable {
         init(_ job: String, _ cause: Problem) {
             self.job = job
             let reason = Reasons.validation.singleError(cause.reason)
-            problem = Problem(.fieldInvalid, reason, hint: cause.hint).at(
-                "#/spec/after",
-                cause.reason
-            )
+            problem = Problem(.fieldInvalid, reason, hint: cause.hint)
+                .at("#/spec/after", cause.reason)
         }
     }
 

@@ -122,11 +122,7 @@ extension Job {
         for pause in begun {
             self = paused(by: pause.parts, at: pause.since)
         }
-        endPauseIfOver(by: time)
-    }
-
-    /// Ends an expired pause as of its own end time, not that of the edit that notices it.
-    private mutating func endPauseIfOver(by time: Instant) {
+        // An expired pause ends as of its own end time, not that of the edit that notices it.
         guard let end = pause?.until, end <= time else { return }
         closeEra(until: end, isPaused: true)
         pause = nil

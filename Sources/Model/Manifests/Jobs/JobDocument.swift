@@ -13,28 +13,13 @@ package enum JobDocument {
     /// prefix of the schedule becomes `timeZone`. `value` is the mapping under `spec`, and
     /// `pointer` its location in the document.
     ///
-    /// - Throws: All faults at once.
+    /// - Throws: All errors at once.
     package static func decodeSpec(
         _ value: Value,
         zones: ZoneCatalog,
         at pointer: String = "#/spec"
     ) throws(FieldErrors) -> JobSpec {
         try DecodingContext.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
-    }
-
-    /// Decodes a manifest's pause, which begins at `time`; `reason` and `until` are optional.
-    ///
-    /// - Returns: `nil` if the pause has ended by then.
-    /// - Throws: All faults at once.
-    package static func decodePause(
-        _ value: Value,
-        from time: Instant,
-        at pointer: String = "#/pause"
-    ) throws(FieldErrors) -> Pause? {
-        var pause = try DecodingContext.result(at: pointer) { Pause.manifestFormat.read(value, $0) }
-        if let until = pause.until, until <= time { return nil }
-        pause.since = time
-        return pause
     }
 
     /// Encodes `spec`, omitting the fields that have their default values.
@@ -65,13 +50,13 @@ package enum JobDocument {
     /// A field unknown to this release is an error, because a node runs a job only if it supports
     /// all of it. The schedule was validated when it was committed, and is not parsed here.
     ///
-    /// - Throws: All faults at once; invalid JSON is one fault at `#`.
+    /// - Throws: All errors at once; invalid JSON is one error at `#`.
     package static func decodeBody(_ bytes: [UInt8]) throws(FieldErrors) -> Job {
         try Job(stored: bytes)
     }
 
     /// Decodes as much of a stored job as possible; invalid fields are omitted and listed as
-    /// faults.
+    /// errors.
     ///
     /// Use it to handle a job that ``decodeBody(_:)`` rejects, but never to run that job.
     ///
@@ -97,20 +82,14 @@ package enum JobDocument {
     /// A stored job without the facts about its pauses and eras that 0.3.0 cannot read.
     package static func removingNewerFields(from job: Value) -> Value {
         guard var members = job.object else { return job }
-        func withoutParts(_ pause: Value) -> Value {
-            pause.object.map { .object($0.filter { $0.key != Pause.name(of: \.storedParts) }) }
-                ?? pause
-        }
         let (present, planned) = (Job.name(of: \.pause), Job.name(of: \.plannedPauses))
-        members[present] = members[present].map(withoutParts)
+        let (parts, eras) = (Pause.name(of: \.storedParts), Job.name(of: \.eras))
+        members[present] = members[present]?.removingMember(parts)
         if let pauses = members[planned]?.array {
-            members[planned] = .array(pauses.map(withoutParts))
+            members[planned] = .array(pauses.map { $0.removingMember(parts) })
         }
-        if let eras = members[Job.name(of: \.eras)]?.array?.compactMap(\.object) {
-            let later = Era.name(of: \.keepsDelay)
-            members[Job.name(of: \.eras)] = .array(
-                eras.map { .object($0.filter { $0.key != later }) }
-            )
+        if let stored = members[eras]?.array?.filter({ $0.object != nil }) {
+            members[eras] = .array(stored.map { $0.removingMember(Era.name(of: \.keepsDelay)) })
         }
         return .object(members)
     }

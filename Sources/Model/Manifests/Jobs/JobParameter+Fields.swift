@@ -67,7 +67,7 @@ extension JobParameter: Document {
 extension JobSpec {
     /// Validates the `parameters` of a manual start; returns them keyed by ``InputName``.
     ///
-    /// - Throws: A fault under `#/parameters` for each unknown, invalid or missing parameter.
+    /// - Throws: An error under `#/parameters` for each unknown, invalid or missing parameter.
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
         do throws(FieldErrors) {

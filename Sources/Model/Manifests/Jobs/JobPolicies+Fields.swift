@@ -34,8 +34,8 @@ extension RetryPolicy: Document {
         $0.object == nil
     } expand: { limit in
         modified(Self()) { $0.limit = limit }
-    } shorten: {
-        $0.backoff == blank.backoff && $0.backoffLimit == blank.backoffLimit ? $0.limit : nil
+    } shorten: { policy in
+        policy == modified(Self()) { $0.limit = policy.limit } ? policy.limit : nil
     }
 
     private static let count = Format.integer(in: Limits.retries)

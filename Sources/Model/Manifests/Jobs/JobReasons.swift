@@ -6,7 +6,7 @@ extension Reasons {
     package static let jobs = JobReasons()
 }
 
-/// The faults of schedules, chains, parameters and secrets.
+/// The errors of schedules, chains, parameters and secrets.
 package final class JobReasons: Catalogue {
     package let parameterNeeded = Sentence<String>(
         "parameter-needed",

@@ -58,26 +58,14 @@ extension JobSpec {
             location[ShellTask.name(of: \.environment)][name].checkPublicTemplate(text)
         }
         let hasFlow = flow != FlowSpec()
-        switch task {
-        case .shell(let task) where hasFlow && task.script?.text.namesInput == true:
-            location[ShellTask.name(of: \.script)].report(
-                Reasons.jobs.inputInScript()
-            )
-        case .shell(let task) where hasFlow && task.arguments.contains(where: \.namesInput):
-            location.report(
-                Reasons.jobs.inputInCommand()
-            )
-        case .pod(let task) where hasFlow && task.spec.allStrings.contains(where: \.namesInput):
+        if hasFlow, task.shellTask?.script?.text.namesInput == true {
+            location[ShellTask.name(of: \.script)].report(Reasons.jobs.inputInScript())
+        } else if hasFlow, task.commandStrings.contains(where: \.namesInput) {
             location.report(Reasons.jobs.inputInCommand())
-        case .container(let task) where hasFlow && task.commandLine.contains(where: \.namesInput):
-            location.report(Reasons.jobs.inputInCommand())
-        case .sql(let task)
-        where task.connection.namesInput || hasFlow && task.statement.namesInput:
-            location.report(
-                Reasons.jobs.inputInStatement()
-            )
-        case .shell, .container, .pod, .sql, .http, .approval, .message, .worker, .executor, .ping:
-            break
+        } else if case .sql(let sql) = task,
+            sql.connection.namesInput || hasFlow && sql.statement.namesInput
+        {
+            location.report(Reasons.jobs.inputInStatement())
         }
     }
 

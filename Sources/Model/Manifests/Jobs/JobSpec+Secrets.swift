@@ -15,11 +15,10 @@ extension Format<[String: SecretReference]> {
             },
             count: Limits.secrets
         ) { name, _ in
-            if let validationError = ShellTask.validationError(ofVariable: name) {
-                return validationError
-            }
-            guard environment[name] != nil else { return nil }
-            return "the environment sets \(name) as well; write one of the two"
+            ShellTask.validationError(ofVariable: name)
+                ?? environment[name].map { _ in
+                    "the environment sets \(name) as well; write one of the two"
+                }
         }
         let path = Shape.phrase(forms: ["secret:NAME", "file:PATH"], pattern: "^(secret:|file:/)")
         return texts.described(as: .map(of: path, count: Limits.secrets)).converted { texts, _ in
@@ -46,20 +45,8 @@ extension JobSpec {
 extension TaskSpec {
     /// The secrets that the task's templates ask for.
     fileprivate var secrets: Set<String> {
-        let texts: [String?]
-        switch self {
-        case .shell, .container, .pod, .approval, .worker, .executor, .ping: texts = []
-        case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
-        case .http(let task):
-            var credentials: [String] = []
-            switch task.credentials {
-            case .basic(let user, let password)?: credentials = [user, password]
-            case .bearer(let token)?: credentials = [token]
-            case nil: break
-            }
-            texts = Array(task.headers.values) + [task.body] + credentials
-        case .sql(let task): texts = [task.connection, task.password] + task.parameters
-        }
+        var texts = credentialTemplates + (sqlTask?.parameters ?? [])
+        if let httpTask { texts += Array(httpTask.headers.values) + [httpTask.body] }
         return texts.reduce(into: []) { names, text in
             names.formUnion(ifValid { try TaskTemplate(text ?? "") }?.secrets ?? [])
         }

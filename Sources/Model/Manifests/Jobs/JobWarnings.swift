@@ -39,16 +39,10 @@ extension JobSpec {
 
     /// Warnings about placeholders in a command, which are never expanded, to prevent injection.
     private var commandWarnings: [Reason] {
-        let arguments: [String] =
-            switch task {
-            case .shell(let task): task.arguments
-            case .container(let task): task.commandLine
-            case .pod(let task): task.spec.allStrings.sorted()
-            case .http, .sql, .approval, .message, .worker, .executor, .ping: []
+        task.commandStrings.compactMap(possibleTemplate).flatMap(\.runVariables)
+            .compactMap { name in
+                name.variable.map { Reasons.warnings.nameInCommand(name.rawValue, $0) }
             }
-        return arguments.compactMap(possibleTemplate).flatMap(\.runVariables).compactMap { fact in
-            fact.variable.map { Reasons.warnings.nameInCommand(fact.rawValue, $0) }
-        }
     }
 
     /// Warnings about placeholders in standard input and parameter defaults, which are not

@@ -9,25 +9,14 @@ package import Vocabulary
 /// Equal jobs have equal bytes, so equal outlines nearly always do too. If they do not, the same
 /// outline is merely kept twice.
 package enum OutlineCodec {
-    /// The field names of one mapping, each with whether it affects scheduling.
-    private struct Names {
-        private let scheduling: [String: Bool]
-
-        init<Owner>(_ table: FieldTable<Owner>) {
-            scheduling = Dictionary(
-                uniqueKeysWithValues: table.descriptions.map {
-                    ($0.name, $0.traits.contains(.scheduling))
-                }
-            )
-        }
-
-        /// Whether the field belongs in the outline; `nil` if it is unknown to this release.
-        func isKept(_ name: String) -> Bool? { scheduling[name] }
+    /// Whether each field belongs in the outline; one unknown to this release has no entry.
+    private static func keptFields<Owner>(_ table: FieldTable<Owner>) -> [String: Bool] {
+        table.descriptions.reduce(into: [:]) { $0[$1.name] = $1.traits.contains(.scheduling) }
     }
 
-    private static let jobFields = Names(Job.table)
-    private static let specFields = Names(JobSpec.table)
-    private static let workerFields = Names(WorkerTask.table)
+    private static let jobFields = keptFields(Job.table)
+    private static let specFields = keptFields(JobSpec.table)
+    private static let workerFields = keptFields(WorkerTask.table)
     private static let specName = Job.name(of: \.spec)
     private static let clusterName = PodTask.name(of: \.site.cluster)
     private static let placeholderCommand = JSON.bytes(":")
@@ -49,9 +38,7 @@ package enum OutlineCodec {
                 hasSpec = true
                 return appendSpec(&scanner, body, to: &outline)
             }
-            guard let isKept = jobFields.isKept(key), let value = scanner.value() else {
-                return false
-            }
+            guard let isKept = jobFields[key], let value = scanner.value() else { return false }
             if isKept { append(key, body[value], to: &outline) }
             return true
         }
@@ -90,13 +77,11 @@ package enum OutlineCodec {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
-                    if workerFields.isKept(key) != false { append(key, body[value], to: &worker) }
+                    if workerFields[key] != false { append(key, body[value], to: &worker) }
                     return true
                 }
             }
-            guard let isKept = specFields.isKept(key), let value = scanner.value() else {
-                return false
-            }
+            guard let isKept = specFields[key], let value = scanner.value() else { return false }
             if isKept { append(key, body[value], to: &spec) }
             return true
         }
@@ -126,7 +111,7 @@ package enum OutlineCodec {
 
     /// Decodes an outline that ``bytes(of:in:)`` has extracted.
     ///
-    /// - Throws: All faults at once.
+    /// - Throws: All errors at once.
     package static func read(_ bytes: [UInt8]) throws(FieldErrors) -> JobOutline {
         var members = try Value(stored: bytes).object ?? [:]
         let tenant = members.removeValue(forKey: tenantName)?.string ?? ""

@@ -80,12 +80,9 @@ extension Format<OverlapPolicy> {
             .calls(["forbid", "queue", "allow", "allow(N)", "replace"]),
             advice: #""forbid", "queue", "allow", "allow(3)" or "replace""#,
             parse: { text in
-                [OverlapPolicy.forbid, .queue, .replace, .allow(limit: nil)].first {
-                    $0.text == text
-                }
-                    ?? argument(of: "allow", in: text, range: Limits.overlappingRuns).map(
-                        OverlapPolicy.allow
-                    )
+                let words: [OverlapPolicy] = [.forbid, .queue, .replace, .allow(limit: nil)]
+                let limit = argument(of: "allow", in: text, range: Limits.overlappingRuns)
+                return limit.map { .allow(limit: $0) } ?? words.first { $0.text == text }
             },
             text: \.text
         )
@@ -98,10 +95,8 @@ extension Format<MisfirePolicy> {
             .calls(["latest", "skip", "all(N)"]),
             advice: #""latest", "skip" or "all(100)", with a number from 1 to 10000"#,
             parse: { text in
-                [MisfirePolicy.latest, .skip].first { $0.text == text }
-                    ?? argument(of: "all", in: text, range: Limits.catchUpRuns).map(
-                        MisfirePolicy.all
-                    )
+                let limit = argument(of: "all", in: text, range: Limits.catchUpRuns)
+                return limit.map(MisfirePolicy.all) ?? [.latest, .skip].first { $0.text == text }
             },
             text: \.text
         )
@@ -114,10 +109,8 @@ extension Format<NodeLossPolicy> {
             .calls(["lost", "retry(N)"]),
             advice: #""lost", or "retry(1)" with a number from 1 to 100"#,
             parse: { text in
-                if text == NodeLossPolicy.lost.text { return .lost }
-                return argument(of: "retry", in: text, range: Limits.nodeLossRetries).map(
-                    NodeLossPolicy.retry
-                )
+                let limit = argument(of: "retry", in: text, range: Limits.nodeLossRetries)
+                return text == NodeLossPolicy.lost.text ? .lost : limit.map(NodeLossPolicy.retry)
             },
             text: \.text
         )

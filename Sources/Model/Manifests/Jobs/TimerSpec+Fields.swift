@@ -42,9 +42,8 @@ extension HookSpec: Document {
         Field(
             "secret",
             \.secret,
-            .objectName(advice: "the name of a secret, as in rota secret list").described(
-                as: .scalar(bytes: 127)
-            ),
+            .objectName(advice: "the name of a secret, as in rota secret list")
+                .described(as: .scalar(bytes: 127)),
             help: "The name of the tenant's secret that signs requests, or that is their token.",
             example: "github-hook"
         )

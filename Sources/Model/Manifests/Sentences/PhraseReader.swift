@@ -3,16 +3,9 @@
 internal import Vocabulary
 
 /// Parses a whole sentence into phrases, from left to right.
-struct PhraseReader {
-    private let sentence: String
-    private var words: SentenceWords
-
-    init(_ sentence: String) {
-        self.sentence = sentence
-        words = SentenceWords(sentence)
-    }
-
-    mutating func phrases() throws(ScheduleSentence.ParseError) -> [Phrase] {
+enum PhraseReader {
+    static func phrases(in sentence: String) throws(ScheduleSentence.ParseError) -> [Phrase] {
+        var words = SentenceWords(sentence)
         let rules: [(inout SentenceWords) -> [Phrase]?] = [
             { $0.separator() }, { $0.minutesPast() }, { $0.alternating() }, { $0.countedDays() },
             { $0.every() }, { $0.exception() }, { $0.monthsAndDay() }, { $0.window() },

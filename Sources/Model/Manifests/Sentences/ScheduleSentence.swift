@@ -63,9 +63,8 @@ package enum ScheduleSentence {
         if sentence.lowercased().trimmed.wholeMatch(of: /every\s+1?\s*d(ays)?/) != nil {
             return ["@every 1d"]
         }
-        var reader = PhraseReader(sentence)
         var lines: [String] = []
-        for clause in try clauses(of: try reader.phrases()) {
+        for clause in try clauses(of: try PhraseReader.phrases(in: sentence)) {
             guard narrowsEveryDay || !clause.narrowsEveryDay else { throw .unclearClauses }
             lines += try clause.cronLines().filter { !lines.contains($0) }
         }

@@ -6,7 +6,7 @@ extension Reasons {
     package static let sentences = SentenceReasons()
 }
 
-/// The faults of a ``ScheduleSentence``, each with what to write instead.
+/// The errors of a ``ScheduleSentence``, each with what to write instead.
 package final class SentenceReasons: Catalogue {
     package let wordsNotUnderstood = Sentence<String>(
         "words-not-understood",

@@ -4,7 +4,7 @@ internal import Fields
 internal import Vocabulary
 
 extension Place {
-    /// Parses `text` as a template, and records a fault if it is invalid.
+    /// Parses `text` as a template, and records an error if it is invalid.
     @discardableResult
     func checkTemplate(_ text: String) -> TaskTemplate? { validate { try TaskTemplate(text) } }
 

@@ -13,23 +13,13 @@ extension JobSpec {
         spec.task = .message(task)
     }
 
-    /// Records faults for job fields that the task needs but lacks, or that conflict with it.
+    /// Records errors for job fields that the task needs but lacks, or that conflict with it.
     static func checkTask(_ spec: Self, _ members: MappingMembers<Self>) {
-        switch spec.task {
-        case .message(let task):
-            if task.needsRows, !members.has(\.task.sqlTask) {
-                members.report(
-                    \.task.sqlTask,
-                    Reasons.validation.fieldMissing("where the message's rows come from")
-                )
-            }
-            if task.query?.once == true {
-                members.report(
-                    \.task.sqlTask,
-                    Reasons.tasks.onceWithMessage()
-                )
-            }
-        case .shell, .container, .pod, .http, .sql, .approval, .worker, .executor, .ping: break
+        guard let task = spec.task.messageTask else { return }
+        let query = members.location[TaskKind.sql.rawValue]
+        if task.needsRows, !members.has(\.task.sqlTask) {
+            query.report(Reasons.validation.fieldMissing("where the message's rows come from"))
         }
+        if task.query?.once == true { query.report(Reasons.tasks.onceWithMessage()) }
     }
 }

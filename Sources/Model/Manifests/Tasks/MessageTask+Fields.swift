@@ -73,11 +73,7 @@ extension MessageTask: Document {
     var needsRows: Bool { attachment != nil || names.contains { $0.hasPrefix(Self.rowPrefix) } }
 
     /// The variable names that the task's templates use.
-    private var names: [String] {
-        (texts + template.allStrings.sorted()).flatMap { text in
-            ifValid { try MessageTemplate.parse(text) }?.names ?? []
-        }
-    }
+    private var names: [String] { MessageTemplate.names(in: texts + template.allStrings.sorted()) }
 }
 
 extension ApprovalTask: Document {

@@ -6,9 +6,8 @@ internal import Vocabulary
 extension Format<TaskFile> {
     /// The format of a script, which must begin with a `#!` line.
     static var script: Self {
-        Format<String>.fileText.mapped(TaskFile.init(script:), back: \.text).refined {
-            script,
-            location in
+        let file = Format<String>.fileText.mapped(TaskFile.init(script:), back: \.text)
+        return file.refined { script, location in
             let validationError = script.scriptError
             return location.require(validationError == nil, .relaying(validationError ?? ""))
         }
@@ -42,7 +41,7 @@ extension Format<String> {
 }
 
 extension ShellTask {
-    /// Records a fault if the script, files and file names together exceed the size limit.
+    /// Records an error if the script, files and file names together exceed the size limit.
     func checkAttachedSize(at location: Place) {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count

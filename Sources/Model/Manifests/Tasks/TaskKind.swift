@@ -77,6 +77,16 @@ extension TaskSpec {
         case .ping: .ping
         }
     }
+
+    /// The strings that become part of a command line, and so are never expanded.
+    var commandStrings: [String] {
+        switch self {
+        case .shell(let task): task.arguments
+        case .container(let task): task.commandLine
+        case .pod(let task): task.spec.allStrings.sorted()
+        case .http, .sql, .approval, .message, .worker, .executor, .ping: []
+        }
+    }
 }
 
 // Fields need key paths, so each kind has a property. Setting one changes the task to that kind.

@@ -6,7 +6,7 @@ extension Reasons {
     package static let tasks = TaskReasons()
 }
 
-/// The faults of commands, requests, statements, pings and files.
+/// The errors of commands, requests, statements, pings and files.
 package final class TaskReasons: Catalogue {
     package let mountedTwice = Sentence<String>(
         "mounted-twice",

@@ -4,7 +4,7 @@ extension Reasons {
     package static let validation = ValidationReasons()
 }
 
-/// The faults that any document can have, and the wrappers that present a fault in a refusal.
+/// The errors that any document can have, and the wrappers that present an error in a refusal.
 package final class ValidationReasons: Catalogue {
     package let documentInvalid = PlainSentence("document-wrong", "The document is invalid.")
     package let moreErrors = Sentence<Int>(
