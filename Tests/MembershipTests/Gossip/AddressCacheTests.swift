@@ -111,7 +111,7 @@ private final class Mutexed: Sendable {
             RosterSnapshot(sender: sender, statements: [told]),
             from: from
         )
-        #expect(sheet.sheet.statements.count == (isBelieved ? 1 : 0))
+        #expect(sheet.roster.statements.count == (isBelieved ? 1 : 0))
     }
 
     @Test(

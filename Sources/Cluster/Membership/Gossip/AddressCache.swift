@@ -83,10 +83,8 @@ final class AddressCache: Sendable {
         guard let (host, port) = SocketAddress.split(peer.text) else { return [] }
         let (known, isStale) = state.withLock { state in
             let resolution = state.resolutions[peer]
-            guard Self.isStale(resolution), state.resolving.insert(peer).inserted else {
-                return (resolution?.addresses ?? [], false)
-            }
-            return (resolution?.addresses ?? [], true)
+            let isDue = Self.isStale(resolution) && state.resolving.insert(peer).inserted
+            return (resolution?.addresses ?? [], isDue)
         }
         guard isStale else { return known }
         var found: [SocketAddress] = []

@@ -34,15 +34,19 @@ extension GossipDriver {
             await serve(socket)
             sharedState.endServing()
         case .saveMembers(let members):
-            guard let error = await streamService.save(members: members, at: settings.membersFile)
-            else {
-                return
+            await save(orWarn: "gossip.members-not-kept") {
+                try GossipFiles.save(members: members, at: settings.membersFile)
             }
-            log.warning("gossip.members-not-kept", ["why": "\(error)"])
         case .saveBootEpoch(let epoch):
-            guard let error = await streamService.save(bootEpoch: epoch, at: settings.bootEpochFile)
-            else { return }
-            log.warning("gossip.boot-epoch-not-kept", ["why": "\(error)"])
+            await save(orWarn: "gossip.boot-epoch-not-kept") {
+                try GossipFiles.save(epoch, at: settings.bootEpochFile)
+            }
+        }
+    }
+
+    private func save(orWarn event: String, _ write: @Sendable () throws -> Void) async {
+        do { try await streamService.write(write) } catch {
+            log.warning(event, ["why": "\(error)"])
         }
     }
 
@@ -80,17 +84,11 @@ extension GossipDriver {
         of result: Result<ApplyOutcome, ReplicaError>,
         at position: Position
     ) -> ReplicaApplyResult {
-        do throws(ReplicaError) {
-            switch try result.get() {
-            case .applied(let position): return .applied(position)
-            case .gap(let position, _): return .gap(have: position)
-            case .diverged(let position): return .diverged(have: position)
-            }
-        } catch {
-            guard case .quarantined(let revision, let why, let isNew) = error else {
-                log.error("gossip.apply-failed", ["why": "\(error)"])
-                return .failed(have: position)
-            }
+        switch result {
+        case .success(.applied(let position)): return .applied(position)
+        case .success(.gap(let position, _)): return .gap(have: position)
+        case .success(.diverged(let position)): return .diverged(have: position)
+        case .failure(.quarantined(let revision, let why, let isNew)):
             if isNew {
                 log.error(
                     "gossip.batch-quarantined",
@@ -98,6 +96,9 @@ extension GossipDriver {
                 )
             }
             return .refused(have: position, batch: revision)
+        case .failure(let error):
+            log.error("gossip.apply-failed", ["why": "\(error)"])
+            return .failed(have: position)
         }
     }
 
@@ -109,7 +110,7 @@ extension GossipDriver {
         for address in await addressCache.resolved(peer) {
             do throws(GossipStreamError) {
                 let reply = try await streamService.send(request, at: address) {
-                    recordConnection(number)
+                    post(.connected(number))
                 }
                 // One of a name's addresses may be our own.
                 guard !isOwn(reply) else { continue }
@@ -144,7 +145,7 @@ extension GossipDriver {
         guard let address else { return roster }
         let filtered = PacketFilter.sanitized(roster, from: address)
         warn(ofUnreachable: filtered.unreachable, from: address.description)
-        return filtered.sheet
+        return filtered.roster
     }
 
     /// Fetches and installs a peer's snapshot if it is ahead of our replica.
@@ -178,14 +179,15 @@ extension GossipDriver {
         do throws(ReplicaError) { installation = try await list.beginInstallation() } catch {
             throw error == .installing ? .busy : .list(error)
         }
-        do throws(SnapshotFetchError) {
+        do {
             try await streamService.fetch(into: installation, from: address, above: above)
         } catch {
-            switch error {
+            let failure = SnapshotFetchError(error)
+            switch failure {
             case .stream, .busy: await list.pauseInstallation()
             case .gone, .list: await list.dropInstallation()
             }
-            throw error
+            throw failure
         }
         let count = await installation.progress().count
         do throws(ReplicaError) {

@@ -6,8 +6,8 @@ internal import Vocabulary
 
 extension GossipDriver {
     /// Counts a rejected packet, and logs a rate-limited warning unless it was a replay.
-    func recordRejection(_ refusal: PacketCipher.Refusal, from address: SocketAddress) {
-        switch refusal {
+    func recordRejection(_ reason: PacketCipher.Rejection, from address: SocketAddress) {
+        switch reason {
         case .replayed: sharedState.count { $0.replayed += 1 }
         case .foreign:
             sharedState.count { $0.refused += 1 }

@@ -15,8 +15,6 @@ package struct UpkeepTuning: Equatable, Sendable {
     package var scrubPause = Duration.seconds(600)
     /// How often the replica is compared with another member's and its retention is updated.
     package var auditInterval = Duration.seconds(60)
-
-    package init() {}
 }
 
 /// The due times of the maintenance tasks; accessed only on gossip's thread.
@@ -34,12 +32,8 @@ extension GossipDriver {
         let interval = settings.upkeep.scrubInterval
         guard interval > .zero else { return }
         loop.call(at: SystemClock.monotonic + interval) { [weak self] in
-            self?.assumeIsolated { $0.startUpkeep() }
+            self?.backgroundQueue.post(.upkeep)
         }
-    }
-
-    private func startUpkeep() {
-        backgroundQueue.post(.upkeep)
     }
 
     /// Fetches from the store what no member could give.
@@ -124,10 +118,8 @@ extension GossipDriver {
         for _ in 0..<Self.requestsPerAudit {
             let mine = await list.audit()
             do throws(AuditError) {
-                guard
-                    let buckets = try await differingBuckets(from: address, mine),
-                    !buckets.isEmpty
-                else { return fixed }
+                let buckets = try await differingBuckets(from: address, mine)
+                guard !buckets.isEmpty else { return fixed }
                 log.error(
                     "gossip.lists-differ",
                     [
@@ -173,14 +165,13 @@ extension GossipDriver {
         throw .nonsense
     }
 
-    /// The buckets whose checksums differ; `nil` if the other replica is at another position.
+    /// The buckets whose checksums differ; none if the other replica is at another position.
     private func differingBuckets(
         from address: SocketAddress,
         _ mine: (position: Position, sums: BucketSums)
-    ) async throws(AuditError) -> [Int]? {
+    ) async throws(AuditError) -> [Int] {
         switch try await sendAudit(.root(mine.sums.root, at: mine.position), address) {
-        case .same: return []
-        case .otherPosition: return nil
+        case .same, .otherPosition: return []
         case .checksums(let bytes):
             guard let theirs = BucketSums(bytes: bytes) else { throw .nonsense }
             return mine.sums.differences(from: theirs)
@@ -198,14 +189,8 @@ extension GossipDriver {
         do throws(ReplicaError) { mine = try await list.rowDigests(in: buckets) } catch {
             throw .list(error)
         }
-        guard
-            case .rowDigests(let theirs, let at) = try await sendAudit(
-                .rowDigests(buckets),
-                address
-            )
-        else {
-            throw .nonsense
-        }
+        let response = try await sendAudit(.rowDigests(buckets), address)
+        guard case .rowDigests(let theirs, let at) = response else { throw .nonsense }
         guard mine.position == position, at == position else { throw .moved }
         return RowDigest.differences(mine.marks, theirs)
     }
@@ -264,13 +249,8 @@ extension GossipDriver {
 extension RowDigest {
     /// The sorted keys of rows that differ between two replicas or exist in only one.
     static func differences(_ mine: [RowDigest], _ theirs: [RowDigest]) -> [ObjectKey] {
-        var others: [ObjectKey: RowDigest] = [:]
-        for row in theirs { others[row.key] = row }
-        var keys: [ObjectKey] = []
-        for row in mine where others.removeValue(forKey: row.key) != row {
-            keys.append(row.key)
-        }
-        keys += others.keys
-        return keys.sorted()
+        var others = Dictionary(theirs.map { ($0.key, $0) }) { $1 }
+        let changed = mine.filter { others.removeValue(forKey: $0.key) != $0 }
+        return (changed.map(\.key) + others.keys).sorted()
     }
 }

@@ -98,14 +98,13 @@ package actor GossipDriver {
     let keys: GossipKeys
     let streamService: StreamService
     let streamLoop: EventLoop
-    let sharedState: SharedState
+    let sharedState = SharedState()
     let addressCache: AddressCache
     let backgroundQueue = Mailbox<BackgroundWork>()
     let loop: EventLoop
     private var datagrams: Socket?
     private var listener: Socket?
     private let onChange: @Sendable (GossipUpdate) -> Void
-    private let port: UInt16
     private(set) var machine: GossipMachine
     private var cipher: PacketCipher
     private let buffer = DatagramBuffer(maxLength: PacketCipher.maxLength)
@@ -183,11 +182,10 @@ package actor GossipDriver {
         self.onChange = onChange
         self.datagrams = datagrams
         self.listener = listener
-        port = bound.port
+        boundPort = Int(bound.port)
         loop = EventLoop(name: "gossip")
         streamLoop = EventLoop(name: "gossip-streams")
         streamService = StreamService(loop: streamLoop, keys: keys, list: list, name: settings.name)
-        sharedState = SharedState()
         addressCache = AddressCache(own: address)
         cipher = PacketCipher(keys: keys)
         machine = GossipMachine(
@@ -215,7 +213,7 @@ package actor GossipDriver {
     /// The traffic counters; safe from any thread.
     package nonisolated var counters: GossipCounters { sharedState.currentCounters }
     /// The port for both datagrams and streams.
-    package nonisolated var boundPort: Int { Int(port) }
+    package nonisolated let boundPort: Int
 
     // The interface for the driver's owner.
 
@@ -244,7 +242,7 @@ package actor GossipDriver {
     /// Safe from any thread, and never waits. Does nothing if the replica has already reported it.
     package nonisolated func publish(_ batch: ChangeBatch) {
         guard sharedState.expect(batch.position.revision) else { return }
-        loop.call { [weak self] in self?.assumeIsolated { $0.handle(.published(batch)) } }
+        post(.published(batch))
     }
 
     /// Reports that the replica advanced outside gossip, for example through the store tailer.
@@ -297,8 +295,11 @@ package actor GossipDriver {
         running?.cancel()
         await running?.value
         running = nil
-        for waiter in leaveWaiters { waiter.resume() }
-        leaveWaiters = []
+        resumeLeaveWaiters()
+    }
+
+    private func resumeLeaveWaiters() {
+        for waiter in Swift.exchange(&leaveWaiters, with: []) { waiter.resume() }
     }
 
     // The machine.
@@ -319,7 +320,7 @@ package actor GossipDriver {
         switch action {
         case .send(let frames, let address): send(frames, to: address)
         case .exchange(let number, let request, let address):
-            guard sharedState.beginOutgoing() else { return failLater(number) }
+            guard sharedState.beginOutgoing() else { return post(.exchangeFailed(number)) }
             backgroundQueue.post(.exchange(number, request, with: address))
         case .respond(let request, let reply): replies[request] = reply
         case .apply(let batches):
@@ -327,7 +328,7 @@ package actor GossipDriver {
             apply(batches)
         case .supply(let revision, let addresses): supply(after: revision, to: addresses)
         case .install(let number, let address, let above):
-            guard sharedState.beginOutgoing() else { return failLater(number) }
+            guard sharedState.beginOutgoing() else { return post(.exchangeFailed(number)) }
             backgroundQueue.post(.install(number, from: address, above: above))
         case .queryStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
@@ -340,26 +341,20 @@ package actor GossipDriver {
             onChange(.members(members))
             scheduleSave()
         case .adoptBootEpoch(let epoch): backgroundQueue.post(.saveBootEpoch(epoch))
-        case .report(let note): logNote(note)
-        case .left:
-            for waiter in leaveWaiters { waiter.resume() }
-            leaveWaiters = []
+        case .report(let notice): logNotice(notice)
+        case .left: resumeLeaveWaiters()
         case .wake(let due):
             loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.handle(.wake) } }
         }
     }
 
-    /// Records that the peer accepted our stream `number`; safe from any thread.
-    nonisolated func recordConnection(_ number: UInt64) {
-        loop.call { [weak self] in self?.assumeIsolated { $0.handle(.connected(number)) } }
+    /// Handles `event` after the work that is already queued; safe from any thread.
+    nonisolated func post(_ event: GossipEvent) {
+        loop.call { [weak self] in self?.assumeIsolated { $0.handle(event) } }
     }
 
-    private func failLater(_ number: UInt64) {
-        loop.call { [weak self] in self?.assumeIsolated { $0.handle(.exchangeFailed(number)) } }
-    }
-
-    private func logNote(_ note: GossipNotice) {
-        switch note {
+    private func logNotice(_ notice: GossipNotice) {
+        switch notice {
         case .nameTaken(let address):
             log.error(
                 "gossip.name-taken",
@@ -397,8 +392,7 @@ package actor GossipDriver {
 
     private func publishTraffic() {
         guard traffic != GossipCounters() else { return }
-        let delta = traffic
-        traffic = GossipCounters()
+        let delta = Swift.exchange(&traffic, with: GossipCounters())
         sharedState.count { $0.add(delta) }
     }
 

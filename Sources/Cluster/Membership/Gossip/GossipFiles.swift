@@ -24,9 +24,7 @@ enum GossipFiles {
 
     /// The addresses of the last known members, skipping anything unreadable.
     static func members(_ path: String) -> [String] {
-        guard let bytes = ifAvailable({ try FileStore.read(path, limit: 1 << 20) }) else {
-            return []
-        }
+        let bytes = ifAvailable { try FileStore.read(path, limit: 1 << 20) } ?? []
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
             .filter { SocketAddress($0) != nil }
     }

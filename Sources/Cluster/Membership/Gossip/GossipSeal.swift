@@ -9,7 +9,7 @@ internal import Vocabulary
 /// additional authenticated data. The nonce is session, counter and zeros. It never repeats, since
 /// a session is 64 random bits per process and its counter only grows.
 struct PacketCipher {
-    enum Refusal: Equatable {
+    enum Rejection: Equatable {
         /// Not a gossip packet, from another cluster, or damaged.
         case foreign
         case replayed
@@ -20,7 +20,7 @@ struct PacketCipher {
     enum Decryption: Equatable {
         /// The plaintext, and the key that encrypted it.
         case packet([UInt8], under: KeyID)
-        case refused(Refusal)
+        case refused(Rejection)
     }
 
     static let headerLength = 20

@@ -159,8 +159,6 @@ package struct GossipCounters: Equatable, Sendable {
     package var streamsDropped = 0
     package var socketErrors = 0
 
-    package init() {}
-
     /// Adds only the socket-level counters of `traffic`.
     mutating func add(_ traffic: Self) {
         packetsSent += traffic.packetsSent

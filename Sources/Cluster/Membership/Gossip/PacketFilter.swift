@@ -27,16 +27,14 @@ enum PacketFilter {
 
     /// Returns a roster without members whose addresses are more local than the sender's.
     static func sanitized(
-        _ sheet: RosterSnapshot,
+        _ roster: RosterSnapshot,
         from sender: SocketAddress
-    ) -> (sheet: RosterSnapshot, unreachable: Member?) {
-        guard !sender.isLoopback else { return (sheet, nil) }
-        var sheet = sheet
-        let unreachable = sheet.statements.first { isOutOfReach($0.member, from: sender) }?.member
-        if unreachable != nil {
-            sheet.statements.removeAll { isOutOfReach($0.member, from: sender) }
-        }
-        return (sheet, unreachable)
+    ) -> (roster: RosterSnapshot, unreachable: Member?) {
+        guard !sender.isLoopback else { return (roster, nil) }
+        var roster = roster
+        let unreachable = roster.statements.first { isOutOfReach($0.member, from: sender) }?.member
+        roster.statements.removeAll { isOutOfReach($0.member, from: sender) }
+        return (roster, unreachable)
     }
 
     private static func isOutOfReach(_ member: Member, from sender: SocketAddress) -> Bool {
@@ -75,13 +73,10 @@ enum PacketFilter {
     /// A source address may be spoofed, so a non-member is never sent more than came from there.
     static func limitedReply(_ frames: [Frame], fitting received: Int) -> [Frame] {
         var size = PacketCipher.overhead + 1
-        var limitedReply: [Frame] = []
-        for frame in frames {
+        return frames.prefix { frame in
             size += PacketCodec.size(of: frame)
-            guard size <= received else { break }
-            limitedReply.append(frame)
+            return size <= received
         }
-        return limitedReply
     }
 }
 

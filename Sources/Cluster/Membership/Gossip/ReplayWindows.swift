@@ -46,15 +46,12 @@ struct ReplayWindows {
     /// Beyond 8,192 sessions, the least recently used one is evicted.
     mutating func accept(_ counter: UInt64, of session: UInt64) -> Bool {
         uses += 1
-        if windows[session] == nil, windows.count >= Self.sessionLimit { forgetOldest() }
+        if windows[session] == nil, windows.count >= Self.sessionLimit,
+            let oldest = windows.min(by: { $0.value.lastUsed < $1.value.lastUsed })
+        {
+            windows[oldest.key] = nil
+        }
         windows[session, default: Window()].lastUsed = uses
         return windows[session]?.accept(counter) ?? false
-    }
-
-    private mutating func forgetOldest() {
-        guard let oldest = windows.min(by: { $0.value.lastUsed < $1.value.lastUsed }) else {
-            return
-        }
-        windows[oldest.key] = nil
     }
 }

@@ -18,19 +18,14 @@ struct StreamHandshake: Equatable {
     static let length = 48
     private static let magic: [UInt8] = [0x53, 0x67, 2]
 
-    let verdict: Verdict
+    var verdict = Verdict.welcome
     let key: KeyID
     /// The fingerprint of the sender's cluster.
     let cluster: UInt64
     let ephemeral: [UInt8]
+}
 
-    init(verdict: Verdict = .welcome, key: KeyID, cluster: UInt64, ephemeral: [UInt8]) {
-        self.verdict = verdict
-        self.key = key
-        self.cluster = cluster
-        self.ephemeral = ephemeral
-    }
-
+extension StreamHandshake {
     /// A refusal by a peer of `cluster` whose key in use is `key`.
     static func refusal(_ verdict: Verdict, key: KeyID, cluster: UInt64) -> Self {
         let nothing = [UInt8](repeating: 0, count: EphemeralKey.length)
@@ -79,20 +74,11 @@ struct StreamKeys {
         server: StreamHandshake,
         secret: [UInt8]
     ) {
-        guard let root = SecretKey(bytes: Self.root(key, clusterID, client, server, secret)) else {
+        let transcript = client.bytes + server.bytes + secret + clusterID
+        guard let root = SecretKey(bytes: Hashing.keyedHash(transcript, with: key.streams)) else {
             preconditionFailure("BLAKE2b-256 has 32 bytes")
         }
         fromClient = Hashing.derive(root, purpose: "client")
         fromServer = Hashing.derive(root, purpose: "server")
-    }
-
-    private static func root(
-        _ key: GossipKeys.Derived,
-        _ clusterID: [UInt8],
-        _ client: StreamHandshake,
-        _ server: StreamHandshake,
-        _ secret: [UInt8]
-    ) -> [UInt8] {
-        Hashing.keyedHash(client.bytes + server.bytes + secret + clusterID, with: key.streams)
     }
 }

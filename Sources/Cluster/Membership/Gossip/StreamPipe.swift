@@ -58,11 +58,7 @@ final class Readiness: Sendable {
     }
 
     private func finish(_ isReady: Bool) {
-        let waiting = state.withLock { state in
-            defer { state.waiting = nil }
-            return state.waiting
-        }
-        waiting?.resume(returning: isReady)
+        state.withLock { $0.waiting.take() }?.resume(returning: isReady)
     }
 }
 
@@ -76,12 +72,10 @@ struct StreamPipe {
     static let frameLimit = 1 << 20
     private static let chunk = frameLimit - FrameSealer.overhead
 
-    private let socket: Socket
-    private var readiness: Readiness
+    private var raw: RawPipe
     private var outgoing: FrameSealer
     private let incomingKey: SecretKey
     private var incoming: FrameOpener?
-    private var unread: [UInt8] = []
     private var hasSentHeader = false
 
     /// Connects and performs the handshake with the active key.
@@ -103,15 +97,7 @@ struct StreamPipe {
         let code = socket.connectionError
         guard code == 0 else { throw .system(code) }
         onConnect()
-        return try await handshake(RawPipe(socket: socket, readiness: readiness), keys)
-    }
-
-    /// Performs the client's half of the handshake.
-    private static func handshake(
-        _ raw: RawPipe,
-        _ keys: GossipKeys
-    ) async throws(GossipStreamError) -> StreamPipe {
-        var raw = raw
+        var raw = RawPipe(socket: socket, readiness: readiness)
         let key = keys.view.used
         let own = EphemeralKey()
         let client = StreamHandshake(
@@ -154,18 +140,14 @@ struct StreamPipe {
             client.verdict == .welcome
         else { throw .foreign }
         let view = keys.view
-        let (used, clusterHash) = (view.used.id, keys.clusterHash)
-        guard client.cluster == clusterHash else {
+        let clusterHash = keys.clusterHash;
+        guard client.cluster == clusterHash, let key = view[client.key] else {
+            let isOurs = client.cluster == clusterHash
+            let verdict: StreamHandshake.Verdict = isOurs ? .unknownKey : .otherCluster
             try await raw.write(
-                StreamHandshake.refusal(.otherCluster, key: used, cluster: clusterHash).bytes
+                StreamHandshake.refusal(verdict, key: view.used.id, cluster: clusterHash).bytes
             )
-            throw .otherCluster(client.clusterFingerprint)
-        }
-        guard let key = view[client.key] else {
-            try await raw.write(
-                StreamHandshake.refusal(.unknownKey, key: used, cluster: clusterHash).bytes
-            )
-            throw .unknownKey(client.key)
+            throw isOurs ? .unknownKey(client.key) : .otherCluster(client.clusterFingerprint)
         }
         let own = EphemeralKey()
         guard let secret = own.shared(with: client.ephemeral) else { throw .foreign }
@@ -186,16 +168,28 @@ struct StreamPipe {
     }
 
     private init(_ raw: RawPipe, out: SecretKey, in incoming: SecretKey) {
-        socket = raw.socket
-        readiness = raw.readiness
-        unread = raw.unread
+        self.raw = raw
         outgoing = FrameSealer(key: out)
         incomingKey = incoming
     }
 
     /// Replaces the connection's deadline with that of `readiness`.
     mutating func setDeadline(_ readiness: Readiness) {
-        self.readiness = readiness
+        raw.readiness = readiness
+    }
+
+    mutating func send(request: StreamRequest) async throws(GossipStreamError) {
+        try await send(StreamCodec.encode(request))
+    }
+
+    mutating func send(reply: StreamReply) async throws(GossipStreamError) {
+        try await send(StreamCodec.encode(reply))
+    }
+
+    mutating func receiveReply() async throws(GossipStreamError) -> StreamReply {
+        let bytes = try await receive(limit: StreamCodec.messageLimit)
+        guard let reply = ifValid({ try StreamCodec.decodeReply(bytes) }) else { throw .malformed }
+        return reply
     }
 
     /// Sends one message in as many frames as it takes; the last one is marked as the end.
@@ -217,7 +211,6 @@ struct StreamPipe {
         let prefix = (0..<4).map { UInt8(truncatingIfNeeded: length >> (24 - 8 * $0)) }
         let header = hasSentHeader ? [] : outgoing.header
         hasSentHeader = true
-        var raw = RawPipe(socket: socket, readiness: readiness)
         try await raw.write(header + prefix + encrypted)
     }
 
@@ -228,7 +221,6 @@ struct StreamPipe {
     ) async throws(GossipStreamError) -> [UInt8] {
         var message: [UInt8] = []
         while true {
-            var raw = RawPipe(socket: socket, readiness: readiness, unread: unread)
             if incoming == nil {
                 let header = try await raw.read(FrameSealer.headerLength)
                 incoming = FrameOpener(key: incomingKey, header: header)
@@ -237,7 +229,6 @@ struct StreamPipe {
             let length = prefix.reduce(0) { $0 << 8 | Int($1) }
             guard length <= frameLimit, length >= FrameSealer.overhead else { throw .foreign }
             let encrypted = try await raw.read(length)
-            unread = raw.unread
             guard let (plain, end) = incoming?.open(encrypted) else { throw .foreign }
             guard message.count + plain.count <= limit else { throw .malformed }
             message += plain
@@ -249,7 +240,7 @@ struct StreamPipe {
 /// The raw connection beneath the encryption.
 private struct RawPipe {
     let socket: Socket
-    let readiness: Readiness
+    var readiness: Readiness
     var unread: [UInt8] = []
 
     mutating func read(_ count: Int) async throws(GossipStreamError) -> [UInt8] {

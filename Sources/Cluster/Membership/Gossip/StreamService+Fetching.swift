@@ -13,6 +13,16 @@ enum SnapshotFetchError: Error, Equatable {
     /// The peer's replica does not match the part received so far, or is not ahead of ours.
     case gone(String)
     case list(ReplicaError)
+
+    /// Classifies an error that was thrown during a fetch.
+    init(_ error: any Error) {
+        switch error {
+        case let error as Self: self = error
+        case let error as GossipStreamError: self = .stream(error)
+        case let error as ReplicaError: self = .list(error)
+        default: self = .gone("\(error)")
+        }
+    }
 }
 
 extension StreamService {
@@ -22,20 +32,16 @@ extension StreamService {
     ///
     /// A replica that is not ahead of `above` is rejected.
     ///
-    /// - Throws: ``SnapshotFetchError``; the data received so far stays in `installation`.
+    /// - Throws: An error of the stream, the replica or the peer. The data received so far stays in
+    ///   `installation`.
     func fetch(
         into installation: any ListInstallation,
         from address: SocketAddress,
         above: Revision
-    ) async throws(SnapshotFetchError) {
+    ) async throws {
         let (ticket, readiness) = begin(Self.timeout)
         defer { open[ticket] = nil }
-        var pipe: StreamPipe
-        do throws(GossipStreamError) {
-            pipe = try await StreamPipe.dial(address, keys: keys, readiness: readiness)
-        } catch {
-            throw .stream(error)
-        }
+        var pipe = try await StreamPipe.dial(address, keys: keys, readiness: readiness)
         while true {
             switch await installation.progress().next {
             case .finished: return
@@ -60,25 +66,22 @@ extension StreamService {
         above: Revision,
         into installation: any ListInstallation,
         over pipe: inout StreamPipe
-    ) async throws(SnapshotFetchError) {
+    ) async throws {
         let (ticket, readiness) = begin(Self.chunkTimeout)
         defer { open[ticket] = nil }
         pipe.setDeadline(readiness)
-        try await Self.send(.snapshot(after: key, base: base), over: &pipe)
-        var chunk = try Self.chunk(in: try await Self.receive(over: &pipe))
+        try await pipe.send(request: .snapshot(after: key, base: base))
+        var chunk = try Self.chunk(in: try await pipe.receiveReply())
         guard base != nil || chunk.position.revision > above else {
-            throw .gone("it is only at \(chunk.position)")
+            throw SnapshotFetchError.gone("it is only at \(chunk.position)")
         }
         while true {
             resetTimeout(of: &pipe, ticket)
-            let taken = chunk
-            async let failure = Self.add(taken, to: installation)
-            if chunk.isLast {
-                if let failure = await failure { throw .list(failure) }
-                return
-            }
-            chunk = try Self.chunk(in: try await Self.receive(over: &pipe))
-            if let failure = await failure { throw .list(failure) }
+            let received = chunk
+            async let added: Void = installation.add(received)
+            if chunk.isLast { return try await added }
+            chunk = try Self.chunk(in: try await pipe.receiveReply())
+            try await added
         }
     }
 
@@ -86,16 +89,16 @@ extension StreamService {
         after revision: Revision,
         into installation: any ListInstallation,
         over pipe: inout StreamPipe
-    ) async throws(SnapshotFetchError) {
-        try await Self.send(.pull(after: revision), over: &pipe)
-        switch try await Self.receive(over: &pipe) {
+    ) async throws {
+        try await pipe.send(request: .pull(after: revision))
+        switch try await pipe.receiveReply() {
         case .batches(let batches):
-            guard !batches.isEmpty else { throw .gone("it has nothing after \(revision)") }
-            do throws(ReplicaError) { try await installation.replay(batches) } catch {
-                throw .list(error)
+            guard !batches.isEmpty else {
+                throw SnapshotFetchError.gone("it has nothing after \(revision)")
             }
-        case .compacted(let floor): throw .gone("its history begins at \(floor)")
-        default: throw .stream(.malformed)
+            try await installation.replay(batches)
+        case .compacted(let floor): throw SnapshotFetchError.gone("its history begins at \(floor)")
+        default: throw GossipStreamError.malformed
         }
     }
 
@@ -113,38 +116,6 @@ extension StreamService {
         case .compacted(let floor): throw .gone("its history begins at \(floor)")
         case .refused(let why): throw .gone(why)
         default: throw .stream(.malformed)
-        }
-    }
-
-    private static func add(
-        _ chunk: SnapshotChunk,
-        to installation: any ListInstallation
-    ) async -> ReplicaError? {
-        do throws(ReplicaError) { try await installation.add(chunk) } catch { return error }
-        return nil
-    }
-
-    private static func send(
-        _ request: StreamRequest,
-        over pipe: inout StreamPipe
-    ) async throws(SnapshotFetchError) {
-        do throws(GossipStreamError) {
-            try await pipe.send(StreamCodec.encode(request))
-        } catch {
-            throw .stream(error)
-        }
-    }
-
-    private static func receive(
-        over pipe: inout StreamPipe
-    ) async throws(SnapshotFetchError) -> StreamReply {
-        do throws(GossipStreamError) {
-            let response = try await pipe.receive(limit: StreamCodec.messageLimit)
-            do throws(GossipCodecError) { return try StreamCodec.decodeReply(response) } catch {
-                throw GossipStreamError.malformed
-            }
-        } catch {
-            throw .stream(error)
         }
     }
 }

@@ -60,20 +60,8 @@ actor StreamService {
             readiness: readiness,
             onConnect: onConnect
         )
-        return try await Self.roundTrip(request, over: &pipe)
-    }
-
-    static func roundTrip(
-        _ request: StreamRequest,
-        over pipe: inout StreamPipe
-    ) async throws(GossipStreamError) -> StreamReply {
-        try await pipe.send(StreamCodec.encode(request))
-        let response = try await pipe.receive(limit: StreamCodec.messageLimit)
-        do throws(GossipCodecError) {
-            return try StreamCodec.decodeReply(response)
-        } catch {
-            throw .malformed
-        }
+        try await pipe.send(request: request)
+        return try await pipe.receiveReply()
     }
 
     // Serving requests.
@@ -89,10 +77,7 @@ actor StreamService {
         let (ticket, readiness) = begin(Self.connectionTimeout)
         defer { open[ticket] = nil }
         // Disconnect a client that does not send a valid request soon.
-        let hello = makeReadiness(Self.timeout)
-        let greeting = openCount + 1
-        openCount = greeting
-        open[greeting] = hello
+        let (greeting, hello) = begin(Self.timeout)
         defer { open[greeting] = nil }
         var pipe = try await StreamPipe.accept(socket, keys: keys, readiness: hello)
         while true {
@@ -103,10 +88,7 @@ actor StreamService {
                 return
             }
             pipe.setDeadline(readiness)
-            let request: StreamRequest
-            do throws(GossipCodecError) {
-                request = try StreamCodec.decodeRequest(query)
-            } catch {
+            guard let request = ifValid({ try StreamCodec.decodeRequest(query) }) else {
                 throw .malformed
             }
             if case .snapshot(let key, let base) = request {
@@ -114,7 +96,7 @@ actor StreamService {
                 continue
             }
             let reply = await response(request, comparing: compare, me: me)
-            try await pipe.send(StreamCodec.encode(reply))
+            try await pipe.send(reply: reply)
         }
     }
 
@@ -192,12 +174,12 @@ actor StreamService {
         over pipe: inout StreamPipe
     ) async throws(GossipStreamError) {
         guard snapshotsServed < Self.snapshotLimit else {
-            return try await pipe.send(StreamCodec.encode(.busy))
+            return try await pipe.send(reply: .busy)
         }
         snapshotsServed += 1
         defer { snapshotsServed -= 1 }
         if let base, let horizon = await missing(base) {
-            return try await pipe.send(StreamCodec.encode(.compacted(oldest: horizon)))
+            return try await pipe.send(reply: .compacted(oldest: horizon))
         }
         var next = await Self.chunk(of: list, after: key)
         for number in 0... {
@@ -206,17 +188,15 @@ actor StreamService {
             switch next {
             case .success(let read): (chunk, lastKey) = read
             case .failure(let error):
-                return try await pipe.send(StreamCodec.encode(.refused("\(error)")))
+                return try await pipe.send(reply: .refused("\(error)"))
             }
             if number % Self.chunksPerTimeout == 0 {
                 pipe.setDeadline(makeReadiness(Self.chunkTimeout))
             }
-            guard !chunk.isLast else {
-                return try await pipe.send(StreamCodec.encode(.chunk(chunk)))
-            }
+            guard !chunk.isLast else { return try await pipe.send(reply: .chunk(chunk)) }
             let list = list
             async let following = Self.chunk(of: list, after: lastKey)
-            try await pipe.send(StreamCodec.encode(.chunk(chunk)))
+            try await pipe.send(reply: .chunk(chunk))
             next = await following
         }
     }
@@ -250,23 +230,10 @@ actor StreamService {
         Readiness(on: loop, until: SystemClock.monotonic + limit)
     }
 
-    // Small files are also written on this thread, since syncing them may be slow.
+    /// Writes a small file on this thread, since syncing it may be slow.
+    func write(_ save: @Sendable () throws -> Void) throws { try save() }
 
-    func save(members: [String], at path: String) -> SystemError? {
-        do throws(SystemError) { try GossipFiles.save(members: members, at: path) } catch {
-            return error
-        }
-        return nil
-    }
-
-    func save(bootEpoch: UInt64, at path: String) -> SystemError? {
-        do throws(SystemError) { try GossipFiles.save(bootEpoch, at: path) } catch {
-            return error
-        }
-        return nil
-    }
-
-    /// Ends every stream under way.
+    /// Ends every open stream.
     func closeAll() {
         for readiness in open.values { readiness.expire() }
     }
