@@ -28,7 +28,7 @@ import Testing
         let nonce = Array(UInt8(0x40)...0x57)
         let additional = hexadecimal("50515253c0c1c2c3c4c5c6c7")
         #expect(Sealer.seal(plain, nonce: nonce, additional: additional, key: key) == expected)
-        #expect(Sealer.open(expected, nonce: nonce, additional: additional, key: key) == plain)
+        #expect(Sealer.open(expected[...], nonce: nonce, additional: additional, key: key) == plain)
     }
 
     @Test(arguments: [0, 1, 63, 64, 65, 1_400, 70_000])
@@ -36,34 +36,37 @@ import Testing
         let plain = SecureRandom.bytes(count)
         let sealed = Sealer.seal(plain, nonce: nonce, additional: header, key: key)
         #expect(sealed.count == count + Sealer.tagLength)
-        #expect(Sealer.open(sealed, nonce: nonce, additional: header, key: key) == plain)
+        #expect(Sealer.open(sealed[...], nonce: nonce, additional: header, key: key) == plain)
     }
 
     @Test func `shows every change of a single bit`() {
         let sealed = Sealer.seal([7, 8, 9], nonce: nonce, additional: header, key: key)
         for bit in 0..<(sealed.count * 8) {
             #expect(
-                Sealer.open(flip(sealed, bit), nonce: nonce, additional: header, key: key) == nil
+                Sealer.open(flip(sealed, bit)[...], nonce: nonce, additional: header, key: key)
+                    == nil
             )
         }
         for bit in 0..<(nonce.count * 8) {
             #expect(
-                Sealer.open(sealed, nonce: flip(nonce, bit), additional: header, key: key) == nil
+                Sealer.open(sealed[...], nonce: flip(nonce, bit), additional: header, key: key)
+                    == nil
             )
         }
         for bit in 0..<(header.count * 8) {
             #expect(
-                Sealer.open(sealed, nonce: nonce, additional: flip(header, bit), key: key) == nil
+                Sealer.open(sealed[...], nonce: nonce, additional: flip(header, bit), key: key)
+                    == nil
             )
         }
-        #expect(Sealer.open(sealed, nonce: nonce, additional: header, key: .random()) == nil)
+        #expect(Sealer.open(sealed[...], nonce: nonce, additional: header, key: .random()) == nil)
     }
 
     @Test func `refuses bytes of any length instead of trapping`() {
         for count in 0..<40 {
             let bytes = SecureRandom.bytes(count)
-            #expect(Sealer.open(bytes, nonce: nonce, additional: [], key: key) == nil)
-            #expect(Sealer.open(bytes, nonce: bytes, additional: [], key: key) == nil)
+            #expect(Sealer.open(bytes[...], nonce: nonce, additional: [], key: key) == nil)
+            #expect(Sealer.open(bytes[...], nonce: bytes, additional: [], key: key) == nil)
         }
     }
 

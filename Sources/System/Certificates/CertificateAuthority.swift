@@ -32,12 +32,7 @@ package struct CertificateAuthority: Sendable {
     /// Creates an authority that can issue server certificates, but no intermediate authorities.
     package init(named name: String, at now: Instant) throws(CertificateError) {
         key = try PrivateKey.random()
-        let draft = try Self.draft(
-            name,
-            key.publicPEM,
-            from: now,
-            until: now + Self.lifetime
-        )
+        let draft = try Self.draft(name, key.publicPEM, from: now, until: now + Self.lifetime)
         try unsafe GnuTLS.check(
             "create a certificate authority",
             gnutls_x509_crt_set_basic_constraints(draft.pointer, 1, 0),
@@ -111,10 +106,7 @@ package struct CertificateAuthority: Sendable {
                 name,
                 UInt32(name.utf8.count)
             ),
-            gnutls_x509_crt_set_activation_time(
-                draft.pointer,
-                Int(now.advanced(by: .zero - backdating).unixSeconds)
-            ),
+            gnutls_x509_crt_set_activation_time(draft.pointer, Int((now - backdating).unixSeconds)),
             gnutls_x509_crt_set_expiration_time(draft.pointer, Int(end.unixSeconds)),
             gnutls_x509_crt_set_pubkey(draft.pointer, keyHandle.pointer),
             gnutls_x509_crt_set_subject_key_id(draft.pointer, id, id.count)

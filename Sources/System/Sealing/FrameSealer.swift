@@ -3,9 +3,16 @@
 internal import CSodium
 
 /// Whether a frame is the last of its message.
-package enum FrameEnd: Equatable, Sendable {
+package enum FrameEnd: CaseIterable, Sendable {
     case more
     case message
+
+    fileprivate var tag: UInt8 {
+        switch self {
+        case .more: UInt8(crypto_secretstream_xchacha20poly1305_TAG_MESSAGE)
+        case .message: UInt8(crypto_secretstream_xchacha20poly1305_TAG_PUSH)
+        }
+    }
 }
 
 /// Encrypts the frames of one direction with libsodium's XChaCha20-Poly1305 secret stream.
@@ -33,11 +40,6 @@ package struct FrameSealer {
 
     /// Encrypts `plain`, which may be empty, into a frame that is 17 bytes longer.
     package mutating func seal(_ plain: ArraySlice<UInt8>, _ end: FrameEnd) -> [UInt8] {
-        let tag =
-            switch end {
-            case .more: UInt8(crypto_secretstream_xchacha20poly1305_TAG_MESSAGE)
-            case .message: UInt8(crypto_secretstream_xchacha20poly1305_TAG_PUSH)
-            }
         var sealed = [UInt8](repeating: 0, count: plain.count + Self.overhead)
         _ = unsafe plain.withUnsafeBufferPointer { plain in
             unsafe crypto_secretstream_xchacha20poly1305_push(
@@ -48,7 +50,7 @@ package struct FrameSealer {
                 UInt64(plain.count),
                 nil,
                 0,
-                tag
+                end.tag
             )
         }
         return sealed
@@ -92,18 +94,10 @@ package struct FrameOpener {
             nil,
             0
         )
-        guard code == 0, let end = FrameEnd(tag: tag) else { return nil }
+        guard code == 0, let end = FrameEnd.allCases.first(where: { $0.tag == tag }) else {
+            return nil
+        }
         isBroken = false
         return (plain, end)
-    }
-}
-
-extension FrameEnd {
-    fileprivate init?(tag: UInt8) {
-        switch Int32(tag) {
-        case Int32(crypto_secretstream_xchacha20poly1305_TAG_MESSAGE): self = .more
-        case Int32(crypto_secretstream_xchacha20poly1305_TAG_PUSH): self = .message
-        default: return nil
-        }
     }
 }

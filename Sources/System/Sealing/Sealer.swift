@@ -10,42 +10,30 @@ package enum Sealer {
     /// The number of bytes that encryption adds to a message.
     package static let tagLength = 16
 
+    /// Encrypts `plain` with a random nonce, which precedes the ciphertext.
+    package static func box(_ plain: [UInt8], additional: [UInt8], key: SecretKey) -> [UInt8] {
+        let nonce = SecureRandom.bytes(nonceLength)
+        return seal(plain, after: nonce, nonce: nonce, additional: additional, key: key)
+    }
+
+    /// Decrypts the result of ``box(_:additional:key:)``; `nil` if it fails authentication.
+    package static func unbox(_ box: [UInt8], additional: [UInt8], key: SecretKey) -> [UInt8]? {
+        let nonce = Array(box.prefix(nonceLength))
+        return open(box.dropFirst(nonceLength), nonce: nonce, additional: additional, key: key)
+    }
+
     /// Encrypts and authenticates `plain`, and authenticates `additional`.
     ///
     /// - Parameters:
     ///   - plain: The plaintext, of any length including zero.
+    ///   - header: Bytes to put before the ciphertext, in the same array.
     ///   - nonce: 24 bytes, never used twice with one key; random ones are safe.
     ///   - additional: Unencrypted data that must not be changed, such as a header.
     ///   - key: The key for both encryption and decryption.
-    /// - Returns: A ciphertext 16 bytes longer than `plain`.
+    /// - Returns: `header`, and a ciphertext 16 bytes longer than `plain`.
     package static func seal(
         _ plain: [UInt8],
-        nonce: [UInt8],
-        additional: [UInt8],
-        key: SecretKey
-    ) -> [UInt8] {
-        precondition(nonce.count == nonceLength, "invalid nonce length: \(nonce.count) bytes")
-        Sodium.prepare()
-        var sealed = [UInt8](repeating: 0, count: plain.count + tagLength)
-        var length: UInt64 = 0
-        _ = unsafe crypto_aead_xchacha20poly1305_ietf_encrypt(
-            &sealed,
-            &length,
-            plain,
-            UInt64(plain.count),
-            additional,
-            UInt64(additional.count),
-            nil,
-            nonce,
-            key.bytes
-        )
-        return sealed
-    }
-
-    /// Returns `header` followed by the result of ``seal(_:nonce:additional:key:)``, in one array.
-    package static func seal(
-        _ plain: [UInt8],
-        after header: [UInt8],
+        after header: [UInt8] = [],
         nonce: [UInt8],
         additional: [UInt8],
         key: SecretKey
@@ -76,16 +64,6 @@ package enum Sealer {
     /// ``seal``.
     ///
     /// The input may be untrusted and of any length.
-    package static func open(
-        _ sealed: [UInt8],
-        nonce: [UInt8],
-        additional: [UInt8],
-        key: SecretKey
-    ) -> [UInt8]? {
-        open(sealed[...], nonce: nonce, additional: additional, key: key)
-    }
-
-    /// Decrypts a slice of a longer message, or returns `nil` if it fails authentication.
     package static func open(
         _ sealed: ArraySlice<UInt8>,
         nonce: [UInt8],

@@ -25,12 +25,8 @@ package struct SecretKey: Sendable {
 
     /// Parses the output of ``base64``, ignoring surrounding whitespace such as a file may have.
     package init(base64 text: String) throws(SealingError) {
-        let isSpace: (Character) -> Bool = { $0.isWhitespace }
-        let start = text.drop(while: isSpace)
-        let end = start.lastIndex { !$0.isWhitespace }.map(start.index(after:))
-        guard let end, let bytes = Base64.bytes(String(start[..<end])) else {
-            throw .notBase64
-        }
+        let text = String(text.trimmed)
+        guard !text.isEmpty, let bytes = Base64.bytes(text) else { throw .notBase64 }
         guard let key = SecretKey(bytes: bytes) else { throw .wrongLength(bytes: bytes.count) }
         self = key
     }

@@ -10,25 +10,15 @@ package struct Vault: Sendable {
 
     /// Encrypts `plain` into a base64 string that decrypts only with the same `context`.
     package func seal(_ plain: [UInt8], for context: String) -> String {
-        let nonce = SecureRandom.bytes(Sealer.nonceLength)
-        return Base64.text(
-            nonce + Sealer.seal(plain, nonce: nonce, additional: Array(context.utf8), key: keys[0])
-        )
+        Base64.text(Sealer.box(plain, additional: Array(context.utf8), key: keys[0]))
     }
 
     /// Decrypts `text`, or returns `nil` if it is from another cluster or `context`, or was
     /// altered.
     package func open(_ text: String, for context: String) -> [UInt8]? {
-        guard let bytes = Base64.bytes(text), bytes.count > Sealer.nonceLength else { return nil }
-        let nonce = Array(bytes.prefix(Sealer.nonceLength))
-        return keys.lazy.compactMap {
-            Sealer.open(
-                bytes.dropFirst(nonce.count),
-                nonce: nonce,
-                additional: Array(context.utf8),
-                key: $0
-            )
-        }.first
+        guard let box = Base64.bytes(text) else { return nil }
+        let context = Array(context.utf8)
+        return keys.lazy.compactMap { Sealer.unbox(box, additional: context, key: $0) }.first
     }
 
     /// A URL-safe token for `subject` that only members can compute.

@@ -60,7 +60,7 @@ private final class KeyYard {
         let log = DaemonLog(name: name, minimumLevel: .error)
         let driver = try GossipDriver(settings: settings, list: replica, log: log) { _ in }
         let manager = KeyManager(
-            local: KeyManager.Place(
+            local: KeyManager.LocalMember(
                 name: NodeName(name),
                 folder: folder,
                 identity: try KeyFiles.identity(in: folder)

@@ -46,14 +46,8 @@ package struct EncryptedRing: Equatable, Sendable {
             )
         }
         let oneTimeKey = SecretKey.random()
-        let nonce = SecureRandom.bytes(Sealer.nonceLength)
-        encrypted = Sealer.seal(
-            Array(ring.text.utf8),
-            after: nonce,
-            nonce: nonce,
-            additional: Self.binding(version, cluster),
-            key: oneTimeKey
-        )
+        let binding = Self.binding(version, cluster)
+        encrypted = Sealer.box(Array(ring.text.utf8), additional: binding, key: oneTimeKey)
         wrappedKeys = recipients.compactMapValues { identity in
             identity.seal(Array(oneTimeKey.base64.utf8)).map {
                 WrappedKey(identity: identity, box: $0)
@@ -74,17 +68,12 @@ package struct EncryptedRing: Equatable, Sendable {
         guard let wrapped = wrappedKeys[name], wrapped.identity == identity.publicKey else {
             return nil
         }
+        let binding = Self.binding(version, cluster)
         guard let text = identity.open(wrapped.box),
             let oneTimeKey = ifValid({
                 try SecretKey(base64: String(decoding: text, as: UTF8.self))
             }),
-            encrypted.count > Sealer.nonceLength,
-            let plain = Sealer.open(
-                encrypted[Sealer.nonceLength...],
-                nonce: Array(encrypted[..<Sealer.nonceLength]),
-                additional: Self.binding(version, cluster),
-                key: oneTimeKey
-            )
+            let plain = Sealer.unbox(encrypted, additional: binding, key: oneTimeKey)
         else { throw .unreadable("the key ring in the store is damaged") }
         let ring = try KeyRing(text: String(decoding: plain, as: UTF8.self))
         guard ring.version == version, ring.clusterFingerprint == cluster else {

@@ -18,12 +18,7 @@ package enum KeyFiles {
     ) throws(KeyRingError) -> KeyRing {
         let path = ringPath(in: folder)
         guard FileStore.exists(path) else { return given }
-        let bytes: [UInt8]
-        do throws(SystemError) {
-            bytes = try FileStore.read(path, limit: KeyRing.fileLimit)
-        } catch {
-            throw .unreadable("\(error)")
-        }
+        let bytes = try KeyRingError.reading { try FileStore.read(path, limit: KeyRing.fileLimit) }
         let saved = try KeyRing(file: bytes)
         guard saved.clusterID == given.clusterID else {
             throw .otherCluster(theirs: given.clusterFingerprint, ours: saved.clusterFingerprint)

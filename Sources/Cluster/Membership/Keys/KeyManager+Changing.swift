@@ -28,9 +28,7 @@ extension KeyManager {
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
-        try await replaceRing(forgetting: [], audit: audit) { ring, _ throws(KeyRingError) in
-            try change(ring)
-        }
+        try await replaceRing(audit: audit) { ring, _ throws(KeyRingError) in try change(ring) }
     }
 
     /// Adds a key that is not active yet, and encrypts it for every member.
@@ -70,16 +68,14 @@ extension KeyManager {
         by author: String,
         audit: AuditEntry? = nil
     ) async throws(KeyChangeError) -> KeyRing {
-        try await replaceRing(forgetting: [], removing: name, audit: audit) {
-            ring,
-            _ throws(KeyRingError) in
+        try await replaceRing(removing: name, audit: audit) { ring, _ throws(KeyRingError) in
             try ring.replacingWaiting(with: .random(), at: now, by: author).ring
         }
     }
 
     /// Replaces the ring, retrying on conflicts; `change` also receives the ring's recipients.
     private func replaceRing(
-        forgetting: Set<NodeName>,
+        forgetting: Set<NodeName> = [],
         removing removed: NodeName? = nil,
         audit: AuditEntry?,
         _ change: (KeyRing, Set<NodeName>) throws(KeyRingError) -> KeyRing
@@ -140,26 +136,12 @@ extension KeyManager {
         var members = try await registered().mapValues(\.identity)
         var edits: [ObjectEdit] = []
         for name in forgetting.sorted() where members.removeValue(forKey: name) != nil {
-            edits.append(
-                ObjectEdit(
-                    key: MemberDocument.key(of: name),
-                    expecting: .any,
-                    uid: Self.newUID(),
-                    change: .delete
-                )
-            )
+            edits.append(Self.edit(MemberDocument.key(of: name), nil, expecting: .any))
         }
         if let removed {
             members[removed] = nil
             let body = MemberRemoval(ringVersion: ring.version - 1).body
-            edits.append(
-                ObjectEdit(
-                    key: MemberDocument.key(of: removed),
-                    expecting: .any,
-                    uid: Self.newUID(),
-                    change: .put(body: body, gate: nil)
-                )
-            )
+            edits.append(Self.edit(MemberDocument.key(of: removed), body, expecting: .any))
         }
         return edits + [edit(ring, to: members, over: record)]
     }

@@ -14,16 +14,10 @@ package import Vocabulary
 /// signals a change, because a holder of an old key can still gossip.
 package final class KeyManager: Sendable {
     /// This member's name, data folder and key pair.
-    package struct Place: Sendable {
-        package let name: NodeName
-        package let folder: String
-        package let identity: Identity
-
-        package init(name: NodeName, folder: String, identity: Identity) {
-            self.name = name
-            self.folder = folder
-            self.identity = identity
-        }
+    struct LocalMember: Sendable {
+        let name: NodeName
+        let folder: String
+        let identity: Identity
     }
 
     /// The retry interval while this member is isolated or its last attempt failed.
@@ -31,7 +25,7 @@ package final class KeyManager: Sendable {
     private static let memberPage = 500
     private static let memberLimit = 20_000
 
-    let local: Place
+    let local: LocalMember
     let store: any LeaseStore
     let replica: Replica
     let feed: ChangeFeed
@@ -42,8 +36,8 @@ package final class KeyManager: Sendable {
     private let isSynced = Mutex(false)
     private let isBarred = Mutex(false)
 
-    package init(
-        local: Place,
+    init(
+        local: LocalMember,
         store: any LeaseStore,
         replica: Replica,
         feed: ChangeFeed,
@@ -76,7 +70,7 @@ package final class KeyManager: Sendable {
             try await fetch()
             try await register()
             guard !isRemoved else { return }
-            try await findOthers()
+            if isAlone { await addContacts(try await registered()) }
             if isMaster { try await encryptForNewMembers() }
             isSynced.withLock { $0 = true }
         } catch {
@@ -207,20 +201,12 @@ package final class KeyManager: Sendable {
             return isBarred.withLock { $0 = true }
         }
         // Expect this version, so that a concurrent removal is not overwritten.
-        let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
-        try await commit([
-            ObjectEdit(
-                key: key,
-                expecting: expected ?? .absent,
-                uid: Self.newUID(),
-                change: .put(body: document.body, gate: nil)
-            )
-        ])
+        try await commit([Self.edit(key, document.body, expecting: Self.unchanged(record))])
     }
 
     /// Commits `edits` as this member, and gossips the batch at once.
     func commit(_ edits: [ObjectEdit], audit: AuditEntry? = nil) async throws(StoreError) {
-        let id = RequestID(Hashing.digest(SecureRandom.bytes(16)).description)
+        let id = RequestID(Self.randomID())
         let batch = try await store.commit(
             edits,
             id: id,
@@ -233,7 +219,18 @@ package final class KeyManager: Sendable {
         gossip.publish(batch)
     }
 
-    static func newUID() -> UID { UID(Hashing.digest(SecureRandom.bytes(16)).description) }
+    private static func randomID() -> String { Hashing.digest(SecureRandom.bytes(16)).description }
+
+    /// An edit that writes `body`, or deletes the object if that is `nil`.
+    static func edit(_ key: ObjectKey, _ body: [UInt8]?, expecting: EditExpectation) -> ObjectEdit {
+        let change: ObjectEdit.Change = body.map { .put(body: $0, gate: nil) } ?? .delete
+        return ObjectEdit(key: key, expecting: expecting, uid: UID(randomID()), change: change)
+    }
+
+    private static func unchanged(_ record: ObjectRecord?) -> EditExpectation {
+        guard let record, !record.isDeleted else { return .absent }
+        return .version(record.version)
+    }
 
     // Finding other members.
 
@@ -273,11 +270,6 @@ package final class KeyManager: Sendable {
             return
         }
         found[NodeName(record.key.name)] = document
-    }
-
-    private func findOthers() async throws(StoreError) {
-        guard isAlone else { return }
-        await addContacts(try await registered())
     }
 
     /// Gives gossip the members' addresses from the local replica, during a store outage.
@@ -327,12 +319,7 @@ package final class KeyManager: Sendable {
     ) -> ObjectEdit {
         var recipients = recipients
         recipients[local.name] = local.identity.publicKey
-        let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
-        return ObjectEdit(
-            key: EncryptedRing.key,
-            expecting: expected ?? .absent,
-            uid: Self.newUID(),
-            change: .put(body: EncryptedRing(ring, to: recipients).body, gate: nil)
-        )
+        let body = EncryptedRing(ring, to: recipients).body
+        return Self.edit(EncryptedRing.key, body, expecting: Self.unchanged(record))
     }
 }

@@ -23,13 +23,7 @@ extension KeyRing {
 
     /// Reads a file that an operator has written, copied or mailed.
     package init(file bytes: [UInt8]) throws(KeyRingError) {
-        let text: String
-        do throws(TextFileError) {
-            text = try TextFileDecoder.read(bytes)
-        } catch {
-            throw .unreadable("\(error)")
-        }
-        try self.init(text: text)
+        try self.init(text: KeyRingError.reading { try TextFileDecoder.read(bytes) })
     }
 
     /// Parses ``text``, or a single key as `rota-master key generate` prints it.
@@ -39,7 +33,8 @@ extension KeyRing {
         let rows = TextFileDecoder.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
             .filter { !$0.isEmpty && $0[0].first != "#" }
         guard rows.contains(where: { $0.count > 1 }) else {
-            self = try Self.single(rows.map { $0.joined() }.joined())
+            let base64 = rows.map { $0.joined() }.joined()
+            self = KeyRing(first: try KeyRingError.reading { try SecretKey(base64: base64) })
             return
         }
         var cluster: String?
@@ -71,14 +66,6 @@ extension KeyRing {
             )
         }
         self = ring
-    }
-
-    private static func single(_ text: String) throws(KeyRingError) -> KeyRing {
-        do throws(SealingError) {
-            return KeyRing(first: try SecretKey(base64: text))
-        } catch {
-            throw .unreadable("\(error)")
-        }
     }
 
     private static func entry(_ line: [Substring]) throws(KeyRingError) -> Entry {

@@ -30,13 +30,6 @@ package struct KeyRing: Equatable, Sendable {
         package let key: SecretKey
         package let addedAt: Instant
         package let author: String
-
-        package init(id: KeyID, key: SecretKey, addedAt: Instant, author: String) {
-            self.id = id
-            self.key = key
-            self.addedAt = addedAt
-            self.author = author
-        }
     }
 
     /// A key's stage in the rotation.
@@ -112,9 +105,7 @@ package struct KeyRing: Equatable, Sendable {
     }
 
     /// 16 hexadecimal digits that identify the cluster and reveal nothing about its keys.
-    package var clusterFingerprint: String { Self.fingerprint(ofCluster: clusterID) }
-
-    package static func fingerprint(ofCluster clusterID: String) -> String {
+    package var clusterFingerprint: String {
         String(Hashing.digest(Array(clusterID.utf8)).description.prefix(16))
     }
 
@@ -192,6 +183,11 @@ package enum KeyRingError: Error, Equatable, Sendable {
     case unreadable(String)
     /// The ring belongs to another cluster; both clusters are given by fingerprint.
     case otherCluster(theirs: String, ours: String)
+
+    /// Runs `read`, and reports any error as an unreadable ring.
+    static func reading<Value>(_ read: () throws -> Value) throws(Self) -> Value {
+        do { return try read() } catch { throw .unreadable("\(error)") }
+    }
 }
 
 extension KeyRingError: CustomStringConvertible {

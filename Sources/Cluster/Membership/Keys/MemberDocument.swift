@@ -14,13 +14,6 @@ package struct MemberDocument: Equatable, Sendable {
     /// The fingerprint of the cluster it belongs to.
     package var cluster: String
 
-    package init(role: MemberRole, gossip: String, identity: PublicIdentity, cluster: String) {
-        self.role = role
-        self.gossip = gossip
-        self.identity = identity
-        self.cluster = cluster
-    }
-
     /// The key of the `member` object for `name`.
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .member, name: name.text)
@@ -32,7 +25,9 @@ package struct MemberDocument: Equatable, Sendable {
             "identity": .string(identity.base64), "cluster": .string(cluster),
         ])
     }
+}
 
+extension MemberDocument {
     /// - Returns: `nil` if `body` is not a valid member document.
     package init?(_ body: [UInt8]) {
         guard let value = JSON.parseIfValid(body), let word = value["role"]?.string,

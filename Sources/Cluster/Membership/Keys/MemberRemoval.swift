@@ -7,7 +7,7 @@ package import Vocabulary
 
 /// Replaces a ``MemberDocument``, so that no more keys are encrypted for that member.
 ///
-/// Its host cannot rejoin until it gets a newer ring, by an invitation or by hand.
+/// Its host cannot rejoin until it gets a newer ring, by an invitation or manually.
 package struct MemberRemoval: Equatable, Sendable {
     /// The version of the last ring that the member can have received.
     let ringVersion: Int64

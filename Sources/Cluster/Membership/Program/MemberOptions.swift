@@ -193,11 +193,8 @@ package struct MemberOptions: Sendable {
         _ option: String,
         in path: String
     ) throws(MemberError) -> String {
-        let text: String
-        do {
-            text = try TextFileDecoder.oneLine(try FileStore.read(path, limit: 4_096))
-        } catch {
-            throw MemberError("--\(option) \(path): \(error)")
+        let text = try MemberError.blaming("\(option) \(path)") {
+            try TextFileDecoder.oneLine(try FileStore.read(path, limit: 4_096))
         }
         let scheme = "sqlite://"
         guard text.hasPrefix(scheme), text.contains(where: \.isWhitespace) else { return text }
@@ -236,11 +233,8 @@ package struct MemberOptions: Sendable {
     }
 
     package static func key(at path: String) throws(MemberError) -> KeyRing {
-        do {
-            let bytes = try FileStore.read(path, limit: KeyRing.fileLimit)
-            return try KeyRing(file: bytes)
-        } catch {
-            throw MemberError("--cluster-key-file: \(error)")
+        try MemberError.blaming("cluster-key-file") {
+            try KeyRing(file: try FileStore.read(path, limit: KeyRing.fileLimit))
         }
     }
 }

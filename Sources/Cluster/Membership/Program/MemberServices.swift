@@ -106,7 +106,7 @@ package struct MemberServices: Sendable {
             tailer: tailer,
             gossip: gossip,
             keys: KeyManager(
-                local: KeyManager.Place(
+                local: KeyManager.LocalMember(
                     name: plan.member.name,
                     folder: folder,
                     identity: try KeyFiles.identity(in: folder)

@@ -57,11 +57,8 @@ package struct TLSSettings: Sendable {
 
     /// Reads and checks the options; `nil` if none is given, and plain HTTP is served.
     init?(_ invocation: Invocation) throws(MemberError) {
-        guard
-            let given = (Self.options + Self.issuerOptions).first(where: {
-                invocation.flag($0.name)
-            })
-        else { return nil }
+        let all = Self.options + Self.issuerOptions
+        guard let given = all.first(where: { invocation.flag($0.name) }) else { return nil }
         authorityFile = invocation.text("tls-authority")
         authorityKeyFile = invocation.text("tls-authority-key")
         names = invocation.texts("tls-name")
