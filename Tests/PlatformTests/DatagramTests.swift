@@ -43,7 +43,7 @@ import Testing
                 let length = (number * 37 + round) % (round == 0 ? Self.longest : 100)
                 let bytes = [UInt8(number), UInt8(round)] + [UInt8](repeating: 7, count: length)
                 let sender = senders[number % 3]
-                #expect(sender.send(bytes, to: target) == 0)
+                #expect(sender.send(bytes, to: [target]) == 0)
                 sent[Array(bytes.prefix(Self.longest))] = sender.localAddress
             }
             let all = try await collect(70, from: receiver, into: buffer)
@@ -58,7 +58,7 @@ import Testing
         let receiver = try Socket.datagrams(at: place)
         let sender = try Socket.datagrams(at: place)
         let target = try #require(receiver.localAddress)
-        for number in 0..<40 { #expect(sender.send([UInt8(number)], to: target) == 0) }
+        for number in 0..<40 { #expect(sender.send([UInt8(number)], to: [target]) == 0) }
         let buffer = DatagramBuffer(maxLength: Self.longest)
         // On loopback they have arrived when they are sent.
         #expect(buffer.receive(from: receiver) == .datagrams(32))
@@ -74,7 +74,7 @@ import Testing
         let target = try #require(receiver.localAddress)
         let sender = try Socket.datagrams(at: place)
         let long = (0..<Self.longest + 50).map { UInt8($0 % 251) }
-        for bytes in [long, [], [5]] { #expect(sender.send(bytes, to: target) == 0) }
+        for bytes in [long, [], [5]] { #expect(sender.send(bytes, to: [target]) == 0) }
         let buffer = DatagramBuffer(maxLength: Self.longest)
         let all = try await collect(3, from: receiver, into: buffer)
         #expect(all.map(\.bytes) == [Array(long.prefix(Self.longest)), [], [5]])
@@ -110,7 +110,7 @@ import Testing
             let place = try #require(SocketAddress(text))
             let peer = try Socket.datagrams(at: place)
             let address = try #require(peer.localAddress)
-            #expect(peer.send([9], to: place.at(port: port)) == 0)
+            #expect(peer.send([9], to: [place.at(port: port)]) == 0)
             let came = try await collect(1, from: both, into: buffer)
             #expect(came.map(\.from) == [address])
             #expect(both.send([8], to: [address]) == 0)

@@ -1,7 +1,7 @@
 // What a child can be told beyond program and folder: user, limits, and whose end is its own.
 
 import Foundation
-import Platform
+@testable import Platform
 import TestSupport
 import Testing
 import Vocabulary

@@ -4,9 +4,7 @@
 package enum BootIdentity {
     /// `/proc/sys/kernel/random/boot_id`, or empty where it cannot be read.
     package static var current: String {
-        guard let bytes = FileStore.kernelFile("/proc/sys/kernel/random/boot_id", limit: 128) else {
-            return ""
-        }
+        let bytes = FileStore.kernelFile("/proc/sys/kernel/random/boot_id", limit: 128) ?? []
         return String(decoding: bytes.filter { $0 > 0x20 }, as: UTF8.self)
     }
 }

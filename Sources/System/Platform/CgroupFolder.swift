@@ -1,6 +1,5 @@
 // A run's own cgroup (version 2), which its processes do not leave and which is killed as a whole.
 
-internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
@@ -61,12 +60,8 @@ package struct CgroupFolder: Equatable, Sendable {
 
     /// The ids of the processes in the cgroup and its descendants.
     package var processIDs: [Int32] {
-        folders.flatMap { folder in
-            let bytes = FileStore.kernelFile(folder + "/cgroup.procs") ?? []
-            return bytes.split(separator: 0x0A).compactMap {
-                Int32(String(decoding: $0, as: UTF8.self))
-            }
-        }
+        folders.flatMap { FileStore.kernelText($0 + "/cgroup.procs").split(separator: "\n") }
+            .compactMap { Int32($0) }
     }
 
     /// Removes the cgroup and its descendants, except those that are not empty.
@@ -82,7 +77,7 @@ package struct CgroupFolder: Equatable, Sendable {
         var index = 0
         while index < all.count, all.count < 1_000 {
             let folder = all[index]
-            all += ProcessTable.folders(in: folder).map { "\(folder)/\($0)" }
+            all += FileStore.folders(in: folder).map { "\(folder)/\($0)" }
             index += 1
         }
         return all
@@ -90,8 +85,7 @@ package struct CgroupFolder: Equatable, Sendable {
 
     /// The number after `key` in a file of lines such as `populated 1`.
     static func number(of key: String, in path: String) -> Int? {
-        guard let bytes = FileStore.kernelFile(path, limit: 65_536) else { return nil }
-        for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
+        for line in FileStore.kernelText(path, limit: 65_536).split(separator: "\n") {
             let fields = line.split(separator: " ")
             if fields.count == 2, fields[0] == key { return Int(fields[1]) }
         }
@@ -100,8 +94,7 @@ package struct CgroupFolder: Equatable, Sendable {
 
     /// Writes to an existing file.
     static func write(_ text: String, to path: String) throws(SystemError) {
-        let descriptor = unsafe clinux_open(path, O_WRONLY, 0)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        let descriptor = try Descriptor.open(path, O_WRONLY)
         defer { close(descriptor) }
         let bytes = Array(text.utf8)
         guard unsafe Glibc.write(descriptor, bytes, bytes.count) == bytes.count else {

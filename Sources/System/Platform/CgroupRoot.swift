@@ -86,16 +86,11 @@ package struct CgroupRoot: Equatable, Sendable {
     private static func prepare(_ path: String, below own: String) throws(SystemError) {
         try FileStore.makeFolder(path, mode: 0o755)
         let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0
-        if !isRoot, isThreaded(path) {
-            // Releases up to 0.1.0 turned this on, and the group outlives them.
+        if !isRoot, FileStore.kernelText(path + "/cgroup.type").hasPrefix("domain invalid") {
+            // The subtree is threaded: releases up to 0.1.0 caused that, and it outlives them.
             bestEffort { try CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control") }
         }
         for folder in isRoot ? [own, path] : [path] { enableControllers(below: folder) }
-    }
-
-    private static func isThreaded(_ path: String) -> Bool {
-        let bytes = FileStore.kernelFile(path + "/cgroup.type", limit: 64) ?? []
-        return String(decoding: bytes, as: UTF8.self).hasPrefix("domain invalid")
     }
 
     /// Checks that a process can be started in `group`, which write access alone does not prove.
@@ -105,8 +100,7 @@ package struct CgroupRoot: Equatable, Sendable {
         do throws(SpawnError) {
             let child = try SpawnedChild(command)
             for descriptor in [child.output, child.errors, child.pidfd] { close(descriptor) }
-            var status: Int32 = 0
-            while unsafe waitpid(child.processID, &status, 0) < 0, errno == EINTR {}
+            ChildReaper.wait(for: child.processID)
         } catch {
             // Other spawn errors say nothing about cgroups.
             if case .cgroupRefused(_, let cause) = error { throw cause }
@@ -191,7 +185,7 @@ package struct CgroupRoot: Equatable, Sendable {
 
     /// The groups of earlier runs that are still there.
     package var folders: [(name: String, folder: CgroupFolder)] {
-        ProcessTable.folders(in: path).sorted().map { ($0, CgroupFolder(path: "\(path)/\($0)")) }
+        FileStore.folders(in: path).sorted().map { ($0, CgroupFolder(path: "\(path)/\($0)")) }
     }
 
     /// Finds the path of a process's cgroup from its `mountinfo` and `cgroup` files; proc(5).

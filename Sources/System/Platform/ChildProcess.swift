@@ -271,10 +271,8 @@ package final class ChildProcess: Sendable {
     }
 
     private func reap(_ state: inout State) {
-        guard let pidfd = state.pidfd else { return }
-        state.pidfd = nil
-        var status: Int32 = 0
-        while unsafe waitpid(processID, &status, 0) < 0, errno == EINTR {}
+        guard let pidfd = state.pidfd.take() else { return }
+        ChildReaper.wait(for: processID)
         Glibc.close(pidfd)
     }
 }

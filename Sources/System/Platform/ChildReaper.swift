@@ -37,8 +37,12 @@ package enum ChildReaper {
     /// Reaps those of `entries` that are children of this process and have ended.
     static func reap(_ entries: [ProcessEntry]) {
         for entry in entries where entry.isZombie && entry.parent == getpid() {
-            var status: Int32 = 0
-            _ = unsafe waitpid(entry.processID, &status, WNOHANG)
+            waitpid(entry.processID, nil, WNOHANG)
         }
+    }
+
+    /// Blocks until the child `processID` has exited, and reaps it.
+    static func wait(for processID: Int32) {
+        while waitpid(processID, nil, 0) < 0, errno == EINTR {}
     }
 }

@@ -10,7 +10,6 @@ internal import Glibc
 package final class DetachedProcess: Sendable {
     package let processID: Int32
     private let pidfd: Int32
-    private let loop: EventLoop
 
     /// Starts the process; call this on the loop's thread.
     ///
@@ -25,19 +24,16 @@ package final class DetachedProcess: Sendable {
         ended: @escaping @Sendable () -> Void
     ) throws(SystemError) {
         processID = try Self.spawn(arguments)
-        self.loop = loop
         pidfd = clinux_pidfd_open(processID, 0)
         guard pidfd >= 0 else {
             let error = SystemError.last(while: "watch process \(processID)")
             kill(processID, SIGKILL)
-            var status: Int32 = 0
-            _ = unsafe waitpid(processID, &status, 0)
+            waitpid(processID, nil, 0)
             throw error
         }
         loop.watch(pidfd) { [self] in
             loop.unwatch(pidfd)
-            var status: Int32 = 0
-            while unsafe waitpid(processID, &status, 0) < 0, errno == EINTR {}
+            ChildReaper.wait(for: processID)
             ended()
         }
     }

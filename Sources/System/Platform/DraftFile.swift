@@ -35,7 +35,7 @@ package final class DraftFile {
 
     /// Adds `bytes` at the end.
     package func append(_ bytes: [UInt8]) throws(SystemError) {
-        try FileStore.writeAll(bytes, to: descriptor, path: draft)
+        guard Descriptor.write(bytes, to: descriptor) else { throw .last(while: "write \(draft)") }
     }
 
     /// Renames the draft to its destination, and returns once that is durable.

@@ -18,21 +18,16 @@ package final class EventLoop: SerialExecutor, Sendable {
         var calls: [Callback] = []
         var readers: [Int32: Callback] = [:]
         var timers: [Timer] = []
-        var timerCount: UInt64 = 0
         var isStopping = false
         /// Whether the thread is asleep or about to be, the only case that needs a wake-up call.
         var isAsleep = false
 
         /// Records that work has arrived, and returns whether the thread must be woken.
-        mutating func markAwake() -> Bool {
-            defer { isAsleep = false }
-            return isAsleep
-        }
+        mutating func markAwake() -> Bool { exchange(&isAsleep, with: false) }
     }
 
     private struct Timer {
         let due: MonotonicInstant
-        let number: UInt64
         let callback: Callback
     }
 
@@ -87,12 +82,11 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     package func enqueue(_ job: consuming ExecutorJob) {
         let job = UnownedJob(job)
-        wake(
-            if: state.withLock { state in
-                state.jobs.append(job)
-                return state.markAwake()
-            }
-        )
+        let isAsleep = state.withLock { state in
+            state.jobs.append(job)
+            return state.markAwake()
+        }
+        wake(if: isAsleep)
     }
 
     package func checkIsolated() {
@@ -104,27 +98,23 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     /// Calls `callback` on the loop's thread, after what is queued already.
     package func call(_ callback: @escaping Callback) {
-        wake(
-            if: state.withLock { state in
-                state.calls.append(callback)
-                return state.markAwake()
-            }
-        )
+        let isAsleep = state.withLock { state in
+            state.calls.append(callback)
+            return state.markAwake()
+        }
+        wake(if: isAsleep)
     }
 
     /// Calls `callback` on the loop's thread once `due` has passed; there is no cancel.
     package func call(at due: MonotonicInstant, _ callback: @escaping Callback) {
-        wake(
-            if: state.withLock { state in
-                state.timerCount += 1
-                let timer = Timer(due: due, number: state.timerCount, callback: callback)
-                let index = state.timers.partitioningIndex { $0.due <= due }
-                state.timers.insert(timer, at: index)
-                // Wake the thread only for a new earliest timer; later ones fire after its alarm
-                // anyway.
-                return index == state.timers.count - 1 && state.markAwake()
-            }
-        )
+        let isNeeded = state.withLock { state in
+            let index = state.timers.partitioningIndex { $0.due <= due }
+            state.timers.insert(Timer(due: due, callback: callback), at: index)
+            // Wake the thread only for a new earliest timer; later ones fire after its alarm
+            // anyway.
+            return index == state.timers.count - 1 && state.markAwake()
+        }
+        wake(if: isNeeded)
     }
 
     /// Calls `callback` on the loop's thread whenever `descriptor` can be read.

@@ -17,8 +17,7 @@ package final class FileLock {
     /// Opens or creates the file at `path`; takes no lock yet.
     package init(path: String) throws(SystemError) {
         self.path = path
-        descriptor = unsafe clinux_open(path, O_RDWR | O_CREAT, 0o600)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        descriptor = try Descriptor.open(path, O_RDWR | O_CREAT)
     }
 
     deinit {
@@ -37,9 +36,7 @@ package final class FileLock {
     /// Costs one system call when uncontended. A wait that times out loses its place in the queue.
     package func lock(within limit: Duration) throws(SystemError) -> Bool {
         if try tryLock() { return true }
-        let (seconds, attoseconds) = limit.components
-        let milliseconds = seconds * 1_000 + attoseconds / 1_000_000_000_000_000
-        let most = Int32(clamping: max(1, milliseconds))
+        let most = Int32(clamping: max(1, limit.milliseconds))
         if clinux_lock_within(descriptor, LOCK_EX, most) == 0 { return true }
         guard errno == ETIMEDOUT else { throw .last(while: "lock \(path)") }
         return false
@@ -62,10 +59,8 @@ package final class FileLock {
 
     private func listedHolder() -> (processID: Int32, state: String)? {
         var status = stat()
-        guard unsafe fstat(descriptor, &status) == 0,
-            let bytes = FileStore.kernelFile("/proc/locks")
-        else { return nil }
-        for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
+        guard unsafe fstat(descriptor, &status) == 0 else { return nil }
+        for line in FileStore.kernelText("/proc/locks").split(separator: "\n") {
             // `1: FLOCK ADVISORY WRITE 4711 fe:00:1234 0 EOF`; a waiter has `->` after the number.
             let fields = line.split(separator: " ")
             guard fields.count >= 6, fields[1] == "FLOCK", let processID = Int32(fields[4]),
@@ -77,9 +72,8 @@ package final class FileLock {
     }
 
     private static func state(of processID: Int32) -> String {
-        guard let bytes = FileStore.kernelFile("/proc/\(processID)/stat") else { return "?" }
         // The name in parentheses may contain anything, so find the state after the last `)`.
-        let text = String(decoding: bytes, as: UTF8.self)
+        let text = FileStore.kernelText("/proc/\(processID)/stat")
         return text.split(separator: ")").last?.split(separator: " ").first.map(String.init) ?? "?"
     }
 

@@ -5,12 +5,20 @@ internal import Glibc
 internal import Vocabulary
 
 extension FileStore {
-    /// The names in the folder at `path` in order, without `.` and `..`; `nil` if it is no folder.
-    package static func names(in path: String) -> [String]? {
+    /// The sorted names in the folder at `path`, without `.` and `..`; `nil` if it is not a folder.
+    package static func names(in path: String) -> [String]? { unsortedNames(in: path)?.sorted() }
+
+    /// The names of the folders in a folder; none if it cannot be read.
+    static func folders(in path: String) -> [String] {
+        unsortedNames(in: path, type: Int(DT_DIR)) ?? []
+    }
+
+    static func unsortedNames(in path: String, type: Int? = nil) -> [String]? {
         guard let folder = unsafe opendir(path) else { return nil }
         defer { unsafe closedir(folder) }
         var names: [String] = []
         while let entry = unsafe readdir(folder) {
+            if let type, unsafe Int(entry.pointee.d_type) != type { continue }
             let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) { field in
                 unsafe field.withMemoryRebound(to: CChar.self, capacity: 256) {
                     unsafe String(cString: $0)
@@ -18,7 +26,7 @@ extension FileStore {
             }
             if name != ".", name != ".." { names.append(name) }
         }
-        return names.sorted()
+        return names
     }
 
     /// Creates the folder at `path` if needed, and restricts access to its owner.

@@ -11,8 +11,7 @@ package enum FileStore {
         _ path: String,
         limit: Int = 16 << 20
     ) throws(SystemError) -> [UInt8] {
-        let descriptor = unsafe clinux_open(path, O_RDONLY, 0)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        let descriptor = try Descriptor.open(path, O_RDONLY)
         defer { close(descriptor) }
         var bytes: [UInt8] = []
         // Start small, since most files are a few lines from the kernel.
@@ -47,10 +46,14 @@ package enum FileStore {
         ifSuccessful { try read(path, limit: limit) }
     }
 
+    /// Like ``kernelFile(_:limit:)``, as a string that is empty if the file cannot be read.
+    static func kernelText(_ path: String, limit: Int = 16 << 20) -> String {
+        String(decoding: kernelFile(path, limit: limit) ?? [], as: UTF8.self)
+    }
+
     /// The first bytes of the file at `path`, at most `limit`.
     package static func beginning(of path: String, limit: Int) throws(SystemError) -> [UInt8] {
-        let descriptor = unsafe clinux_open(path, O_RDONLY, 0)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        let descriptor = try Descriptor.open(path, O_RDONLY)
         defer { close(descriptor) }
         var buffer = [UInt8](repeating: 0, count: limit)
         let count = unsafe Glibc.read(descriptor, &buffer, limit)
@@ -66,9 +69,7 @@ package enum FileStore {
         with bytes: [UInt8],
         mode: UInt32 = 0o600
     ) throws(SystemError) {
-        try exchange(path, with: bytes, mode: mode) { descriptor, draft throws(SystemError) in
-            guard fsync(descriptor) == 0 else { throw .last(while: "sync \(draft)") }
-        }
+        try exchange(path, with: bytes, mode: mode, isSynced: true)
     }
 
     /// Like ``replace(_:with:mode:)`` without waiting for the disk.
@@ -79,22 +80,24 @@ package enum FileStore {
         with bytes: [UInt8],
         mode: UInt32 = 0o600
     ) throws(SystemError) {
-        try exchange(path, with: bytes, mode: mode) { _, _ throws(SystemError) in }
+        try exchange(path, with: bytes, mode: mode, isSynced: false)
     }
 
     private static func exchange(
         _ path: String,
         with bytes: [UInt8],
         mode: UInt32,
-        _ finish: (Int32, String) throws(SystemError) -> Void
+        isSynced: Bool
     ) throws(SystemError) {
         let draft = "\(path).\(getpid()).new"
         let descriptor = unsafe clinux_open(draft, O_WRONLY | O_CREAT | O_TRUNC, mode)
         guard descriptor >= 0 else { throw .last(while: "create \(draft)") }
         do throws(SystemError) {
             defer { close(descriptor) }
-            try writeAll(bytes, to: descriptor, path: draft)
-            try finish(descriptor, draft)
+            guard Descriptor.write(bytes, to: descriptor) else {
+                throw .last(while: "write \(draft)")
+            }
+            if isSynced, fsync(descriptor) != 0 { throw .last(while: "sync \(draft)") }
         } catch {
             unsafe unlink(draft)
             throw error
@@ -102,23 +105,7 @@ package enum FileStore {
         guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
     }
 
-    static func writeAll(
-        _ bytes: [UInt8],
-        to descriptor: Int32,
-        path: String
-    ) throws(SystemError) {
-        var written = 0
-        while written < bytes.count {
-            let count = unsafe bytes[written...].withUnsafeBytes {
-                unsafe Glibc.write(descriptor, $0.baseAddress, $0.count)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw .last(while: "write \(path)") }
-            written += count
-        }
-    }
-
-    /// Makes the folder at `path`, and those above it.
+    /// Creates the folder at `path`, and those above it.
     package static func makeFolder(
         _ path: String,
         mode: UInt32 = 0o755
@@ -134,8 +121,7 @@ package enum FileStore {
 
     /// Flushes a file, or a folder's entries, to disk.
     package static func sync(_ path: String) throws(SystemError) {
-        let descriptor = unsafe clinux_open(path, O_RDONLY, 0)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        let descriptor = try Descriptor.open(path, O_RDONLY)
         defer { close(descriptor) }
         guard fsync(descriptor) == 0 else { throw .last(while: "sync \(path)") }
     }

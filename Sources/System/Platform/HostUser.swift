@@ -12,22 +12,6 @@ package struct HostUser: Equatable, Sendable {
     package let groups: [UInt32]
     package let home: String
     package let shell: String
-
-    package init(
-        name: String,
-        userID: UInt32,
-        groupID: UInt32,
-        groups: [UInt32],
-        home: String,
-        shell: String
-    ) {
-        self.name = name
-        self.userID = userID
-        self.groupID = groupID
-        self.groups = groups
-        self.home = home
-        self.shell = shell
-    }
 }
 
 extension HostUser {

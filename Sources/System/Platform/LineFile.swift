@@ -1,6 +1,5 @@
 // A file of any size, read a line at a time.
 
-internal import CLinux
 internal import Glibc
 
 /// Reads the lines of one file any number of times, even if it is replaced meanwhile.
@@ -12,10 +11,8 @@ package final class LineFile {
 
     package init(path: String) throws(SystemError) {
         // Without NONBLOCK, opening a pipe would wait for a writer.
-        let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK, 0)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        descriptor = try Descriptor.open(path, O_RDONLY | O_NONBLOCK)
         self.path = path
-        self.descriptor = descriptor
     }
 
     deinit {

@@ -13,13 +13,12 @@ package final class LineJournal {
     package private(set) var size: Int
     private var descriptor: Int32
 
-    /// Opens the file, or makes it, in a folder that is there.
+    /// Opens the file, or creates it; its folder must exist.
     ///
     /// - Throws: ``SystemError`` naming the file.
     package init(path: String) throws(SystemError) {
         self.path = path
-        descriptor = unsafe clinux_open(path, O_WRONLY | O_CREAT | O_APPEND, 0o600)
-        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        descriptor = try Descriptor.open(path, O_WRONLY | O_CREAT | O_APPEND)
         size = max(0, lseek(descriptor, 0, SEEK_END))
     }
 

@@ -1,7 +1,5 @@
 // Cuts bytes into lines, in whatever pieces they come.
 
-internal import Glibc
-
 /// Finds the lines of a stream, and looks at each byte once.
 package struct LineSplitter: Sendable {
     /// The incomplete last line received so far.
@@ -17,22 +15,14 @@ package struct LineSplitter: Sendable {
     package mutating func lines(endedBy bytes: [UInt8]) -> [[UInt8]] {
         var lines: [[UInt8]] = []
         var start = 0
-        while let length = lengthOfLine(in: bytes[start...]) {
-            rest += bytes[start..<(start + length)]
+        while let end = bytes.firstIndex(of: 0x0A, in: start..<bytes.count) {
+            rest += bytes[start..<end]
             lines.append(exchange(&rest, with: []))
-            start += length + 1
+            searched += end + 1 - start
+            start = end + 1
         }
+        searched += bytes.count - start
         rest += bytes[start...]
         return lines
-    }
-
-    private mutating func lengthOfLine(in bytes: ArraySlice<UInt8>) -> Int? {
-        let length = unsafe bytes.withUnsafeBytes { buffer -> Int? in
-            guard let base = buffer.baseAddress, let end = unsafe memchr(base, 0x0A, buffer.count)
-            else { return nil }
-            return unsafe base.distance(to: UnsafeRawPointer(end))
-        }
-        searched += length.map { $0 + 1 } ?? bytes.count
-        return length
     }
 }

@@ -29,7 +29,7 @@ extension Machine {
     }
 
     private static var defaultInterface: String? {
-        let table = String(decoding: FileStore.kernelFile("/proc/net/route") ?? [], as: UTF8.self)
+        let table = FileStore.kernelText("/proc/net/route")
         let routes = table.split(separator: "\n").map { $0.split(separator: "\t") }
         return routes.first { $0.count > 7 && $0[7] == "00000000" }.map { String($0[0]) }
     }

@@ -74,7 +74,7 @@ package final class OpenFolder {
         guard file >= 0 else { throw .last(while: "create \(shown)") }
         defer { close(file) }
         guard fchmod(file, mode) == 0 else { throw .last(while: "set the mode of \(shown)") }
-        try FileStore.writeAll(bytes, to: file, path: shown)
+        guard Descriptor.write(bytes, to: file) else { throw .last(while: "write \(shown)") }
     }
 
     private func folder(_ name: String) throws(SystemError) -> OpenFolder {

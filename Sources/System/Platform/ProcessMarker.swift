@@ -24,19 +24,15 @@ package struct ProcessMarker: Hashable, Sendable {
         number = Self.lowest | hash >> 2
     }
 
-    private init(number: UInt64) {
-        self.number = number
-    }
-
     /// The mark of a process, living or not reaped yet; `nil` if it has none that can be read.
     ///
     /// - Complexity: A system call; for one without a mark, the size of its environment as well.
     package init?(of processID: Int32) {
         var limit: UInt64 = 0
         if unsafe clinux_mark(processID, &limit) == 0, (Self.lowest..<2 * Self.lowest) ~= limit {
-            self.init(number: limit)
+            number = limit
         } else if let name = ProcessTable.variable(Self.variable, of: processID) {
-            self.init(name)
+            number = Self(name).number
         } else {
             return nil
         }

@@ -35,9 +35,12 @@ package final class ProcessSnapshot {
     package private(set) var isTaken = false
 
     /// Creates a snapshot of this machine that looks for orphans among this process's children.
-    package convenience init() {
+    package convenience init() { self.init(isStray: nil) }
+
+    private convenience init(isStray: ((ProcessEntry) -> Bool)?) {
         self.init(
             reaper: getpid(),
+            isStray: isStray,
             marker: { ProcessMarker(of: $0.processID) },
             entries: { ProcessTable.completeSnapshot() ?? [] }
         )
@@ -47,12 +50,7 @@ package final class ProcessSnapshot {
     /// parent.
     package static func forLeftovers() -> ProcessSnapshot {
         let own = getpid()
-        return ProcessSnapshot(
-            reaper: own,
-            isStray: { $0.processID != own },
-            marker: { ProcessMarker(of: $0.processID) },
-            entries: { ProcessTable.completeSnapshot() ?? [] }
-        )
+        return ProcessSnapshot(isStray: { $0.processID != own })
     }
 
     /// Creates a snapshot of an arbitrary process table.
@@ -89,15 +87,15 @@ package final class ProcessSnapshot {
     func withDescendants(of entries: [ProcessEntry]) -> [ProcessEntry] {
         var found: [Int32: ProcessEntry] = [:]
         var unvisited: [ProcessEntry] = []
-        func readEntries(_ entries: [ProcessEntry]) {
+        func visit(_ entries: [ProcessEntry]) {
             for entry in entries where found.updateValue(entry, forKey: entry.processID) == nil {
                 unvisited.append(entry)
             }
         }
-        readEntries(entries)
+        visit(entries)
         while let next = unvisited.popLast() {
             // A child that seems older than its parent belongs to an earlier process with that pid.
-            readEntries(children(of: next.processID).filter { $0.startTime >= next.startTime })
+            visit(children(of: next.processID).filter { $0.startTime >= next.startTime })
         }
         return found.values.sorted { $0.processID < $1.processID }
     }

@@ -42,14 +42,12 @@ package enum ProcessTable {
     /// Every process that is visible; those that end meanwhile may be left out.
     ///
     /// What cannot be read, for want of descriptors say, is left out too.
-    package static func snapshot() -> [ProcessEntry] {
-        names(in: "/proc").compactMap { Int32($0).flatMap(entry(of:)) }
-    }
+    package static func snapshot() -> [ProcessEntry] { processIDs.compactMap(entry(of:)) }
 
     /// Like ``snapshot()``, but `nil` if descriptors or memory run out while reading.
     static func completeSnapshot() -> [ProcessEntry]? {
         var entries: [ProcessEntry] = []
-        for case let processID? in names(in: "/proc").map({ Int32($0) }) {
+        for processID in processIDs {
             errno = 0
             if let entry = entry(of: processID) {
                 entries.append(entry)
@@ -90,59 +88,26 @@ package enum ProcessTable {
 
     /// The variable called `name` with which `processID` was started.
     package static func variable(_ name: String, of processID: Int32) -> String? {
-        guard let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) else {
-            return nil
-        }
         let start = Array("\(name)=".utf8)
-        let found = bytes.split(separator: 0).first { $0.starts(with: start) }
+        let found = environment(of: processID).first { $0.starts(with: start) }
         return found.map { String(decoding: $0.dropFirst(start.count), as: UTF8.self) }
     }
 
     /// Whether `processID` was started with `variable`, such as `A=b`, in its environment.
     package static func isMarked(_ processID: Int32, with variable: String) -> Bool {
-        guard let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) else {
-            return false
-        }
-        return bytes.split(separator: 0).contains { $0.elementsEqual(variable.utf8) }
+        environment(of: processID).contains { $0.elementsEqual(variable.utf8) }
     }
 
     /// The id of the current boot; process ids from another boot are meaningless.
-    package static var bootID: String {
-        let bytes = contents("/proc/sys/kernel/random/boot_id") ?? []
-        return String(decoding: bytes.prefix { $0 > 0x20 }, as: UTF8.self)
+    package static var bootID: String { BootIdentity.current }
+
+    private static var processIDs: [Int32] {
+        FileStore.unsortedNames(in: "/proc")?.compactMap { Int32($0) } ?? []
     }
 
-    /// The names of what is in a folder, without `.` and `..`; none if it cannot be read.
-    static func names(in folder: String) -> [String] {
-        guard let stream = unsafe opendir(folder) else { return [] }
-        defer { unsafe closedir(stream) }
-        var names: [String] = []
-        while let entry = unsafe readdir(stream) {
-            let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-                unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) {
-                    unsafe String(cString: $0)
-                }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
-    }
-
-    /// The names of the folders in a folder; none if it cannot be read.
-    static func folders(in folder: String) -> [String] {
-        guard let stream = unsafe opendir(folder) else { return [] }
-        defer { unsafe closedir(stream) }
-        var names: [String] = []
-        while let entry = unsafe readdir(stream) {
-            guard unsafe Int(entry.pointee.d_type) == Int(DT_DIR) else { continue }
-            let name = unsafe withUnsafePointer(to: &entry.pointee.d_name) {
-                unsafe $0.withMemoryRebound(to: CChar.self, capacity: 256) {
-                    unsafe String(cString: $0)
-                }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
+    private static func environment(of processID: Int32) -> [ArraySlice<UInt8>] {
+        let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) ?? []
+        return bytes.split(separator: 0)
     }
 
     /// The first kilobyte of a file of `/proc`.

@@ -53,7 +53,12 @@ package enum SecretFile {
         }
         guard status.st_mode & S_IFMT == S_IFREG else { throw .notAFile }
         guard status.st_mode & 0o006 == 0 else { throw .openToAll(status.st_mode & 0o7777) }
-        return try text(of: descriptor, path)
+        // Leave room for the byte order mark, the newline, and one byte to detect an oversized
+        // file.
+        guard let bytes = Descriptor.read(descriptor, upTo: byteLimit + 6) else {
+            throw .unreadable(.last(while: "read \(path)"))
+        }
+        return try text(in: bytes)
     }
 
     /// Throws unless the innermost listed folder that contains `path` is an allowed one.
@@ -71,28 +76,6 @@ package enum SecretFile {
             throw .elsewhere(path)
         }
         if let others = depth(among: reserved), others > own { throw .reserved }
-    }
-
-    private static func text(of descriptor: Int32, _ path: String) throws(Refusal) -> String {
-        // Leave room for the byte order mark, the newline, and one byte to detect an oversized
-        // file.
-        var bytes = [UInt8](repeating: 0, count: byteLimit + 6)
-        var count = 0
-        while count < bytes.count {
-            let remaining = bytes.count - count
-            let more = unsafe bytes.withUnsafeMutableBytes { buffer in
-                unsafe Glibc.read(
-                    descriptor,
-                    buffer.baseAddress.map { unsafe $0 + count },
-                    remaining
-                )
-            }
-            if more < 0, errno == EINTR { continue }
-            guard more >= 0 else { throw .unreadable(.last(while: "read \(path)")) }
-            if more == 0 { break }
-            count += more
-        }
-        return try text(in: bytes[..<count])
     }
 
     /// The secret that a file with these `bytes` holds.

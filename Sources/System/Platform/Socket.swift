@@ -15,14 +15,6 @@ package final class Socket: Sendable {
         case failed(Int32)
     }
 
-    /// The result of receiving a datagram.
-    package enum Receipt: Equatable, Sendable {
-        case datagram([UInt8], from: SocketAddress)
-        case nothing
-        /// An `errno`, such as from a refused earlier datagram; the socket remains usable.
-        case failed(Int32)
-    }
-
     package let descriptor: Int32
 
     init(_ descriptor: Int32) {
@@ -93,32 +85,6 @@ package final class Socket: Sendable {
         var length = socklen_t(MemoryLayout<Int32>.size)
         let result = unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length)
         return result == 0 ? code : errno
-    }
-
-    /// The next datagram, cut off after `buffer.count` bytes.
-    package func receive(into buffer: inout [UInt8]) -> Receipt {
-        var storage = sockaddr_storage()
-        var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
-        return unsafe withUnsafeMutableBytes(of: &storage) { raw in
-            guard let base = raw.baseAddress else { return .nothing }
-            let form = unsafe base.assumingMemoryBound(to: sockaddr.self)
-            let count = unsafe recvfrom(descriptor, &buffer, buffer.count, 0, form, &length)
-            guard count >= 0 else {
-                return errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
-            }
-            guard let sender = unsafe SocketAddress(reading: UnsafeRawPointer(base)) else {
-                return .failed(EAFNOSUPPORT)
-            }
-            return .datagram(Array(buffer.prefix(count)), from: sender)
-        }
-    }
-
-    /// Sends one datagram, and returns 0 or the `errno`.
-    package func send(_ bytes: [UInt8], to address: SocketAddress) -> Int32 {
-        let count = unsafe address.withSockaddr { form, length in
-            unsafe sendto(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL), form, length)
-        }
-        return count >= 0 ? 0 : errno
     }
 
     /// The next connection, or `nil` if there is none.

@@ -91,16 +91,19 @@ package struct SocketAddress: Hashable, Sendable {
     func withSockaddr<Result>(
         _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result
     ) -> Result {
+        func call<Form>(with form: Form) -> Result {
+            unsafe withUnsafePointer(to: form) { pointer in
+                unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                    unsafe body($0, socklen_t(MemoryLayout<Form>.size))
+                }
+            }
+        }
         if isIPv4 {
             var form = sockaddr_in()
             form.sin_family = sa_family_t(AF_INET)
             form.sin_port = port.bigEndian
             form.sin_addr.s_addr = UInt32(truncatingIfNeeded: low).bigEndian
-            return unsafe withUnsafePointer(to: &form) { pointer in
-                unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                    unsafe body($0, socklen_t(MemoryLayout<sockaddr_in>.size))
-                }
-            }
+            return call(with: form)
         }
         var form = sockaddr_in6()
         form.sin6_family = sa_family_t(AF_INET6)
@@ -109,11 +112,7 @@ package struct SocketAddress: Hashable, Sendable {
             unsafe bytes.storeBytes(of: high.bigEndian, as: UInt64.self)
             unsafe bytes.storeBytes(of: low.bigEndian, toByteOffset: 8, as: UInt64.self)
         }
-        return unsafe withUnsafePointer(to: &form) { pointer in
-            unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                unsafe body($0, socklen_t(MemoryLayout<sockaddr_in6>.size))
-            }
-        }
+        return call(with: form)
     }
 
     /// Reads a `sockaddr`, or returns `nil` if it is neither IPv4 nor IPv6.

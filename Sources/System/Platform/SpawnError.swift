@@ -72,57 +72,38 @@ extension SpawnError {
     init(_ result: clinux_spawn_result, command: ChildCommand) {
         let code = result.error
         func failure(_ work: String) -> SystemError { SystemError(code: code, while: work) }
-        switch clinux_spawn_step(rawValue: UInt32(result.step)) {
-        case CLINUX_STEP_PROCESS:
-            self = Self(startOf: command, code: code)
-        case CLINUX_STEP_CGROUP:
+        let (program, directory) = (command.program, command.directory ?? "")
+        switch (clinux_spawn_step(rawValue: UInt32(result.step)), code) {
+        case (CLINUX_STEP_PROCESS, EAGAIN), (CLINUX_STEP_PROGRAM, EAGAIN): self = .outOfProcesses
+        case (CLINUX_STEP_PROCESS, EMFILE), (CLINUX_STEP_PROCESS, ENFILE),
+            (CLINUX_STEP_DESCRIPTORS, EMFILE):
+            self = .outOfDescriptors
+        case (CLINUX_STEP_CGROUP, _):
             let path = command.cgroup?.path ?? ""
             self = .cgroupRefused(path, failure("join the cgroup \(path)"))
-        case CLINUX_STEP_NICENESS:
+        case (CLINUX_STEP_NICENESS, _):
             let niceness = command.niceness ?? 0
             self = .nicenessRefused(niceness, failure("set the niceness to \(niceness)"))
-        case CLINUX_STEP_LIMIT:
+        case (CLINUX_STEP_LIMIT, _):
             let limits = command.limits.kernelLimits
             let name = limits.indices.contains(result.limit) ? limits[result.limit].name : ""
             self = .limitRefused(failure("set the \(name) limit"))
-        case CLINUX_STEP_IDENTITY:
+        case (CLINUX_STEP_IDENTITY, _):
             let user = command.identity?.name ?? ""
             self = .userRefused(user, failure("become user \(user)"))
-        case CLINUX_STEP_DIRECTORY:
-            self = Self(directory: command.directory ?? "", code: code)
-        case CLINUX_STEP_PROGRAM:
-            self = Self(program: command, code: code)
-        case CLINUX_STEP_DESCRIPTORS where code == EMFILE:
-            self = .outOfDescriptors
-        default:
-            self = .system(failure("start \(command.program), step \(result.step)"))
-        }
-    }
-
-    private init(startOf command: ChildCommand, code: Int32) {
-        switch code {
-        case EAGAIN: self = .outOfProcesses
-        case EMFILE, ENFILE: self = .outOfDescriptors
-        default: self = .system(SystemError(code: code, while: "start \(command.program)"))
-        }
-    }
-
-    private init(directory: String, code: Int32) {
-        switch code {
-        case ENOENT, ENOTDIR: self = .noSuchDirectory(directory)
-        case EACCES, EPERM: self = .directoryRefused(directory)
-        default: self = .system(SystemError(code: code, while: "enter the folder \(directory)"))
-        }
-    }
-
-    private init(program command: ChildCommand, code: Int32) {
-        let program = command.program
-        switch code {
-        case ENOENT, ENOTDIR: self = .noSuchProgram(program)
-        case EACCES, EPERM, ENOEXEC: self = .notExecutable(program)
-        case E2BIG: self = .tooLarge(bytes: command.sizeInBytes)
-        case EAGAIN: self = .outOfProcesses
-        default: self = .system(SystemError(code: code, while: "start \(program)"))
+        case (CLINUX_STEP_DIRECTORY, ENOENT), (CLINUX_STEP_DIRECTORY, ENOTDIR):
+            self = .noSuchDirectory(directory)
+        case (CLINUX_STEP_DIRECTORY, EACCES), (CLINUX_STEP_DIRECTORY, EPERM):
+            self = .directoryRefused(directory)
+        case (CLINUX_STEP_DIRECTORY, _): self = .system(failure("enter the folder \(directory)"))
+        case (CLINUX_STEP_PROGRAM, ENOENT), (CLINUX_STEP_PROGRAM, ENOTDIR):
+            self = .noSuchProgram(program)
+        case (CLINUX_STEP_PROGRAM, _) where [EACCES, EPERM, ENOEXEC].contains(code):
+            self = .notExecutable(program)
+        case (CLINUX_STEP_PROGRAM, E2BIG): self = .tooLarge(bytes: command.sizeInBytes)
+        case (CLINUX_STEP_PROCESS, _), (CLINUX_STEP_PROGRAM, _):
+            self = .system(failure("start \(program)"))
+        default: self = .system(failure("start \(program), step \(result.step)"))
         }
     }
 }

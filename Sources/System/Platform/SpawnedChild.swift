@@ -131,9 +131,7 @@ private struct OwnedDescriptors: ~Copyable {
     mutating func openFolder(of cgroup: CgroupFolder?) throws(SpawnError) -> Int32 {
         guard let cgroup else { return -1 }
         let descriptor = unsafe clinux_open(cgroup.path, O_RDONLY | O_DIRECTORY, 0)
-        guard descriptor >= 0 else { throw Self.failure("open \(cgroup.path)") }
-        descriptors.append(descriptor)
-        return descriptor
+        return try own(descriptor, from: "open \(cgroup.path)")
     }
 
     /// Opens the child's standard input: `/dev/null`, or an in-memory file with `bytes`.
@@ -141,24 +139,22 @@ private struct OwnedDescriptors: ~Copyable {
     /// Unlike a pipe, a file needs no writer, so a child that ignores its input blocks nothing.
     mutating func makeInput(_ bytes: [UInt8]?) throws(SpawnError) -> Int32 {
         guard let bytes else {
-            let descriptor = unsafe clinux_open("/dev/null", O_RDONLY, 0)
-            guard descriptor >= 0 else { throw Self.failure("open /dev/null") }
-            descriptors.append(descriptor)
-            return descriptor
+            return try own(unsafe clinux_open("/dev/null", O_RDONLY, 0), from: "open /dev/null")
         }
-        let descriptor = unsafe clinux_memory_file("rota-input")
-        guard descriptor >= 0 else { throw Self.failure("create an in-memory file") }
+        let file = try own(
+            unsafe clinux_memory_file("rota-input"),
+            from: "create an in-memory file"
+        )
+        guard Descriptor.write(bytes, to: file) else {
+            throw Self.failure("keep the standard input in memory")
+        }
+        lseek(file, 0, SEEK_SET)
+        return file
+    }
+
+    private mutating func own(_ descriptor: Int32, from work: String) throws(SpawnError) -> Int32 {
+        guard descriptor >= 0 else { throw Self.failure(work) }
         descriptors.append(descriptor)
-        var written = 0
-        while written < bytes.count {
-            let count = unsafe bytes[written...].withUnsafeBytes {
-                unsafe write(descriptor, $0.baseAddress, $0.count)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw Self.failure("keep the standard input in memory") }
-            written += count
-        }
-        lseek(descriptor, 0, SEEK_SET)
         return descriptor
     }
 

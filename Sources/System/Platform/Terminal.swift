@@ -28,18 +28,7 @@ package enum Terminal {
 
     /// Writes all of `bytes`; a reader that went away ends the process quietly, as in `… | head`.
     package static func write(_ bytes: [UInt8], to stream: Stream) {
-        var written = 0
-        while written < bytes.count {
-            let count = unsafe bytes[written...].withUnsafeBytes {
-                unsafe Glibc.write(stream.rawValue, $0.baseAddress, $0.count)
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else {
-                if errno == EPIPE { Glibc.exit(128 + SIGPIPE) }
-                return
-            }
-            written += count
-        }
+        if !Descriptor.write(bytes, to: stream.rawValue), errno == EPIPE { exit(128 + SIGPIPE) }
     }
 
     /// At most `limit` bytes of standard input, as soon as there are any; empty at its end.
@@ -128,9 +117,7 @@ package enum Terminal {
         _ line: String,
         arguments: [String]
     ) throws(SystemError) -> Int32 {
-        var argv: [UnsafeMutablePointer<CChar>?] = unsafe (["sh", "-c", line, "sh"] + arguments)
-            .map { unsafe strdup($0) }
-        unsafe argv.append(nil)
+        let argv = unsafe (["sh", "-c", line, "sh"] + arguments).map { unsafe strdup($0) } + [nil]
         defer { unsafe argv.forEach { unsafe free($0) } }
         var child: pid_t = 0
         let code = unsafe posix_spawn(&child, "/bin/sh", nil, nil, argv, environ)

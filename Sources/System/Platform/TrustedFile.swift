@@ -46,22 +46,10 @@ package struct TrustedFile: Equatable, Sendable {
         defer { close(descriptor) }
         guard unsafe fstat(descriptor, &status) == 0 else { throw .last(while: "stat \(path)") }
         guard status.st_mode & S_IFMT == S_IFREG else { throw irregular }
-        var bytes = [UInt8](repeating: 0, count: limit + 1)
-        var count = 0
-        while count <= limit {
-            let more = unsafe bytes[count...].withUnsafeMutableBytes {
-                unsafe Glibc.read(descriptor, $0.baseAddress, $0.count)
-            }
-            if more < 0, errno == EINTR { continue }
-            guard more >= 0 else { throw .last(while: "read \(path)") }
-            if more == 0 { break }
-            count += more
+        guard let bytes = Descriptor.read(descriptor, upTo: limit + 1) else {
+            throw .last(while: "read \(path)")
         }
-        guard count <= limit else { throw SystemError(code: EFBIG, while: "read \(path)") }
-        return Self(
-            bytes: Array(bytes[..<count]),
-            owner: status.st_uid,
-            mode: UInt32(status.st_mode & 0o7777)
-        )
+        guard bytes.count <= limit else { throw SystemError(code: EFBIG, while: "read \(path)") }
+        return Self(bytes: Array(bytes), owner: status.st_uid, mode: status.st_mode & 0o7777)
     }
 }

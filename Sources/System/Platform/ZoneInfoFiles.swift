@@ -36,12 +36,8 @@ package enum ZoneInfoFiles {
 
     /// Resolves a legacy zone name from a line such as `L America/Los_Angeles US/Pacific`; zic(8).
     private static func target(of name: String) -> String? {
-        guard
-            let bytes = ifSuccessful({ try FileStore.read("\(folder)/tzdata.zi", limit: 4 << 20) })
-        else {
-            return nil
-        }
-        return target(of: name, in: bytes)
+        let bytes = ifSuccessful { try FileStore.read("\(folder)/tzdata.zi", limit: 4 << 20) }
+        return target(of: name, in: bytes ?? [])
     }
 
     package static func target(of name: String, in database: [UInt8]) -> String? {
@@ -56,14 +52,8 @@ package enum ZoneInfoFiles {
 
     /// The release of the database, such as `2025b`, or `unknown`.
     package static var version: String {
-        guard
-            let bytes = ifSuccessful({
-                try FileStore.beginning(of: "\(folder)/tzdata.zi", limit: 64)
-            })
-        else {
-            return "unknown"
-        }
-        let line = bytes.prefix { $0 != 0x0A }
+        let bytes = ifSuccessful { try FileStore.beginning(of: "\(folder)/tzdata.zi", limit: 64) }
+        let line = (bytes ?? []).prefix { $0 != 0x0A }
         return String(decoding: line, as: UTF8.self).split(separator: " ").last.map(String.init)
             ?? "unknown"
     }

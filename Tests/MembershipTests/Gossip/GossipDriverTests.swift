@@ -206,27 +206,27 @@ struct `Gossip on loopback` {
         }
         let second = try await yard.start("b", seeds: [])
         let target = try #require(SocketAddress(second.address))
-        var buffer = [UInt8](repeating: 0, count: 2_000)
+        let buffer = DatagramBuffer(maxLength: 2_000)
         var packets: [[UInt8]] = []
         #expect(
             await eventually {
-                if case .datagram(let bytes, _) = tap.receive(into: &buffer) {
-                    packets.append(bytes)
+                if case .datagrams(let count) = buffer.receive(from: tap) {
+                    packets += (0..<count).compactMap { buffer.datagram($0)?.bytes }
                 }
-                return packets.count == 2
+                return packets.count >= 2
             }
         )
         for place in [5, 25, packets[0].count - 1] {
             var damaged = packets[0]
             damaged[place] ^= 1
-            _ = tap.send(damaged, to: target)
+            _ = tap.send(damaged, to: [target])
         }
         #expect(await eventually { second.driver.counters.refused == 3 })
         #expect(alive(second) == ["b"])
-        _ = tap.send(packets[1], to: target)
+        _ = tap.send(packets[1], to: [target])
         #expect(await eventually { alive(second) == ["a", "b"] })
         // The earlier one is late, not old; either one again is a recording.
-        for packet in [packets[0], packets[0], packets[1]] { _ = tap.send(packet, to: target) }
+        for packet in [packets[0], packets[0], packets[1]] { _ = tap.send(packet, to: [target]) }
         #expect(await eventually { second.driver.counters.replayed == 2 })
         #expect(second.driver.counters.refused == 3)
         await yard.stopAll()
@@ -244,9 +244,9 @@ struct `Gossip on loopback` {
             let length = Int.random(in: 0..<1_400, using: &chance)
             var bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &chance) }
             if bytes.count > 4 { bytes.replaceSubrange(..<4, with: [0x53, 0x47, 1, 1]) }
-            _ = socket.send(bytes, to: target)
+            _ = socket.send(bytes, to: [target])
         }
-        let streams = try (0..<3).map { _ in try Socket.connecting(to: target) }
+        let streams = try (0..<3).map { _ in try Socket.connecting(to: [target]) }
         for stream in streams {
             #expect(
                 await eventually {
