@@ -83,6 +83,10 @@ struct CompatMember: Sendable {
     let authorizer: Authorizer
     let admit: @Sendable (Call) throws(Problem) -> Void
 
+    var schedules: JobSchedules {
+        JobSchedules(calendars: operations.calendarCache, zones: operations.editor.zones)
+    }
+
     /// Authenticates `call` by its key or bearer token; the caller acts in the token's tenant.
     func caller(of call: CompatCall) async throws(Problem) -> Caller {
         guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")

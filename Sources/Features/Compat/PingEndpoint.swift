@@ -13,6 +13,8 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Healthchecks 4.3, "Pinging API".
 struct PingEndpoint: Endpoint {
+    private typealias Target = (record: ObjectRecord, caller: Caller, isNew: Bool)
+
     let member: CompatMember
 
     /// Headers that allow pings from web pages and prevent caching.
@@ -29,18 +31,12 @@ struct PingEndpoint: Endpoint {
         }
         guard let name = call.path.first, call.path.count <= 2 else { throw Self.malformed }
         let (signal, digits) = try await read(call, for: name)
-        let (job, caller, isNew) =
-            try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call))
+        let (job, caller, isNew) = try await job(named: name, call)
         let body = String(decoding: call.request.body.prefix(PingState.textBytes), as: UTF8.self)
         do {
             try await member.operations.pings.ping(job, signal, id: digits, body: body, as: caller)
         } catch {
-            member.operations.rejections.recordRefusal(
-                error,
-                from: .ping,
-                for: job.key.name,
-                in: job.key.tenant
-            )
+            record(error, for: job.key)
             throw error
         }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
@@ -64,19 +60,16 @@ struct PingEndpoint: Endpoint {
         } catch {
             // A malformed ping must create no job.
             guard call.request.parameter("create") != "1" else { throw error }
-            let key = await ifAvailable {
-                try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call)).0.key
-            }
-            if let key {
-                member.operations.rejections.recordRefusal(
-                    error,
-                    from: .ping,
-                    for: key.name,
-                    in: key.tenant
-                )
+            if let key = await ifAvailable({ try await job(named: name, call).record.key }) {
+                record(error, for: key)
             }
             throw error
         }
+    }
+
+    private func record(_ problem: Problem, for job: ObjectKey) {
+        let rejections = member.operations.rejections
+        rejections.recordRefusal(problem, from: .ping, for: job.name, in: job.tenant)
     }
 
     func errorResponse(_ problem: Problem) -> HTTPResponse {
@@ -97,24 +90,19 @@ struct PingEndpoint: Endpoint {
         }
     }
 
-    /// Looks up a job by its ping UUID, which is also the only credential needed.
-    private func job(
-        uuid: String,
-        _ call: CompatCall
-    ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
+    /// Looks up a job by its slug or, without a key, by its ping UUID, which is the credential.
+    private func job(named name: String, _ call: CompatCall) async throws(Problem) -> Target {
+        guard call.key == nil else { return try await job(slug: name, call) }
         // The job's owner is unknown until the store is read, so the call counts as anonymous.
         try call.open.slot.acquire(for: .anonymous(address: call.request.peer))
-        guard let digits = PingTask.digits(of: uuid),
+        guard let digits = PingTask.digits(of: name),
             let job = try await member.operations.pings.pingedJob(digits)
         else { throw Self.notFound }
         try call.open.slot.acquire(for: .pings(job: job.key))
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
     }
 
-    private func job(
-        slug written: String,
-        _ call: CompatCall
-    ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
+    private func job(slug written: String, _ call: CompatCall) async throws(Problem) -> Target {
         guard
             ObjectKey.isValid(name: written)
                 || ObjectKey.isValid(name: "a" + written) && "_-".contains(written.prefix(1))
@@ -135,10 +123,8 @@ struct PingEndpoint: Endpoint {
             // Without its own uuid, the job could be pinged by every reader.
             let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
-                return (
-                    try await member.operations.jobs.add(slug, spec, as: caller).record,
-                    caller, true
-                )
+                let added = try await member.operations.jobs.add(slug, spec, as: caller)
+                return (added.record, caller, true)
             } catch { if error.kind != .nameTaken { throw error } }
         }
         guard let job = try await member.operations.editor.current(key),

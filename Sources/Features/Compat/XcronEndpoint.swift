@@ -178,8 +178,7 @@ final class XcronEndpoint: Endpoint {
             return true
         }
         guard isDue else { return }
-        let bound =
-            SystemClock.wall.advanced(by: .zero - XcronTimers.retention).unixMilliseconds / 1_000
+        let bound = (SystemClock.wall - XcronTimers.retention).unixSeconds
         Task { [operations = member.operations] in
             // Jobs beyond the limit are left for the next sweep.
             let over = try await operations.editor.firstJobs(in: caller.tenant) { name, spec in

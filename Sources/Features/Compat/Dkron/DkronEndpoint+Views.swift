@@ -36,10 +36,7 @@ extension DkronEndpoint {
         let originals = try await member.operations.foreignJobs.originals(
             of: entries.map(\.record.key)
         )
-        let schedules = JobSchedules(
-            calendars: member.operations.calendarCache,
-            zones: member.operations.editor.zones
-        )
+        let schedules = member.schedules
         var views: [Value] = []
         for ((record, job), original) in zip(entries, originals) {
             let name = record.key.name

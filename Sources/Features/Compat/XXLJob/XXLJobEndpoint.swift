@@ -26,7 +26,7 @@ struct XXLJobEndpoint: Endpoint {
         var call = call
         if call.path.first == "xxl-job-admin" { call.path.removeFirst() }
         guard call.path.first == "api" else {
-            return try await XXLJobForms(member: member).respond(call)
+            return try await XXLJobForms.respond(call, at: member)
         }
         let token = call.request.header("xxl-job-access-token")
         call.key = call.key ?? token

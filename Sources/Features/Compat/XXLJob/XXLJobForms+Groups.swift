@@ -7,10 +7,7 @@ internal import Vocabulary
 
 extension XXLJobForms {
     /// The group number of each app; imported jobs keep their original number.
-    func groups(
-        _ jobs: [Entry],
-        _ caller: Caller
-    ) async throws(Problem) -> [String: Int] {
+    func groups() async throws(Problem) -> [String: Int] {
         let imported = jobs.map { entry in
             (
                 entry.task.app,
@@ -18,23 +15,17 @@ extension XXLJobForms {
                     .first
             )
         }
-        let registered = try await member.operations.apps.registry.executors(in: caller.tenant).map(
-            \.app
-        )
-        let saved = try await member.operations.apps.registry.groups(in: caller.tenant).map(\.key)
-        return try await member.operations.apps.registry.numbers(
+        let registry = member.operations.apps.registry
+        let registered = try await registry.executors(in: caller.tenant).map(\.app)
+        let saved = try await registry.groups(in: caller.tenant).map(\.key)
+        return try await registry.numbers(
             of: Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 },
             in: caller.tenant
         )
     }
 
-    func respondForGroups(
-        _ call: CompatCall,
-        _ form: Value,
-        _ jobs: [Entry],
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
-        let rows = try await rows(jobs, caller)
+    func respondForGroups() async throws(Problem) -> HTTPResponse {
+        let rows = try await rows()
         func named(_ id: String) throws(Problem) -> (app: String, view: Value) {
             guard let row = rows.first(where: { $0.view.count("id") == Int(id) }) else {
                 throw .field("id", Problems.compat.noSuchGroup())
@@ -45,25 +36,23 @@ extension XXLJobForms {
         switch call.path[1] {
         case "pageList":
             let found = rows.filter {
-                Self.matchesText($0.view, form, $0.app == app ? ["title"] : ["appname", "title"])
+                matchesText($0.view, $0.app == app ? ["title"] : ["appname", "title"])
             }
-            return Self.page(found.map(\.view), form, filters: ["appname", "title"])
+            return page(found.map(\.view), filters: ["appname", "title"])
         case "loadById":
             return XXLJobEndpoint.reply(try named(form.text("id")).view).reportingIgnored(
                 form.fields(besides: ["id"])
             )
         case "save", "insert":
-            try await save(form, of: app, caller)
-            _ = try await groups(jobs, caller)
+            try await saveGroup(of: app)
+            _ = try await groups()
         case "update":
             guard try named(form.text("id")).app == app else {
                 throw .field("appname", Problems.compat.groupRenamed())
             }
-            try await save(form, of: app, caller)
+            try await saveGroup(of: app)
         case "remove", "delete":
-            let apps = try (form["ids[]"] == [] ? [form.text("id")] : form.texts("ids[]")).map(
-                named
-            ).map(\.app)
+            let apps = try ids.map(named).map(\.app)
             if let used = jobs.map(\.task.app).first(where: apps.contains) {
                 throw Problems.compat.groupHasJobs(used)
             }
@@ -74,13 +63,13 @@ extension XXLJobForms {
         }
         let known =
             ["id", "ids[]", "appname", "title", "addressType"]
-            + (Self.isManual(form) ? ["addressList"] : [])
+            + (isManual ? ["addressList"] : [])
         return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
     }
 
-    private static func isManual(_ form: Value) -> Bool { Int(form.text("addressType")) ?? 0 != 0 }
+    private var isManual: Bool { Int(form.text("addressType")) ?? 0 != 0 }
 
-    private func save(_ form: Value, of app: String, _ caller: Caller) async throws(Problem) {
+    private func saveGroup(of app: String) async throws(Problem) {
         var group = ExecutorGroup()
         group.name = form.text("appname")
         group.title = form.text("title")
@@ -91,7 +80,7 @@ extension XXLJobForms {
         guard group.title.utf8.count <= 255 else {
             throw .field("title", Problems.compat.accessTokenTooLong())
         }
-        if Self.isManual(form) {
+        if isManual {
             let written = form.text("addressList").split(
                 separator: ",",
                 omittingEmptySubsequences: false
@@ -108,13 +97,10 @@ extension XXLJobForms {
         try await member.operations.apps.registry.save(group, of: app, as: caller)
     }
 
-    private func rows(
-        _ jobs: [Entry],
-        _ caller: Caller
-    ) async throws(Problem) -> [(app: String, view: Value)] {
+    private func rows() async throws(Problem) -> [(app: String, view: Value)] {
         let executors = try await member.operations.apps.registry.executors(in: caller.tenant)
         let saved = try await member.operations.apps.registry.groups(in: caller.tenant)
-        return try await groups(jobs, caller).sorted { $0.value < $1.value }.map { app, number in
+        return try await groups().sorted { $0.value < $1.value }.map { app, number in
             let addresses = executors.filter { $0.app == app }.map(\.address)
             let group = saved[app] ?? ExecutorGroup()
             let view: Value = [

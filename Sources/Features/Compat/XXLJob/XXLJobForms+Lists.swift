@@ -15,12 +15,8 @@ extension XXLJobForms {
     /// The number of most recent runs that are searched.
     private static let runLimit = 1_000
 
-    func listJobs(
-        _ jobs: [Entry],
-        _ form: Value,
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
-        let groups = try await groups(jobs, caller)
+    func listJobs() async throws(Problem) -> HTTPResponse {
+        let groups = try await groups()
         let now = SystemClock.wall
         let texts = ["jobDesc", "executorHandler", "author"]
         let status = Int(form.text("triggerStatus")) ?? -1
@@ -34,15 +30,11 @@ extension XXLJobForms {
             return (entry: entry, row: row)
         }
         found.removeAll { _, row in
-            !Self.matchesNumber(form, "jobGroup", row.count("jobGroup"))
-                || !Self.matchesText(row, form, texts)
+            !matchesNumber("jobGroup", row.count("jobGroup")) || !matchesText(row, texts)
                 || status >= 0 && row.count("triggerStatus") != status
         }
-        let schedules = JobSchedules(
-            calendars: member.operations.calendarCache,
-            zones: member.operations.editor.zones
-        )
-        for index in Self.pageRange(of: found.indices, form) {
+        let schedules = member.schedules
+        for index in pageRange(of: found.indices) {
             let (entry, row) = found[index]
             let schedule =
                 entry.job.isPaused(at: now)
@@ -56,34 +48,29 @@ extension XXLJobForms {
                 "triggerLastTime": .integer(last?.unixMilliseconds ?? 0),
             ])
         }
-        return Self.page(found.map(\.row), form, filters: texts + ["jobGroup", "triggerStatus"])
+        return page(found.map(\.row), filters: texts + ["jobGroup", "triggerStatus"])
     }
 
-    func listRuns(
-        _ jobs: [Entry],
-        _ form: Value,
-        _ caller: Caller
-    ) async throws(Problem) -> HTTPResponse {
-        let groups = try await groups(jobs, caller)
+    func listRuns() async throws(Problem) -> HTTPResponse {
+        let groups = try await groups()
         let wanted = jobs.filter { entry in
             Int(form.text("jobId")) ?? 0 > 0
-                ? Self.matchesNumber(form, "jobId", entry.id)
-                : Self.matchesNumber(form, "jobGroup", groups[entry.task.app])
+                ? matchesNumber("jobId", entry.id)
+                : matchesNumber("jobGroup", groups[entry.task.app])
         }
         let entries = Dictionary(wanted.map { ($0.record.uid, $0) }) { $1 }
         var filter = RunFilter()
         filter.tenant = caller.tenant
         filter.job = wanted.count == 1 ? wanted[0].record.uid : nil
         filter.limit = Self.runLimit
-        if let span = try await span(form.text("filterTime"), caller) {
+        if let span = try await span(form.text("filterTime")) {
             filter.from = span.from
             filter.through = span.through
         }
         let rows = try await member.runs(filter).compactMap { run -> Value? in
             let (status, code) =
                 run.state.isOpen ? (3, 0) : run.state.isSuccessful ? (1, 200) : (2, 500)
-            guard let entry = entries[run.key.job], Self.matchesNumber(form, "logStatus", status)
-            else {
+            guard let entry = entries[run.key.job], matchesNumber("logStatus", status) else {
                 return nil
             }
             return [
@@ -95,16 +82,16 @@ extension XXLJobForms {
                 "handleCode": .of(code), "handleMsg": .string(run.reason),
             ]
         }
-        return Self.page(rows, form, filters: ["jobGroup", "jobId", "logStatus", "filterTime"])
+        return page(rows, filters: ["jobGroup", "jobId", "logStatus", "filterTime"])
     }
 
     /// The next five times of a schedule, in the tenant's time zone.
-    func nextTimes(_ form: Value, _ caller: Caller) async throws(Problem) -> HTTPResponse {
+    func nextTimes() async throws(Problem) -> HTTPResponse {
         let zones = member.operations.editor.zones
         var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
         job.check(zones)
         if let refusal = job.refusal { throw Problem(.badRequest, .relaying(refusal)) }
-        let zone = try await zone(of: caller)
+        let zone = try await tenantZone()
         let schedule = ifValid {
             try Schedule(
                 parsing: job.spec.text("schedule"),
@@ -121,14 +108,14 @@ extension XXLJobForms {
         return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.ignoredFields)
     }
 
-    static func matchesText(_ row: Value, _ form: Value, _ fields: [String]) -> Bool {
+    func matchesText(_ row: Value, _ fields: [String]) -> Bool {
         fields.allSatisfy { form.text($0).isEmpty || row.text($0).contains(form.text($0)) }
     }
 
     /// Pages `rows`, already filtered by `filters`, in the format that matches the request's
     /// fields.
-    static func page(_ rows: [Value], _ form: Value, filters: [String]) -> HTTPResponse {
-        let page = Value.array(Array(rows[pageRange(of: rows.indices, form)]))
+    func page(_ rows: [Value], filters: [String]) -> HTTPResponse {
+        let page = Value.array(Array(rows[pageRange(of: rows.indices)]))
         let total = Value.of(rows.count)
         let response =
             form["offset"] != nil || form["pagesize"] != nil
@@ -139,18 +126,18 @@ extension XXLJobForms {
         )
     }
 
-    private static func pageRange(of all: Range<Int>, _ form: Value) -> Range<Int> {
+    private func pageRange(of all: Range<Int>) -> Range<Int> {
         let start = UInt32(form.text("offset")) ?? UInt32(form.text("start")) ?? 0
         let length = UInt32(form.text("pagesize")) ?? UInt32(form.text("length")) ?? 10
         return all.dropFirst(Int(start)).prefix(Int(length))
     }
 
     /// Whether `number` passes a numeric filter, in which zero or less matches everything.
-    private static func matchesNumber(_ form: Value, _ field: String, _ number: Int?) -> Bool {
+    private func matchesNumber(_ field: String, _ number: Int?) -> Bool {
         Int(form.text(field)).map { $0 <= 0 || $0 == number } ?? true
     }
 
-    private func zone(of caller: Caller) async throws(Problem) -> String {
+    private func tenantZone() async throws(Problem) -> String {
         let spec = try await member.operations.editor.tenant(caller.tenant).completing(
             ["schedule": "@daily"],
             replacing: nil
@@ -158,12 +145,9 @@ extension XXLJobForms {
         return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
     }
 
-    private func span(
-        _ text: String,
-        _ caller: Caller
-    ) async throws(Problem) -> (from: Instant, through: Instant)? {
+    private func span(_ text: String) async throws(Problem) -> (from: Instant, through: Instant)? {
         guard !text.isEmpty else { return nil }
-        let zone = try await zone(of: caller)
+        let zone = try await tenantZone()
         let ends = text.prefix(100).split(separator: " - ").compactMap { wall in
             let text = "@at " + wall.replacing(" ", with: "T")
             return ifValid {

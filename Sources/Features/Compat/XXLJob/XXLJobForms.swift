@@ -8,14 +8,24 @@ internal import Sealing
 internal import Vocabulary
 
 /// The login, `/jobinfo`, `/jobgroup` and `/joblog`, in the forms of 2.3 to 3.4.
+///
+/// A value handles one authenticated request.
 struct XXLJobForms: Sendable {
     typealias Entry = (record: ObjectRecord, job: Job, task: ExecutorTask, id: Int)
 
     private static let cookies = ["XXL_JOB_LOGIN_IDENTITY", "xxl_job_login_token"]
 
     let member: CompatMember
+    let call: CompatCall
+    let form: Value
+    let caller: Caller
+    /// The executor jobs of the caller's tenant.
+    let jobs: [Entry]
 
-    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
+    static func respond(
+        _ call: CompatCall,
+        at member: CompatMember
+    ) async throws(Problem) -> HTTPResponse {
         let form = Self.form(of: call.request)
         // The query is part of the form, whose ignored fields each response reports itself.
         call.tracker.markUsed(call.request.query.map(\.name))
@@ -23,33 +33,40 @@ struct XXLJobForms: Sendable {
         if ["logout", "auth/logout"].contains(path) {
             return Self.reply(withCookie: "; Max-Age=0")
         }
-        if ["login", "auth/doLogin"].contains(path) { return try await logIn(call, form) }
-        var call = call
-        call.key = call.key ?? Self.token(inCookiesOf: call.request)
-        let caller = try await member.reader(of: call)
-        let jobs = try await jobs(in: caller.tenant)
+        var signed = call
+        if ["login", "auth/doLogin"].contains(path) {
+            // Log in with the token in the URL, or else treat the password as a token.
+            signed.key = call.key ?? form.text("password")
+            _ = try await member.reader(of: signed)
+            return reply(
+                withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key"
+            ).reportingIgnored(form.fields(besides: ["userName", "password"]))
+        }
+        signed.key = call.key ?? token(inCookiesOf: call.request)
+        let caller = try await member.reader(of: signed)
+        let jobs = try await jobs(in: caller.tenant, at: member)
+        let forms = Self(member: member, call: signed, form: form, caller: caller, jobs: jobs)
+        return try await forms.respond(to: path)
+    }
+
+    private func respond(to path: String) async throws(Problem) -> HTTPResponse {
         switch path {
-        case "jobinfo/pageList": return try await listJobs(jobs, form, caller)
-        case "joblog/pageList": return try await listRuns(jobs, form, caller)
-        case "jobinfo/nextTriggerTime": return try await nextTimes(form, caller)
+        case "jobinfo/pageList": return try await listJobs()
+        case "joblog/pageList": return try await listRuns()
+        case "jobinfo/nextTriggerTime": return try await nextTimes()
         case _ where call.path.count != 2 || !["GET", "POST"].contains(call.request.method):
             throw call.unknownCall
-        case _ where call.path[0] == "jobgroup":
-            return try await respondForGroups(call, form, jobs, caller)
+        case _ where call.path[0] == "jobgroup": return try await respondForGroups()
         case "jobinfo/add", "jobinfo/insert":
             // Pick an id far above those of imported jobs.
             let id = 1 << 30 + Int(SecureRandom.seed() >> 34)
-            let left = try await put(form.with(["id": .of(id)]), over: nil, among: jobs, caller)
+            let left = try await put(form.with(["id": .of(id)]), over: nil)
             return XXLJobEndpoint.reply(.string("\(id)")).reportingIgnored(left)
         case "jobinfo/update":
-            let entry = try Self.named(by: form, jobs).first
-            return XXLJobEndpoint.reply().reportingIgnored(
-                try await put(form, over: entry, among: jobs, caller)
-            )
+            let left = try await put(form, over: try namedJobs().first)
+            return XXLJobEndpoint.reply().reportingIgnored(left)
         case _ where call.path[0] == "jobinfo":
-            for entry in try Self.named(by: form, jobs) {
-                try await performAction(call, on: entry, form, caller)
-            }
+            for entry in try namedJobs() { try await performAction(on: entry) }
             let known =
                 ["id", "ids[]"]
                 + (path == "jobinfo/trigger" ? ["executorParam", "addressList"] : [])
@@ -58,12 +75,7 @@ struct XXLJobForms: Sendable {
         }
     }
 
-    private func performAction(
-        _ call: CompatCall,
-        on entry: Entry,
-        _ form: Value,
-        _ caller: Caller
-    ) async throws(Problem) {
+    private func performAction(on entry: Entry) async throws(Problem) {
         let operations = member.operations
         let name = entry.record.key.name
         switch call.path[1] {
@@ -89,17 +101,7 @@ struct XXLJobForms: Sendable {
         }
     }
 
-    // MARK: Who asks, and what
-
-    /// Logs in with the token in the URL, or else treats the password as a token.
-    private func logIn(_ call: CompatCall, _ form: Value) async throws(Problem) -> HTTPResponse {
-        var signed = call
-        signed.key = call.key ?? form.text("password")
-        _ = try await member.reader(of: signed)
-        return Self.reply(
-            withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key"
-        ).reportingIgnored(form.fields(besides: ["userName", "password"]))
-    }
+    // MARK: Cookies and fields
 
     private static func reply(withCookie value: String) -> HTTPResponse {
         var response = XXLJobEndpoint.reply()
@@ -131,9 +133,11 @@ struct XXLJobForms: Sendable {
             .with(["ids[]": .of(pairs.filter { $0.name == "ids[]" }.map(\.value))])
     }
 
-    private static func named(by form: Value, _ jobs: [Entry]) throws(Problem) -> [Entry] {
-        let ids = form.texts("ids[]").isEmpty ? [form.text("id")] : form.texts("ids[]")
-        return try ids.map { id throws(Problem) in
+    /// The ids of the jobs or groups that the form names.
+    var ids: [String] { form.texts("ids[]").isEmpty ? [form.text("id")] : form.texts("ids[]") }
+
+    private func namedJobs() throws(Problem) -> [Entry] {
+        try ids.map { id throws(Problem) in
             guard let entry = jobs.first(where: { $0.id == Int(id) }) else {
                 throw Problems.compat.noJobWithID(String(id.prefix(20)).escapingInvisibles)
             }
@@ -143,7 +147,10 @@ struct XXLJobForms: Sendable {
 
     // MARK: Jobs
 
-    private func jobs(in tenant: String) async throws(Problem) -> [Entry] {
+    private static func jobs(
+        in tenant: String,
+        at member: CompatMember
+    ) async throws(Problem) -> [Entry] {
         let found = try await member.operations.apps.jobs(in: tenant) { spec in
             guard case .executor = spec.task else { return false }
             return true
@@ -155,17 +162,9 @@ struct XXLJobForms: Sendable {
     }
 
     /// Creates or updates a job from `form`, and returns the ignored fields.
-    private func put(
-        _ form: Value,
-        over entry: Entry?,
-        among jobs: [Entry],
-        _ caller: Caller
-    ) async throws(Problem) -> [String] {
-        guard
-            let app = try await groups(jobs, caller).first(where: {
-                $0.value == Int(form.text("jobGroup"))
-            })?.key
-        else {
+    private func put(_ form: Value, over entry: Entry?) async throws(Problem) -> [String] {
+        let group = Int(form.text("jobGroup"))
+        guard let app = try await groups().first(where: { $0.value == group })?.key else {
             throw .field("jobGroup", Problems.compat.noSuchGroup())
         }
         guard form.text("childJobId").isEmpty else {
