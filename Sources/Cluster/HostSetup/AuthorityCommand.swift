@@ -6,7 +6,7 @@ internal import Membership
 internal import Platform
 internal import Sealing
 
-/// Makes a certificate authority.
+/// Creates a certificate authority.
 package enum AuthorityCommand {
     package static let command = Command(
         "authority generate",

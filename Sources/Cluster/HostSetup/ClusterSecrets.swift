@@ -1,6 +1,5 @@
 // The secrets that a host needs to be a cluster member.
 
-internal import API
 internal import Membership
 
 /// The secrets that `init` creates, and that a master sends to an invited host.
@@ -11,13 +10,4 @@ struct ClusterSecrets: Sendable {
     var authority: String
     /// The certificate authority's private key, which only masters receive.
     var authorityKey: String?
-}
-
-extension ClusterSecrets {
-    init(_ secrets: AdmissionView.Secrets) throws(KeyRingError) {
-        ring = try KeyRing(text: secrets.keys)
-        storeURL = secrets.storeURL
-        authority = secrets.authority
-        authorityKey = secrets.authorityKey
-    }
 }

@@ -96,7 +96,7 @@ struct HostInstaller {
     /// Chooses this host's advertised address, unless the command line sets one.
     ///
     /// `seen` is the source address from which a master received this host's request.
-    mutating func chooseAddress(seen: String = "") {
+    mutating func chooseAddress(seen: String? = nil) {
         guard plan.address == nil else { return }
         let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }
         let chosen = own.first { $0.host == seen } ?? own[0]
@@ -173,21 +173,17 @@ struct HostInstaller {
                 )
                 continue
             }
-            guard
-                try Terminal.run("systemctl cat $1 >/dev/null 2>&1", arguments: [program.name]) == 0
-            else {
+            func succeeds(_ line: String) throws -> Bool {
+                try Terminal.run(line, arguments: [program.name]) == 0
+            }
+            guard try succeeds("systemctl cat $1 >/dev/null 2>&1") else {
                 print(
                     "\(program.name) is not installed. Once it is: "
                         + "systemctl enable --now \(program.name)"
                 )
                 continue
             }
-            guard
-                try Terminal.run(
-                    "systemctl enable --quiet $1 && systemctl restart $1",
-                    arguments: [program.name]
-                ) == 0
-            else {
+            guard try succeeds("systemctl enable --quiet $1 && systemctl restart $1") else {
                 throw MemberError(
                     "this host is set up, but \(program.name) failed to start. See rota doctor "
                         + "--local"

@@ -10,7 +10,7 @@ package import Sealing
 internal import StoreOpening
 internal import Vocabulary
 
-/// Makes a cluster.
+/// Creates a cluster.
 package enum InitCommand {
     package static let command = Command(
         "init",

@@ -58,8 +58,12 @@ package enum JoinCommand {
         }
         var host = try HostInstaller(invocation, for: program)
         let response = try await redeem(ticket, of: invitation, for: try host.names)
-        var secrets = try ClusterSecrets(response.secrets)
-        secrets.storeURL = host.givenStore ?? secrets.storeURL
+        let secrets = ClusterSecrets(
+            ring: try KeyRing(text: response.secrets.keys),
+            storeURL: host.givenStore ?? response.secrets.storeURL,
+            authority: response.secrets.authority,
+            authorityKey: response.secrets.authorityKey
+        )
         try requireNoOtherCluster(than: secrets.ring, in: host.plan.layout)
         try await host.asMember {
             try await requireStore(response.storeID, at: secrets.storeURL)

@@ -58,9 +58,7 @@ package struct AddressRule: Equatable, Sendable {
                 )
             }
             for word in words {
-                for network in try Self.networks(word) {
-                    entries.append(Entry(verb: verb, network: network))
-                }
+                entries += try Self.networks(word).map { Entry(verb: verb, network: $0) }
             }
         }
         self.entries = entries
@@ -89,17 +87,11 @@ package struct AddressRule: Equatable, Sendable {
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
         // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
-        let matching = (entries.map { ($0, 1) } + Self.builtIn.map { ($0, 0) })
-            .filter { $0.0.network.contains(address) }
-        let best = matching.max { one, other in
-            let (left, right) = (one.0, other.0)
-            if left.network.length != right.network.length {
-                return left.network.length < right.network.length
-            }
-            if one.1 != other.1 { return one.1 < other.1 }
-            return left.verb == .allow && right.verb == .deny
-        }
-        return best?.0.verb != .deny
+        let ranks = (entries.map { ($0, 1) } + Self.builtIn.map { ($0, 0) })
+            .filter { entry, _ in entry.network.contains(address) }
+            .map { entry, origin in (entry.network.length, origin, entry.verb == .deny ? 1 : 0) }
+        guard let (_, _, denies) = ranks.max(by: <) else { return true }
+        return denies == 0
     }
 
     /// The addresses to check for `address`, including any IPv4 address that it translates to.

@@ -29,9 +29,9 @@ struct CheckedURL {
         }
     }
 
-    private static func part(_ part: CURLUPart, of parser: OpaquePointer) -> String? {
+    static func part(_ part: CURLUPart, of parser: OpaquePointer, _ flags: UInt32 = 0) -> String? {
         var text: UnsafeMutablePointer<CChar>?
-        guard unsafe curl_url_get(parser, part, &text, 0) == CURLUE_OK,
+        guard unsafe curl_url_get(parser, part, &text, flags) == CURLUE_OK,
             let found = unsafe text
         else { return nil }
         defer { unsafe curl_free(found) }

@@ -22,7 +22,7 @@ package struct Redirect: Equatable, Sendable {
             let from = unsafe Self.origin(of: parser),
             unsafe curl_url_set(parser, CURLUPART_URL, location, 0) == CURLUE_OK,
             let to = unsafe Self.origin(of: parser),
-            let target = unsafe Self.part(CURLUPART_URL, of: parser)
+            let target = unsafe CheckedURL.part(CURLUPART_URL, of: parser)
         else { return nil }
         self.url = target
         isSameOrigin = from == to
@@ -32,23 +32,10 @@ package struct Redirect: Equatable, Sendable {
     /// Scheme, host and port, in lower case.
     private static func origin(of parser: OpaquePointer) -> String? {
         let flags = UInt32(CURLU_DEFAULT_PORT)
-        guard let scheme = unsafe part(CURLUPART_SCHEME, of: parser),
-            let host = unsafe part(CURLUPART_HOST, of: parser),
-            let port = unsafe part(CURLUPART_PORT, of: parser, flags)
+        guard let scheme = unsafe CheckedURL.part(CURLUPART_SCHEME, of: parser),
+            let host = unsafe CheckedURL.part(CURLUPART_HOST, of: parser),
+            let port = unsafe CheckedURL.part(CURLUPART_PORT, of: parser, flags)
         else { return nil }
         return "\(scheme)://\(host):\(port)".lowercased()
-    }
-
-    private static func part(
-        _ part: CURLUPart,
-        of parser: OpaquePointer,
-        _ flags: UInt32 = 0
-    ) -> String? {
-        var text: UnsafeMutablePointer<CChar>?
-        guard unsafe curl_url_get(parser, part, &text, flags) == CURLUE_OK,
-            let found = unsafe text
-        else { return nil }
-        defer { unsafe curl_free(found) }
-        return unsafe String(cString: found)
     }
 }

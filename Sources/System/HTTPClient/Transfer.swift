@@ -100,8 +100,7 @@ final class Transfer {
         _ context: UnsafeMutableRawPointer?,
         _ handler: (Transfer, UnsafeRawBufferPointer) -> Bool
     ) -> Int {
-        guard let context = unsafe context else { return -1 }
-        let transfer = unsafe Unmanaged<Transfer>.fromOpaque(context).takeUnretainedValue()
+        guard let transfer = unsafe at(context) else { return -1 }
         let bytes = unsafe UnsafeRawBufferPointer(start: data, count: count)
         return unsafe handler(transfer, bytes) ? count : -1
     }

@@ -105,7 +105,8 @@ final class Exchange: Sendable {
         switch step {
         case .handle(let body):
             service.connections.beganWork(connection.descriptor)
-            var request = head.with(body: body)
+            var request = head
+            request.body = body
             // A half-closed connection looks like a disconnect, so allow one second of grace.
             let graceEnd = ContinuousClock.now + .seconds(1)
             request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
@@ -119,11 +120,7 @@ final class Exchange: Sendable {
     /// Cleans up after the response was sent or the connection was lost.
     func complete() {
         service.connections.becameIdle(connection.descriptor)
-        let last = state.withLock { state in
-            defer { state.phase = .over }
-            return state.phase
-        }
-        switch last {
+        switch state.withLock({ exchange(&$0.phase, with: .over) }) {
         case .feeding(let feed, let number):
             service.watcher.unwatch(number)
             feed.close(.readerGone)
@@ -179,9 +176,9 @@ final class Exchange: Sendable {
 
     // MARK: Sending
 
-    private func send(_ answer: HTTPResponse) -> MHD_Result {
-        let response = answer.isSendable ? answer : .unsendable
-        if !answer.isSendable { answer.body.cancel() }
+    private func send(_ given: HTTPResponse) -> MHD_Result {
+        let response = given.isSendable ? given : .unsendable
+        if !given.isSendable { given.body.cancel() }
         switch response.body {
         case .bytes(let bytes):
             service.connections.beganWaiting(connection.descriptor)
@@ -227,19 +224,6 @@ extension HTTPBody {
     }
 }
 
-extension HTTPRequest {
-    fileprivate func with(body: [UInt8]) -> Self {
-        Self(
-            method: method,
-            path: path,
-            query: query,
-            headers: headers,
-            body: body,
-            peer: peer
-        )
-    }
-}
-
 extension HTTPResponse {
     fileprivate static func bodyTooLarge(limit: Int) -> Self {
         problem(413, "too-large", "The body is too large", "The limit is \(limit) bytes.")
@@ -251,9 +235,9 @@ extension HTTPResponse {
 
     /// A 400 response that closes the connection, since the start of the next request is unknown.
     fileprivate static func ambiguous(_ validationError: String) -> Self {
-        var answer = problem(400, "bad-request", "The request cannot be read", validationError)
-        answer.headers.append((name: "Connection", value: "close"))
-        return answer
+        var response = problem(400, "bad-request", "The request cannot be read", validationError)
+        response.headers.append((name: "Connection", value: "close"))
+        return response
     }
 
     /// The 500 response that replaces one whose headers would allow header injection.

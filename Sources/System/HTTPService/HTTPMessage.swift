@@ -9,7 +9,7 @@ package struct HTTPRequest: Sendable {
     package let query: [(name: String, value: String)]
     /// The headers, with lowercase names.
     package let headers: [(name: String, value: String)]
-    package let body: [UInt8]
+    package internal(set) var body: [UInt8]
     /// The peer's address, without a port.
     package var peer: String
     /// Whether the client disconnected while waiting for the response.

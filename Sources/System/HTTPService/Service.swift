@@ -3,7 +3,7 @@
 internal import Dispatch
 internal import Synchronization
 
-/// The requests under way, and whether new ones are still taken.
+/// The running requests, and whether new ones are still accepted.
 final class Service: Sendable {
     typealias Handler = @Sendable (HTTPRequest) async -> HTTPResponse
 
