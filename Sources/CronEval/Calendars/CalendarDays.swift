@@ -28,15 +28,7 @@ package enum CalendarDays: Hashable, Sendable {
         }
     }
 
-    func insert(into set: inout DaySet) {
-        forEachRange { set.insert($0) }
-    }
-
-    func remove(from set: inout DaySet) {
-        forEachRange { set.remove($0) }
-    }
-
-    private func forEachRange(_ body: (ClosedRange<CivilDate>) -> Void) {
+    func forEachRange(_ body: (ClosedRange<CivilDate>) -> Void) {
         switch self {
         case .once(let dates):
             body(dates)
@@ -107,14 +99,9 @@ extension CivilDate {
     fileprivate init?(text: some StringProtocol) {
         let bytes = Array(text.utf8)
         guard bytes.count == 10, bytes[4] == UInt8(ascii: "-"), bytes[7] == UInt8(ascii: "-"),
-            let year = Self.number(bytes[0..<4]), let month = Self.number(bytes[5..<7]),
-            let day = Self.number(bytes[8..<10])
+            let year = bytes[0..<4].decimal, let month = bytes[5..<7].decimal,
+            let day = bytes[8..<10].decimal
         else { return nil }
         self.init(year: year, month: month, day: day)
-    }
-
-    private static func number(_ digits: ArraySlice<UInt8>) -> Int? {
-        guard digits.allSatisfy(\.isDigit) else { return nil }
-        return digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
     }
 }

@@ -33,8 +33,8 @@ package struct DayCalendar: Hashable, Sendable {
     /// - Complexity: About 30 µs, plus 10 ns for each month of each entry.
     package var days: DaySet {
         var set = DaySet(weekdays: weekdays)
-        for entry in excluded { entry.remove(from: &set) }
-        for entry in included { entry.insert(into: &set) }
+        for entry in excluded { entry.forEachRange { set.remove($0) } }
+        for entry in included { entry.forEachRange { set.insert($0) } }
         return set
     }
 }

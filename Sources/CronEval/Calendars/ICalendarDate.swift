@@ -16,29 +16,20 @@ struct ICalendarDate {
     /// Reads `20260217`, `20260217T090000` or `20260217T090000Z`; anything else is `nil`.
     init?(_ text: some Collection<UInt8>) {
         let bytes = Array(text)
-        guard bytes.count >= 8, let year = Self.number(bytes[0..<4]),
-            let month = Self.number(bytes[4..<6]), let day = Self.number(bytes[6..<8])
+        guard bytes.count >= 8, let year = bytes[0..<4].decimal,
+            let month = bytes[4..<6].decimal, let day = bytes[6..<8].decimal
         else { return nil }
         let isUTC = bytes.count == 16 && bytes[15] | 0x20 == UInt8(ascii: "z")
         if bytes.count == 8 {
             (hasTime, isMidnight, isLocalMidnight) = (false, false, false)
         } else if bytes.count == 15 || isUTC, bytes[8] | 0x20 == UInt8(ascii: "t"),
-            let time = Self.number(bytes[9..<15])
+            let time = bytes[9..<15].decimal
         {
             (hasTime, isMidnight, isLocalMidnight) = (true, time == 0, time == 0 && !isUTC)
         } else {
             return nil
         }
         self.day = CivilDate(year: year, month: month, day: day)?.daysSinceEpoch
-    }
-
-    private static func number(_ digits: ArraySlice<UInt8>) -> Int? {
-        var number = 0
-        for digit in digits {
-            guard (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(digit) else { return nil }
-            number = number * 10 + Int(digit - UInt8(ascii: "0"))
-        }
-        return number
     }
 }
 
@@ -47,7 +38,7 @@ enum ICalendarDuration {
     /// Reads `P2D`, `P1W`, `P1DT24H`; `nil` if it is anything else or not whole days.
     static func days(_ text: [UInt8]) -> Int64? {
         var rest = text[...]
-        if rest.first == UInt8(ascii: "+") { rest.removeFirst() }
+        _ = rest.accept("+")
         guard rest.popFirst().map({ $0 & 0xDF }) == UInt8(ascii: "P"), !rest.isEmpty else {
             return nil
         }
@@ -65,12 +56,12 @@ enum ICalendarDuration {
                 rest.removeFirst()
                 continue
             }
-            let digits = rest.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-            guard (1...9).contains(digits.count), digits.endIndex < rest.endIndex,
+            let digits = rest.prefix { $0.isDigit }
+            guard (1...9).contains(digits.count), let number = digits.decimal,
+                digits.endIndex < rest.endIndex,
                 let unit = units.firstIndex(where: { $0.name == rest[digits.endIndex] & 0xDF })
             else { return nil }
-            let number = digits.reduce(0) { $0 * 10 + Int64($1 - UInt8(ascii: "0")) }
-            seconds += number * units[unit].seconds
+            seconds += Int64(number) * units[unit].seconds
             units.removeFirst(unit + 1)
             rest = rest[(digits.endIndex + 1)...]
         }

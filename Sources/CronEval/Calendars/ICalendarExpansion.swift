@@ -219,23 +219,15 @@ struct ICalendarExpansion {
                 starts.formUnion(try scan.days(spending: &budget))
             }
         }
-        if !endsBeforeStart { try insert(start, into: &starts, length: length, of: entry) }
+        func add(_ day: Int64) throws(ICalendarError) {
+            try budget.spend(days: Self.count(from: day, length: length), line: entry.line)
+            starts.insert(day)
+        }
+        if !endsBeforeStart { try add(start) }
         for property in entry.moreDates {
-            for day in try days(property) {
-                try insert(day, into: &starts, length: length, of: entry)
-            }
+            for day in try days(property) { try add(day) }
         }
         return starts
-    }
-
-    private mutating func insert(
-        _ day: Int64,
-        into starts: inout Set<Int64>,
-        length: Int64,
-        of entry: ICalendarEntry
-    ) throws(ICalendarError) {
-        try budget.spend(days: Self.count(from: day, length: length), line: entry.line)
-        starts.insert(day)
     }
 
     /// How many of `length` days from `day` on are within the bounds.

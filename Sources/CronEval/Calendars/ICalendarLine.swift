@@ -36,7 +36,7 @@ struct ICalendarLines {
             position = end + 1
             begin = end + 2
             number += 1
-        } while position < bytes.count && bytes[position].isICalendarBlank
+        } while position < bytes.count && bytes[position].isBlank
         return Line(number: first, bytes: content)
     }
 }
@@ -50,7 +50,9 @@ struct ICalendarProperty {
 
     /// - Returns: `nil` if the line does not begin with a property name.
     init?(_ line: ICalendarLines.Line) {
-        let end = line.bytes.firstIndex { !$0.isICalendarName } ?? line.bytes.endIndex
+        let end =
+            line.bytes.firstIndex { !$0.isLetter && !$0.isDigit && $0 != UInt8(ascii: "-") }
+            ?? line.bytes.endIndex
         guard end > 0, end < line.bytes.endIndex, ":;".utf8.contains(line.bytes[end]) else {
             return nil
         }
@@ -143,22 +145,11 @@ extension ICalendarProperty {
     }
 }
 
-extension UInt8 {
-    fileprivate var isICalendarBlank: Bool { self == 0x20 || self == 0x09 }
-
-    fileprivate var isICalendarName: Bool {
-        switch self {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"): true
-        default: (0x41...0x5A).contains(self & 0xDF)
-        }
-    }
-}
-
 extension Collection<UInt8> {
     /// The bytes without leading and trailing blanks.
     var trimmed: [UInt8] {
-        let tail = drop { $0.isICalendarBlank }
-        let count = tail.reversed().drop { $0.isICalendarBlank }.count
+        let tail = drop { $0.isBlank }
+        let count = tail.reversed().drop { $0.isBlank }.count
         return Array(tail.prefix(count))
     }
 }

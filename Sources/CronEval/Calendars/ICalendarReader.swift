@@ -24,11 +24,7 @@ struct ICalendarEntry {
     var exceptDates: [ICalendarProperty] = []
     /// `EXRULE`, which RFC 5545 has dropped.
     var exceptRule: ICalendarProperty?
-    private var singles: [Single: ICalendarProperty] = [:]
-
-    init(line: Int) {
-        self.line = line
-    }
+    fileprivate var singles: [Single: ICalendarProperty] = [:]
 
     subscript(single: Single) -> ICalendarProperty? { singles[single] }
 
@@ -68,16 +64,13 @@ struct ICalendarReader {
             // Tolerate blank lines, such as a trailing one.
             guard !line.bytes.trimmed.isEmpty else { continue }
             guard let property = ICalendarProperty(line) else {
-                guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
-                ignore(line)
+                try ignore(line)
                 continue
             }
             switch property.name {
             case "BEGIN": try begin(property, in: line)
             case "END": try end(property, in: line)
-            case _ where open.isEmpty:
-                guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
-                ignore(line)
+            case _ where open.isEmpty: try ignore(line)
             default: try read(property)
             }
         }
@@ -85,7 +78,8 @@ struct ICalendarReader {
         guard hasCalendar else { throw .notICalendar([], line: 1) }
     }
 
-    private mutating func ignore(_ line: ICalendarLines.Line) {
+    private mutating func ignore(_ line: ICalendarLines.Line) throws(ICalendarError) {
+        guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
         let reason = open.isEmpty ? "is outside of any calendar" : "is not a NAME:VALUE line"
         notes.add(.ignoredLine, line: line.number, "\(line.bytes.quoted) \(reason): ignored")
     }

@@ -19,8 +19,8 @@ extension ICalendarRule {
 
 private struct ICalendarRuleReader {
     let line: Int
-    private var parts: [(name: String, value: String)] = []
-    private var remarks: [(kind: ICalendarNote.Kind, text: String)] = []
+    var parts: [(name: String, value: String)] = []
+    var remarks: [(kind: ICalendarNote.Kind, text: String)] = []
 
     private static let weekdays = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"]
     private static let subDaily: Set = ["SECONDLY", "MINUTELY", "HOURLY"]
@@ -32,10 +32,6 @@ private struct ICalendarRuleReader {
     private static let known = dayParts.union(subDailyParts).union([
         "FREQ", "INTERVAL", "COUNT", "UNTIL", "WKST", "BYSETPOS", "RSCALE", "SKIP",
     ])
-
-    init(line: Int) {
-        self.line = line
-    }
 
     mutating func read(_ text: String) throws(ICalendarError) -> ICalendarRule.ParseResult {
         try split(text)
@@ -105,14 +101,10 @@ private struct ICalendarRuleReader {
             for month in try numbers(name, value, upTo: 12, fromEnd: false) {
                 rule.months |= 1 << UInt32(month)
             }
-        case "BYMONTHDAY":
-            for day in try numbers(name, value, upTo: 31) { rule.monthDays.insert(day) }
-        case "BYYEARDAY":
-            for day in try numbers(name, value, upTo: 366) { rule.yearDays.insert(day) }
-        case "BYWEEKNO":
-            for week in try numbers(name, value, upTo: 53) { rule.weekNumbers.insert(week) }
-        case "BYSETPOS":
-            for position in try numbers(name, value, upTo: 366) { rule.positions.insert(position) }
+        case "BYMONTHDAY": rule.monthDays.insert(try numbers(name, value, upTo: 31))
+        case "BYYEARDAY": rule.yearDays.insert(try numbers(name, value, upTo: 366))
+        case "BYWEEKNO": rule.weekNumbers.insert(try numbers(name, value, upTo: 53))
+        case "BYSETPOS": rule.positions.insert(try numbers(name, value, upTo: 366))
         case "BYDAY":
             for word in elements(value) { try readWeekday(word, into: &rule) }
         case "BYHOUR", "BYMINUTE", "BYSECOND":
@@ -140,8 +132,7 @@ private struct ICalendarRuleReader {
         upTo last: Int,
         fromEnd: Bool = true
     ) throws(ICalendarError) -> [Int] {
-        var numbers: [Int] = []
-        for word in elements(value) {
+        try elements(value).map { word throws(ICalendarError) in
             let text = String(decoding: word.trimmed, as: UTF8.self)
             guard let number = Int(text), (fromEnd ? -last...last : 1...last).contains(number),
                 number != 0
@@ -152,9 +143,8 @@ private struct ICalendarRuleReader {
                     : "Write 1 to \(last)"
                 throw invalid(name, text, remedy)
             }
-            numbers.append(number)
+            return number
         }
-        return numbers
     }
 
     private func readWeekday(

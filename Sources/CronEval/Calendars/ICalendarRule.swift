@@ -7,8 +7,6 @@ struct ICalendarPositions: Equatable, Sendable {
     /// One bit per place: from the beginning in the first half, from the end in the second.
     private var bits: [UInt64] = []
 
-    /// The highest position in any RFC 5545 list: the number of days in a year.
-    static let last = 366
     private static let half = 384
 
     var isEmpty: Bool { bits.isEmpty }
@@ -18,6 +16,10 @@ struct ICalendarPositions: Equatable, Sendable {
         if bits.isEmpty { bits = Array(repeating: 0, count: 2 * Self.half / 64) }
         let bit = position >= 0 ? position : Self.half - position
         bits[bit / 64] |= 1 << UInt64(bit % 64)
+    }
+
+    mutating func insert(_ positions: [Int]) {
+        for position in positions { insert(position) }
     }
 
     /// Whether the set has the position that is `position` from the start and `fromEnd` from the
@@ -76,9 +78,7 @@ struct ICalendarRule: Equatable, Sendable {
             return nil
         }
         // Any explicit parts of the rule must only restate the event's own date.
-        var plain = Self(frequency: .yearly)
-        plain.weekStart = weekStart
-        var named = plain
+        var named = Self(frequency: .yearly, weekStart: weekStart)
         named.months = 1 << UInt32(first.month)
         named.monthDays.insert(first.day)
         guard completed(by: first) == named else { return nil }

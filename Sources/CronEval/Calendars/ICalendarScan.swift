@@ -75,7 +75,7 @@ struct ICalendarScan {
         return Month(
             year: Int64(date.year),
             month: rule.frequency == .yearly ? 1 : date.month,
-            hasWeekNumbers: !rule.weekNumbers.isEmpty ? rule.weekStart : nil
+            weekStart: !rule.weekNumbers.isEmpty ? rule.weekStart : nil
         )
     }
 
@@ -88,11 +88,15 @@ struct ICalendarScan {
             let late = (index - Int64(start.year * 12 + start.month)) % rule.interval
             guard late != 0 else { return nil }
             let next = index + rule.interval - late - 1
-            return Month(year: next / 12, month: Int(next % 12) + 1, like: month)
+            return Month(year: next / 12, month: Int(next % 12) + 1, weekStart: month.weekStart)
         case .yearly:
             let late = (month.year - Int64(start.year)) % rule.interval
             guard late != 0 else { return nil }
-            return Month(year: month.year + rule.interval - late, month: 1, like: month)
+            return Month(
+                year: month.year + rule.interval - late,
+                month: 1,
+                weekStart: month.weekStart
+            )
         }
     }
 
@@ -212,11 +216,11 @@ extension ICalendarScan {
         private(set) var yearLength = 0
         /// If weeks are numbered, the first weekday, and the start of week 1 in the surrounding
         /// years.
-        private let weekStart: Int?
+        let weekStart: Int?
         private var firstWeeks: [Int64] = []
 
         /// - Precondition: `month` is from 1 to 12.
-        init(year: Int64, month: Int, hasWeekNumbers weekStart: Int?) {
+        init(year: Int64, month: Int, weekStart: Int?) {
             self.year = year
             self.month = month
             self.weekStart = weekStart
@@ -228,10 +232,6 @@ extension ICalendarScan {
             firstDay += Int64(firstDayOfYear - 1)
             measureYear()
             measure()
-        }
-
-        init(year: Int64, month: Int, like other: Self) {
-            self.init(year: year, month: month, hasWeekNumbers: other.weekStart)
         }
 
         /// Goes on to the next month.

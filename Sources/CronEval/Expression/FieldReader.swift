@@ -1,5 +1,7 @@
 // Reads one field of an expression: a list of items.
 
+internal import Vocabulary
+
 /// A cursor over one field's text.
 struct FieldReader {
     let bytes: [UInt8]
@@ -8,7 +10,7 @@ struct FieldReader {
     private(set) var position: Int
     private let end: Int
     /// The item being read.
-    private var item: Range<Int>
+    private(set) var item: Range<Int>
     private var selection = FieldSelection()
 
     init(bytes: [UInt8], word: Range<Int>, field: ScheduleField, seed: String?) {
@@ -47,9 +49,10 @@ struct FieldReader {
     }
 
     private mutating func readItem() throws(ScheduleError) {
-        guard let first = next else { throw .emptyElement(in: field, at: position) }
+        guard let first = next else { throw missingValue }
         if let index = bytes[item].firstIndex(of: UInt8(ascii: "?")) {
-            throw .misplacedQuestionMark(in: field, at: index)
+            let reason = reasons.cronQuestionMarkMisplaced(field.isDay ? nil : field.displayName)
+            throw error(.unsupportedHere, at: index..<index + 1, reason)
         }
         switch first {
         case UInt8(ascii: "*"):
@@ -72,7 +75,9 @@ struct FieldReader {
     /// `a`, `a/n`, `a-b`, `a-b/n`, `nW`, `d#k`, `dL`.
     private mutating func readValues() throws(ScheduleError) {
         let hyphens = item.filter { bytes[$0] == UInt8(ascii: "-") }
-        guard hyphens.count < 2 else { throw .twoHyphens(in: field, at: hyphens[1]) }
+        guard hyphens.count < 2 else {
+            throw error(.invalidRange, at: hyphens[1]..<hyphens[1] + 1, reasons.cronTwoHyphens())
+        }
         let start = try readValue()
         // In the day of week a leading 7 is 0.
         let low = field == .dayOfWeek ? start % 7 : start
@@ -85,12 +90,12 @@ struct FieldReader {
         case UInt8(ascii: "-"):
             position += 1
             let close = try readValue()
-            try refuseSpecial(because: .invalidRange)
+            try refuseSpecial()
             let step = try readStep() ?? 1
             try expectEnd()
             guard start != close else { return select(from: low, through: low) }
             guard low <= close || field != .year else {
-                throw .backwardYears(start, close, at: item)
+                throw error(.invalidRange, at: item, reasons.cronYearsBackward(start, close))
             }
             let turn = low <= close ? 0 : field.cycle.count
             select(from: low, through: close + turn, by: step)
@@ -113,16 +118,14 @@ struct FieldReader {
     /// A number or a name, inside the field's bounds.
     private mutating func readValue() throws(ScheduleError) -> Int {
         guard let first = next, ![UInt8(ascii: "-"), UInt8(ascii: "/")].contains(first) else {
-            throw .emptyElement(in: field, at: position)
+            throw missingValue
         }
         guard first.isDigit else { return try readName() }
         return try readNumber(within: field.allowed)
     }
 
     private mutating func readName() throws(ScheduleError) -> Int {
-        guard field.hasNames, bytes[position].isLetter else {
-            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
-        }
+        guard field.hasNames, bytes[position].isLetter else { throw unexpectedCharacter }
         var close = position
         while close < item.upperBound, bytes[close].isLetter { close += 1 }
         // FRIL is the last Friday.
@@ -136,7 +139,7 @@ struct FieldReader {
                 letters[position + 2]
             )
         else {
-            throw .unknownName(in: field, bytes: bytes, at: position..<(isLast ? close + 1 : close))
+            throw unknownName(at: position..<(isLast ? close + 1 : close))
         }
         position = close
         return value
@@ -151,13 +154,12 @@ struct FieldReader {
             position += 1
         }
         guard position > start else {
-            guard next != nil else {
-                throw .missingNumber(in: field, at: position, bounds: bounds)
-            }
-            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
+            guard next == nil else { throw unexpectedCharacter }
+            let reason = reasons.cronNumberMissing(text(bounds))
+            throw error(.emptyElement, at: position..<position, reason)
         }
         guard position - start <= 10, bounds.contains(value) else {
-            throw .outOfRange(in: field, bytes: bytes, at: start..<position, bounds: bounds)
+            throw outOfRange(at: start..<position, bounds: bounds)
         }
         return value
     }
@@ -166,12 +168,9 @@ struct FieldReader {
     private mutating func readStep() throws(ScheduleError) -> Int? {
         guard next == UInt8(ascii: "/") else { return nil }
         let range = position + 1..<item.upperBound
-        var step = 0
-        for index in range.prefix(10) where bytes[index].isDigit {
-            step = step * 10 + Int(bytes[index] - 0x30)
+        guard (1...10).contains(range.count), let step = bytes[range].decimal, step > 0 else {
+            throw invalidStep(at: range)
         }
-        guard (1...10).contains(range.count), step > 0, range.allSatisfy({ bytes[$0].isDigit })
-        else { throw .invalidStep(in: field, bytes: bytes, at: range) }
         position = item.upperBound
         if step > field.cycle.upperBound - field.cycle.lowerBound {
             selection.hasExcessiveStep = true
@@ -207,13 +206,19 @@ struct FieldReader {
     /// Parses the rest of an item after its `H`.
     private mutating func readHash() throws(ScheduleError) {
         let start = position - 1
-        guard field != .year else { throw .hashInYear(at: start) }
+        guard field != .year else {
+            throw error(
+                .unsupportedHere,
+                at: start..<position,
+                reasons.cronHashInYear(field.bounds)
+            )
+        }
         var bounds = field.hashRange
         if next == UInt8(ascii: "(") {
             position += 1
             bounds = try readHashBounds()
         }
-        try refuseSpecial(because: .invalidRange)
+        try refuseSpecial()
         let excess = selection.hasExcessiveStep
         let stepStart = position + 1
         let step = try readStep()
@@ -221,9 +226,16 @@ struct FieldReader {
         // A step that is too large is an error here, not a warning.
         selection.hasExcessiveStep = excess
         if let step, step > bounds.count {
-            throw .wideHashStep(in: field, bounds: bounds, at: stepStart..<item.upperBound)
+            let reason = reasons.cronHashStepWide(bounds.count)
+            throw error(.invalidStep, at: stepStart..<item.upperBound, reason)
         }
-        guard let seed else { throw .hashSeedRequired(in: field, at: start..<item.upperBound) }
+        guard let seed else {
+            throw error(
+                .hashSeedRequired,
+                at: start..<item.upperBound,
+                reasons.cronHashWithoutJob()
+            )
+        }
         let hash = Spread.hash(seed: seed, field: field)
         let modulus = UInt64(step ?? bounds.count)
         selection.moduli.append(modulus)
@@ -241,7 +253,9 @@ struct FieldReader {
         let low = try readNumber(within: field.allowed)
         try expect("-")
         let high = try readNumber(within: field.allowed)
-        guard low <= high else { throw .backwardHash(in: field, low, high, at: start..<position) }
+        guard low <= high else {
+            throw error(.invalidRange, at: start..<position, reasons.cronHashBackward(low, high))
+        }
         try expect(")")
         return low...high
     }
@@ -258,30 +272,26 @@ struct FieldReader {
     }
 
     private mutating func expect(_ character: Unicode.Scalar) throws(ScheduleError) {
-        guard let byte = next else { throw .emptyElement(in: field, at: position) }
-        guard byte == UInt8(ascii: character) else {
-            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
-        }
+        guard let byte = next else { throw missingValue }
+        guard byte == UInt8(ascii: character) else { throw unexpectedCharacter }
         position += 1
     }
 
     private func expectEnd() throws(ScheduleError) {
-        guard next == nil else {
-            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
-        }
+        guard next == nil else { throw unexpectedCharacter }
     }
 
     /// Ends an item that is allowed in a list, but not in a range or with a step.
     private func endSpecial() throws(ScheduleError) {
         switch next {
-        case UInt8(ascii: "-"): throw .special(.invalidRange, in: field, bytes: bytes, at: item)
-        case UInt8(ascii: "/"): throw .special(.invalidStep, in: field, bytes: bytes, at: item)
+        case UInt8(ascii: "-"): throw misplacedSpecial(.invalidRange)
+        case UInt8(ascii: "/"): throw misplacedSpecial(.invalidStep)
         default: try expectEnd()
         }
     }
 
     /// Refuses `1-5#1`, `1-15W` and `H-5`.
-    private func refuseSpecial(because code: ScheduleError.Code) throws(ScheduleError) {
+    private func refuseSpecial() throws(ScheduleError) {
         guard let byte = next else { return }
         let isSpecial =
             switch field {
@@ -289,9 +299,7 @@ struct FieldReader {
             case .dayOfMonth: byte & 0xDF == UInt8(ascii: "W")
             case .second, .minute, .hour, .month, .year: false
             }
-        guard !isSpecial, byte != UInt8(ascii: "-") else {
-            throw .special(code, in: field, bytes: bytes, at: item)
-        }
+        guard !isSpecial, byte != UInt8(ascii: "-") else { throw misplacedSpecial(.invalidRange) }
     }
 
     /// Selects every `step`-th value, wrapping around at the end of the field's cycle.

@@ -46,14 +46,12 @@ private struct MomentScanner {
             guard (1...12).contains(rest.count) else { return nil }
             return .absolute(rest.reduce(0) { $0 * 10 + Int64($1 - 0x30) })
         }
-        guard let year = number(digits: 4), accept("-"), let month = number(digits: 2), accept("-"),
-            let day = number(digits: 2), accept("T"),
-            let date = CivilDate(year: year, month: month, day: day),
-            let hour = number(digits: 2), hour < 24, accept(":"),
-            let minute = number(digits: 2), minute < 60
+        guard let year = number(digits: 4), rest.accept("-"), let month = number(digits: 2),
+            rest.accept("-"), let day = number(digits: 2), rest.accept("T"),
+            let date = CivilDate(year: year, month: month, day: day), let time = hourAndMinute()
         else { return nil }
-        var wall = date.daysSinceEpoch * 86_400 + Int64(hour * 3_600 + minute * 60)
-        if accept(":") {
+        var wall = date.daysSinceEpoch * 86_400 + Int64(time)
+        if rest.accept(":") {
             guard let second = number(digits: 2), second < 60 else { return nil }
             wall += Int64(second)
         }
@@ -63,25 +61,23 @@ private struct MomentScanner {
     }
 
     private mutating func offset() -> Int? {
-        if accept("Z") { return 0 }
-        let isWest = accept("-")
-        guard isWest || accept("+"), let hour = number(digits: 2), hour < 24, accept(":"),
-            let minute = number(digits: 2), minute < 60
-        else { return nil }
-        let seconds = hour * 3_600 + minute * 60
+        if rest.accept("Z") { return 0 }
+        let isWest = rest.accept("-")
+        guard isWest || rest.accept("+"), let seconds = hourAndMinute() else { return nil }
         return isWest ? -seconds : seconds
     }
 
-    private mutating func accept(_ character: Unicode.Scalar) -> Bool {
-        guard rest.first == UInt8(ascii: character) else { return false }
-        rest.removeFirst()
-        return true
+    /// Reads `09:30`, in seconds.
+    private mutating func hourAndMinute() -> Int? {
+        guard let hour = number(digits: 2), hour < 24, rest.accept(":"),
+            let minute = number(digits: 2), minute < 60
+        else { return nil }
+        return hour * 3_600 + minute * 60
     }
 
     private mutating func number(digits: Int) -> Int? {
-        let word = rest.prefix(digits)
-        guard word.count == digits, word.allSatisfy(\.isDigit) else { return nil }
-        rest = rest.dropFirst(digits)
-        return word.reduce(0) { $0 * 10 + Int($1 - 0x30) }
+        guard rest.count >= digits, let number = rest.prefix(digits).decimal else { return nil }
+        rest.removeFirst(digits)
+        return number
     }
 }

@@ -22,63 +22,23 @@ extension ScheduleError {
         return Self(.invalidCharacter, at: range, errors.scheduleNotAscii(code))
     }
 
-    static func fieldCount(_ count: Int, at range: Range<Int>) -> Self {
-        Self(.fieldCount, at: range, errors.cronFieldCount(count))
-    }
-
     static func unknownTimeZone(_ name: String, at range: Range<Int>?) -> Self {
         Self(.unknownTimeZone, at: range ?? 0..<0, errors.noSuchZone(name))
     }
 
     static func unknownMacro(_ name: String, at range: Range<Int>) -> Self {
         let lower = name.lowercased()
-        let isKnown = ["@every", "@at"].contains(lower) || FieldPattern.isNamed(lower)
+        let isKnown = ["@every", "@at"].contains(lower) || FieldPattern.macros[lower] != nil
         let reason = errors.noSuchMacro(name.quotable, isKnown ? lower : nil)
         return Self(.unknownMacro, at: range, reason)
     }
 
-    static func rebootUnsupported(at range: Range<Int>) -> Self {
-        Self(.unsupportedMacro, at: range, errors.noReboot())
+    static func invalidDuration(at range: Range<Int>, _ reason: Reason) -> Self {
+        Self(.invalidDuration, at: range, reason)
     }
 
-    static func textAfterMacro(_ name: String, at range: Range<Int>) -> Self {
-        Self(.fieldCount, at: range, errors.macroNotAlone(name))
-    }
-
-    static func missingDuration(at index: Int) -> Self {
-        Self(.invalidDuration, at: index..<index, errors.intervalMissing())
-    }
-
-    static func invalidDuration(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, errors.intervalInvalid(text.quotable))
-    }
-
-    static func durationOutOfBounds(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, errors.intervalOutOfBounds(text.quotable))
-    }
-
-    static func textAfterDuration(at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, errors.intervalNotLast())
-    }
-
-    static func invalidCycle(at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, errors.cycleInvalid())
-    }
-
-    static func missingTime(at index: Int) -> Self {
-        Self(.invalidInstant, at: index..<index, errors.momentMissing(errors.momentForms()))
-    }
-
-    static func invalidInstant(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, errors.momentInvalid(text.quotable, errors.momentForms()))
-    }
-
-    static func timeOutOfBounds(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, errors.momentOutOfBounds(text.quotable))
-    }
-
-    static func textAfterTime(at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, errors.momentNotLast(errors.momentForms()))
+    static func invalidTime(at range: Range<Int>, _ reason: Reason) -> Self {
+        Self(.invalidInstant, at: range, reason)
     }
 
     static var jitterSeedRequired: Self {
@@ -86,13 +46,6 @@ extension ScheduleError {
     }
 
     static var shiftedGrid: Self { Self(.unsupportedHere, at: 0..<0, errors.intervalShifted()) }
-}
-
-extension FieldPattern {
-    static func isNamed(_ name: String) -> Bool {
-        let pattern = ifValid { try named(name, at: 0..<0) }
-        return pattern != nil
-    }
 }
 
 extension String {

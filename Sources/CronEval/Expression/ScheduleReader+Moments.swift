@@ -13,54 +13,55 @@ extension ScheduleReader {
     /// Reads `[nd][nh][nm][ns][nms]` up to the end.
     mutating func readGrid() throws(ScheduleError) -> Grid {
         let word = nextWord()
-        guard !word.isEmpty else { throw .missingDuration(at: position) }
+        guard !word.isEmpty else { throw .invalidDuration(at: word, reasons.intervalMissing()) }
         var total: Int64 = 0
         var lowest = -1
         while position < word.upperBound {
-            let start = position
-            let count = readDigits(in: word)
-            let letters = bytes[position..<word.upperBound].prefix { $0.isLetter }
-            guard let count,
+            let digits = bytes[position..<word.upperBound].prefix { $0.isDigit }
+            let letters = bytes[digits.endIndex..<word.upperBound].prefix { $0.isLetter }
+            guard (1...10).contains(digits.count), let count = digits.decimal,
                 let unit = Self.units.firstIndex(where: { letters.elementsEqual($0.name.utf8) }),
                 unit > lowest
-            else { throw .invalidDuration(string(word), at: start..<word.upperBound) }
+            else {
+                let reason = reasons.intervalInvalid(string(word).quotable)
+                throw .invalidDuration(at: position..<word.upperBound, reason)
+            }
             position = letters.endIndex
             lowest = unit
             // Ten digits of days are less than 2^60 milliseconds.
-            total += count * Self.units[unit].milliseconds
+            total += Int64(count) * Self.units[unit].milliseconds
         }
         guard (Self.shortestPeriod...Self.longestPeriod).contains(total) else {
-            throw .durationOutOfBounds(string(word), at: word)
+            throw .invalidDuration(at: word, reasons.intervalOutOfBounds(string(word).quotable))
         }
         skipBlanks()
-        guard position == end else { throw .textAfterDuration(at: position..<end) }
+        guard position == end else {
+            throw .invalidDuration(at: position..<end, reasons.intervalNotLast())
+        }
         return Grid(periodInMilliseconds: total, anchor: anchor)
-    }
-
-    /// One to ten digits, or `nil`.
-    private mutating func readDigits(in word: Range<Int>) -> Int64? {
-        let digits = bytes[position..<word.upperBound].prefix { $0.isDigit }
-        guard (1...10).contains(digits.count) else { return nil }
-        position = digits.endIndex
-        return digits.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
     }
 
     /// Reads seconds since 1970, or a date and time with or without an offset, up to the end.
     mutating func readInstant(in zone: TimeZoneRules) throws(ScheduleError) -> Instant {
         let word = nextWord()
-        guard !word.isEmpty else { throw .missingTime(at: position) }
+        guard !word.isEmpty else {
+            throw .invalidTime(at: word, reasons.momentMissing(reasons.momentForms()))
+        }
         guard let moment = Moment(bytes[word]) else {
-            throw .invalidInstant(string(word), at: word)
+            let reason = reasons.momentInvalid(string(word).quotable, reasons.momentForms())
+            throw .invalidTime(at: word, reason)
         }
         let seconds = moment.seconds(in: zone)
         // Accept 1970 through 2199, in UTC.
         let limit = CivilMonth(year: 2200, month: 1).firstDay * 86_400
         guard (0..<limit).contains(seconds) else {
-            throw .timeOutOfBounds(string(word), at: word)
+            throw .invalidTime(at: word, reasons.momentOutOfBounds(string(word).quotable))
         }
         position = word.upperBound
         skipBlanks()
-        guard position == end else { throw .textAfterTime(at: position..<end) }
+        guard position == end else {
+            throw .invalidTime(at: position..<end, reasons.momentNotLast(reasons.momentForms()))
+        }
         return Instant(unixSeconds: seconds)
     }
 }

@@ -15,6 +15,8 @@ struct ScheduleReader {
     private(set) var warnings: WarningSet = []
     private var hashTerms: [HashTerms.Term] = []
 
+    var reasons: ScheduleErrorReasons { Reasons.scheduleErrors }
+
     /// - Throws: If the text is too long or contains a byte that is never valid in a schedule.
     init(text: String, seed: String?, anchor: Instant) throws(ScheduleError) {
         guard text.utf8.count <= Self.maximumLength else { throw .tooLong(text.utf8.count) }
@@ -51,11 +53,14 @@ struct ScheduleReader {
         switch name {
         case IntervalKeyword.elapsed.rawValue: return try .every(readGrid())
         case "@at": return try .at(readInstant(in: zone))
+        case "@reboot": throw ScheduleError(.unsupportedMacro, at: word, reasons.noReboot())
         default:
-            guard let pattern = try FieldPattern.named(name, at: word) else {
+            guard let pattern = FieldPattern.macros[name] else {
                 throw .unknownMacro(name, at: word)
             }
-            guard position == end else { throw .textAfterMacro(name, at: position..<end) }
+            guard position == end else {
+                throw ScheduleError(.fieldCount, at: position..<end, reasons.macroNotAlone(name))
+            }
             return .fields(pattern)
         }
     }
@@ -73,7 +78,9 @@ struct ScheduleReader {
             position = word.upperBound
             skipBlanks()
         }
-        guard (5...7).contains(count) else { throw .fieldCount(count, at: start..<end) }
+        guard (5...7).contains(count) else {
+            throw ScheduleError(.fieldCount, at: start..<end, reasons.cronFieldCount(count))
+        }
         var builder = PatternBuilder()
         let skipped = count == 5 ? 1 : 0
         for (index, word) in words.enumerated() {
@@ -94,7 +101,7 @@ struct ScheduleReader {
         let words = string(range).split(whereSeparator: \.isWhitespace)
         guard words.count == 3, let count = Int64(words[1]), DayCycle.counts.contains(count),
             let unit = DayCycle.Unit(rawValue: String(words[2]))
-        else { throw .invalidCycle(at: range) }
+        else { throw .invalidDuration(at: range, reasons.cycleInvalid()) }
         position = end
         return DayCycle(count: count, unit: unit)
     }
@@ -129,27 +136,26 @@ extension UInt8 {
     var isLetter: Bool { (0x41...0x5A).contains(self & 0xDF) }
 }
 
-extension FieldPattern {
-    /// The pattern of the macro `name`, or `nil` if it is unknown.
-    ///
-    /// - Throws: For `@reboot`, which only other crons support.
-    static func named(_ name: String, at range: Range<Int>) throws(ScheduleError) -> Self? {
-        switch name {
-        case "@yearly", "@annually": yearly
-        case "@monthly": monthly
-        case "@weekly": weekly
-        case "@daily", "@midnight": daily
-        case "@hourly": hourly
-        case "@reboot": throw .rebootUnsupported(at: range)
-        default: nil
-        }
-    }
+extension ArraySlice<UInt8> {
+    /// The value of at most 18 decimal digits; `nil` if there is any other byte.
+    var decimal: Int? { allSatisfy(\.isDigit) ? reduce(0) { $0 * 10 + Int($1 - 0x30) } : nil }
 
-    private static let yearly = macro(days: 2, months: 2)
-    private static let monthly = macro(days: 2)
-    private static let weekly = macro(weekdays: 1)
-    private static let daily = macro()
-    private static let hourly = macro(hours: 0xFF_FFFF)
+    /// Removes the first byte if it is `character`.
+    mutating func accept(_ character: Unicode.Scalar) -> Bool {
+        guard first == UInt8(ascii: character) else { return false }
+        removeFirst()
+        return true
+    }
+}
+
+extension FieldPattern {
+    static let macros = [
+        "@yearly": macro(days: 2, months: 2), "@annually": macro(days: 2, months: 2),
+        "@monthly": macro(days: 2),
+        "@weekly": macro(weekdays: 1),
+        "@daily": macro(), "@midnight": macro(),
+        "@hourly": macro(hours: 0xFF_FFFF),
+    ]
 
     private static func macro(
         hours: UInt32 = 1,

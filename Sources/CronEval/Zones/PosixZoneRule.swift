@@ -3,10 +3,10 @@
 /// A POSIX TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
 ///
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
-struct PosixZoneRule: Equatable, Sendable {
+struct PosixZoneRule: Sendable {
     /// The day and time of a yearly clock change.
-    private struct Transition: Equatable {
-        enum Day: Equatable {
+    private struct Transition {
+        enum Day {
             /// 1 to 365; 29 February is never counted.
             case julian(Int)
             /// 0 to 365; 29 February is counted.
@@ -45,12 +45,6 @@ struct PosixZoneRule: Equatable, Sendable {
     let standardOffset: Int64
     private let summerOffset: Int64
     private let transitions: (toSummer: Transition, toStandard: Transition)?
-
-    static func == (lhs: Self, rhs: Self) -> Bool {
-        lhs.standardOffset == rhs.standardOffset && lhs.summerOffset == rhs.summerOffset
-            && lhs.transitions?.toSummer == rhs.transitions?.toSummer
-            && lhs.transitions?.toStandard == rhs.transitions?.toStandard
-    }
 
     /// Reads `text`, or returns `nil` if it is anything else, a bare `EST5EDT` included.
     init?(_ text: ArraySlice<UInt8>) {
@@ -101,26 +95,20 @@ struct PosixZoneRule: Equatable, Sendable {
     private struct Scanner {
         var rest: ArraySlice<UInt8>
 
-        mutating func accept(_ character: Unicode.Scalar) -> Bool {
-            guard rest.first == UInt8(ascii: character) else { return false }
-            rest.removeFirst()
-            return true
-        }
-
         /// Skips `EST` or `<-03>`.
         mutating func skipName() -> Bool {
-            if accept("<") {
+            if rest.accept("<") {
                 guard let close = rest.firstIndex(of: UInt8(ascii: ">")) else { return false }
                 rest = rest[(close + 1)...]
                 return true
             }
-            let letters = rest.prefix { (0x41...0x5A).contains($0 & 0xDF) }
+            let letters = rest.prefix { $0.isLetter }
             rest = rest[letters.endIndex...]
             return letters.count >= 3
         }
 
         mutating func number(upTo limit: Int) -> Int? {
-            let digits = rest.prefix { (0x30...0x39).contains($0) }
+            let digits = rest.prefix { $0.isDigit }
             guard (1...3).contains(digits.count) else { return nil }
             rest = rest[digits.endIndex...]
             let value = digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
@@ -129,11 +117,11 @@ struct PosixZoneRule: Equatable, Sendable {
 
         /// `[+-]hh[:mm[:ss]]` in seconds.
         mutating func time(hours: Int) -> Int64? {
-            let isNegative = accept("-")
-            if !isNegative { _ = accept("+") }
+            let isNegative = rest.accept("-")
+            if !isNegative { _ = rest.accept("+") }
             guard let hour = number(upTo: hours) else { return nil }
             var seconds = hour * 3_600
-            for unit in [60, 1] where accept(":") {
+            for unit in [60, 1] where rest.accept(":") {
                 guard let part = number(upTo: 59) else { return nil }
                 seconds += part * unit
             }
@@ -142,19 +130,20 @@ struct PosixZoneRule: Equatable, Sendable {
 
         /// `,date[/time]`.
         mutating func transition() -> Transition? {
-            guard accept(","), let day = day() else { return nil }
-            guard accept("/") else { return Transition(day: day, time: 7_200) }
+            guard rest.accept(","), let day = day() else { return nil }
+            guard rest.accept("/") else { return Transition(day: day, time: 7_200) }
             return time(hours: 167).map { Transition(day: day, time: $0) }
         }
 
         private mutating func day() -> Transition.Day? {
-            if accept("J") {
+            if rest.accept("J") {
                 guard let day = number(upTo: 365), day >= 1 else { return nil }
                 return .julian(day)
             }
-            guard accept("M") else { return number(upTo: 365).map { .ordinal($0) } }
-            guard let month = number(upTo: 12), month >= 1, accept("."),
-                let week = number(upTo: 5), week >= 1, accept("."), let weekday = number(upTo: 6)
+            guard rest.accept("M") else { return number(upTo: 365).map { .ordinal($0) } }
+            guard let month = number(upTo: 12), month >= 1, rest.accept("."),
+                let week = number(upTo: 5), week >= 1, rest.accept("."),
+                let weekday = number(upTo: 6)
             else { return nil }
             return .weekday(month: month, week: week, weekday: weekday)
         }

@@ -83,17 +83,8 @@ package final class ZoneCatalog: Sendable {
         // `right` counts leap seconds, and both repeat every zone under a second name.
         guard parts[0] != "posix", parts[0] != "right" else { return false }
         return parts.allSatisfy { part in
-            guard let first = part.utf8.first, (0x41...0x5A).contains(first & 0xDF) else {
-                return false
-            }
-            return part.utf8.allSatisfy { byte in
-                switch byte {
-                case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"),
-                    UInt8(ascii: "-"), UInt8(ascii: "_"):
-                    true
-                default: (0x41...0x5A).contains(byte & 0xDF)
-                }
-            }
+            part.utf8.first?.isLetter == true
+                && part.utf8.allSatisfy { $0.isLetter || $0.isDigit || "+-_".utf8.contains($0) }
         }
     }
 }
