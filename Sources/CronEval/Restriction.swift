@@ -32,21 +32,6 @@ final class Restriction: Sendable {
         self.periods = periods
     }
 
-    /// Creates the restriction for a calendar and a delay.
-    ///
-    /// - Throws: If the calendar shifts days and the timing is `@every`, which has no day to shift.
-    convenience init(
-        of timing: Timing,
-        in zone: TimeZoneRules,
-        calendar: CalendarRule?,
-        delay: Duration
-    ) throws(ScheduleError) {
-        if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
-        let blackouts =
-            calendar.map { ExcludedPeriods($0.blackouts, in: zone) } ?? ExcludedPeriods()
-        self.init(calendar: calendar, blackouts: blackouts, delay: delay)
-    }
-
     /// Copies `other`, or starts empty if it is `nil`, and sets the delay.
     convenience init(like other: Restriction?, delay: Duration, periods: [DelayPeriod] = []) {
         self.init(
@@ -82,73 +67,58 @@ final class Restriction: Sendable {
         )
     }
 
-    func next(after instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
+    func next(after instant: Instant, of schedule: Schedule) -> Instant? {
         var start = removingDelay(instant)
-        while let fire = ruledNext(after: start, of: timing, by: clock) {
-            guard let period = blackouts.period(at: fire.unixSeconds) else {
-                return addingDelay(fire)
-            }
+        while let fire = ruledNext(after: start, of: schedule) {
+            guard let period = blackouts.period(at: fire.unixSeconds) else { return fire + delay }
             start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)
         }
         return nil
     }
 
-    func previous(before instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
+    func previous(before instant: Instant, of schedule: Schedule) -> Instant? {
         var start = removingDelay(instant)
-        while let fire = ruledPrevious(before: start, of: timing, by: clock) {
-            guard let period = blackouts.period(at: fire.unixSeconds) else {
-                return addingDelay(fire)
-            }
+        while let fire = ruledPrevious(before: start, of: schedule) {
+            guard let period = blackouts.period(at: fire.unixSeconds) else { return fire + delay }
             start = Instant(unixSeconds: period.lowerBound)
         }
         return nil
     }
 
-    func count(in instants: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int {
+    func count(in instants: Range<Instant>, of schedule: Schedule) -> Int {
         let range = removingDelay(instants.lowerBound)..<removingDelay(instants.upperBound)
         let seconds = range.lowerBound.unixSeconds..<range.upperBound.secondsRoundedUp
-        return blackouts.overlaps(in: seconds).reduce(ruledCount(in: range, of: timing, by: clock))
-        {
-            sum,
-            part in
+        let all = ruledCount(in: range, of: schedule)
+        return blackouts.overlaps(in: seconds).reduce(all) { sum, part in
             let closed =
                 Instant(unixSeconds: part.lowerBound)..<Instant(unixSeconds: part.upperBound)
-            return sum - ruledCount(in: closed.clamped(to: range), of: timing, by: clock)
+            return sum - ruledCount(in: closed.clamped(to: range), of: schedule)
         }
     }
 
-    private func ruledNext(
-        after instant: Instant,
-        of timing: Timing,
-        by clock: WallClock
-    ) -> Instant? {
+    private func ruledNext(after instant: Instant, of schedule: Schedule) -> Instant? {
         guard alternatives.isEmpty else {
             return alternatives.lazy.compactMap { $0.next(after: instant) }.min()
         }
-        guard let calendar else { return timing.next(after: instant, by: clock) }
-        return timing.next(after: instant, by: clock, under: calendar)
+        guard let calendar else { return schedule.timing.next(after: instant, by: schedule.clock) }
+        return schedule.timing.next(after: instant, by: schedule.clock, under: calendar)
     }
 
-    private func ruledPrevious(
-        before instant: Instant,
-        of timing: Timing,
-        by clock: WallClock
-    ) -> Instant? {
+    private func ruledPrevious(before instant: Instant, of schedule: Schedule) -> Instant? {
         guard alternatives.isEmpty else {
             return alternatives.lazy.compactMap { $0.previous(before: instant) }.max()
         }
-        guard let calendar else { return timing.previous(before: instant, by: clock) }
-        return timing.previous(before: instant, by: clock, under: calendar)
+        guard let calendar else {
+            return schedule.timing.previous(before: instant, by: schedule.clock)
+        }
+        return schedule.timing.previous(before: instant, by: schedule.clock, under: calendar)
     }
 
-    private func ruledCount(in range: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int
-    {
+    private func ruledCount(in range: Range<Instant>, of schedule: Schedule) -> Int {
         guard alternatives.isEmpty else { return alternatives.countDistinct(in: range) }
-        guard let calendar else { return timing.count(in: range, by: clock) }
-        return timing.count(in: range, by: clock, under: calendar)
+        guard let calendar else { return schedule.timing.count(in: range, by: schedule.clock) }
+        return schedule.timing.count(in: range, by: schedule.clock, under: calendar)
     }
-
-    private func addingDelay(_ fire: Instant) -> Instant { fire + delay }
 
     /// `instant` with the jitter subtracted, clamped so that no arithmetic overflows.
     private func removingDelay(_ instant: Instant) -> Instant {

@@ -41,7 +41,7 @@ struct DelayPeriod: Equatable, Sendable {
     }
 
     fileprivate func count(in fires: Range<Instant>, of times: Schedule) -> Int {
-        let own = after.advanced(by: .milliseconds(1))..<through.advanced(by: .milliseconds(1))
+        let own = (after + .milliseconds(1))..<(through + .milliseconds(1))
         let range = (time(of: fires.lowerBound)..<time(of: fires.upperBound)).clamped(to: own)
         guard let filter else { return times.count(in: range) }
         return times.fires(in: range).count(where: { filter.fires(at: $0) })
@@ -66,7 +66,7 @@ extension Schedule {
             // time. While a longer delay still has fire times, add a fraction of a second to the
             // shorter one.
             let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
-            let shared = colliding.map { $0.through.advanced(by: $0.delay - delay) }.max() ?? start
+            let shared = colliding.map { $0.through + ($0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
             for (end, delay) in [(min(shared, end), delay + .milliseconds(extra)), (end, delay)]
             where end > start {

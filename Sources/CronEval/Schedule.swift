@@ -12,11 +12,13 @@ package struct Schedule: Equatable, Sendable {
     package let text: String
     /// The schedule's time zone, taken from the `CRON_TZ=` prefix if there is one.
     package let zoneName: String
-    let timing: Timing
+    private(set) var timing: Timing
     let clock: WallClock
+    private(set) var restriction: Restriction?
     private let warningSet: WarningSet
-    let restriction: Restriction?
+}
 
+extension Schedule {
     /// Parses `text`; the whole dialect is in `docs/jobs/schedules.md`.
     ///
     /// - Parameters:
@@ -119,12 +121,11 @@ package struct Schedule: Equatable, Sendable {
         }
         var restriction: Restriction?
         if calendar != nil || jitter > .zero {
-            restriction = try Restriction(
-                of: timing,
-                in: clock.zone,
-                calendar: calendar,
-                delay: Spread.delay(upTo: jitter, seed: seed)
-            )
+            let delay = try Spread.delay(upTo: jitter, seed: seed)
+            // `@every` has no day to shift.
+            if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
+            let blackouts = ExcludedPeriods(calendar?.blackouts ?? [], in: clock.zone)
+            restriction = Restriction(calendar: calendar, blackouts: blackouts, delay: delay)
         }
         if let calendar, timing.hasNoAllowedDay(by: clock, under: calendar) {
             warnings.insert(.neverFires)
@@ -137,22 +138,6 @@ package struct Schedule: Equatable, Sendable {
             restriction: restriction,
             warningSet: warnings
         )
-    }
-
-    private init(
-        text: String,
-        zoneName: String,
-        timing: Timing,
-        clock: WallClock,
-        restriction: Restriction?,
-        warningSet: WarningSet
-    ) {
-        self.text = text
-        self.zoneName = zoneName
-        self.timing = timing
-        self.clock = clock
-        self.restriction = restriction
-        self.warningSet = warningSet
     }
 
     private init(_ text: String, anyOf all: [Self], delay: Duration) {
@@ -192,7 +177,7 @@ package struct Schedule: Equatable, Sendable {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.next(after: instant, by: clock) }
         guard restriction.periods.isEmpty else { return nextInPeriods(after: instant) }
-        return restriction.next(after: instant, of: timing, by: clock)
+        return restriction.next(after: instant, of: self)
     }
 
     /// The last fire strictly before `instant`, or `nil` if there is none since 1970.
@@ -202,7 +187,7 @@ package struct Schedule: Equatable, Sendable {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.previous(before: instant, by: clock) }
         guard restriction.periods.isEmpty else { return previousInPeriods(before: instant) }
-        return restriction.previous(before: instant, of: timing, by: clock)
+        return restriction.previous(before: instant, of: self)
     }
 
     /// Counts the fire times in `range` without enumerating them.
@@ -212,7 +197,7 @@ package struct Schedule: Equatable, Sendable {
         guard !neverFires else { return 0 }
         guard let restriction else { return timing.count(in: range, by: clock) }
         guard restriction.periods.isEmpty else { return countInPeriods(range) }
-        return restriction.count(in: range, of: timing, by: clock)
+        return restriction.count(in: range, of: self)
     }
 
     /// Returns the schedule with jitter, as in
@@ -242,14 +227,9 @@ package struct Schedule: Equatable, Sendable {
             return Self(text, anyOf: alternatives.map { $0.anchored(by: bounds) }, delay: delay)
         }
         let start = Instant(unixSeconds: first.seconds(in: clock.zone).lowerBound)
-        return Self(
-            text: text,
-            zoneName: zoneName,
-            timing: timing.anchored(at: start, in: clock.zone),
-            clock: clock,
-            restriction: restriction,
-            warningSet: warningSet
-        )
+        var anchored = self
+        anchored.timing = timing.anchored(at: start, in: clock.zone)
+        return anchored
     }
 
     /// The schedule with its end date removed.
@@ -259,14 +239,9 @@ package struct Schedule: Equatable, Sendable {
     }
 
     func restricted(by restriction: Restriction) -> Self {
-        Self(
-            text: text,
-            zoneName: zoneName,
-            timing: timing,
-            clock: clock,
-            restriction: restriction,
-            warningSet: warningSet
-        )
+        var restricted = self
+        restricted.restriction = restriction
+        return restricted
     }
 
     /// The delay that the current jitter adds to each scheduled time.

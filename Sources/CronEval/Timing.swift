@@ -60,10 +60,7 @@ extension Timing {
         switch self {
         case .fields(let pattern):
             calendar.wallTimes(of: pattern).next(after: instant, by: clock)
-        case .every(let grid):
-            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).first(
-                after: instant
-            )
+        case .every(let grid): calendar.filter(grid, in: clock.zone).first(after: instant)
         case .at(let only):
             calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 > instant ? $0 : nil }
         }
@@ -77,9 +74,7 @@ extension Timing {
         switch self {
         case .fields(let pattern):
             calendar.wallTimes(of: pattern).previous(before: instant, by: clock)
-        case .every(let grid):
-            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone)
-                .last(before: instant)
+        case .every(let grid): calendar.filter(grid, in: clock.zone).last(before: instant)
         case .at(let only):
             calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 < instant ? $0 : nil }
         }
@@ -93,10 +88,7 @@ extension Timing {
         switch self {
         case .fields(let pattern):
             calendar.wallTimes(of: pattern).count(in: instants, by: clock)
-        case .every(let grid):
-            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).count(
-                in: instants
-            )
+        case .every(let grid): calendar.filter(grid, in: clock.zone).count(in: instants)
         case .at(let only):
             calendar.adjustedTime(of: only, in: clock.zone).map(instants.contains) == true ? 1 : 0
         }
@@ -117,6 +109,10 @@ extension CalendarRule {
     func wallTimes(of pattern: FieldPattern) -> WallTimes<FilteredDates> {
         let dates = FilteredDates(pattern: pattern.dates, allowed: allowed, shift: shift)
         return WallTimes(times: pattern.times, dates: dates)
+    }
+
+    fileprivate func filter(_ grid: Grid, in zone: TimeZoneRules) -> FilteredGrid {
+        FilteredGrid(grid: grid, allowed: allowed, zone: zone)
     }
 
     /// Applies the calendar to one fire time, which is kept, moved to another day, or dropped.

@@ -155,7 +155,7 @@ import Vocabulary
         #expect(rest.count(in: 0..<84_006) == 61)
         #expect(try !rest.contains(date("2026-05-01")) && rest.contains(date("2026-04-30")))
         rest.subtract(spring)
-        #expect(rest.isEmpty && rest == DaySet())
+        #expect(rest == DaySet())
         #expect(DaySet.all.count(in: -1_000..<90_000) == 84_371)
         #expect(DaySet(weekdays: 0b111_1111) == .all)
     }

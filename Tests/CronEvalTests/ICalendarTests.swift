@@ -1,6 +1,6 @@
 // Reading iCalendar files: lines, properties, components, and which days an event has.
 
-import CronEval
+@testable import CronEval
 import Testing
 import Vocabulary
 

@@ -1,6 +1,6 @@
 // Time zone files: what is read from them, and what is refused.
 
-import CronEval
+@testable import CronEval
 import CronProof
 import Platform
 import Testing

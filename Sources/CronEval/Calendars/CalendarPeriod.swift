@@ -10,9 +10,9 @@ package struct CalendarPeriod: Hashable, Sendable {
     ///
     /// - Throws: An error that quotes `text` if it is malformed or does not end after it begins.
     package init(parsing text: String) throws(CalendarError) {
-        let overlaps = text.split(separator: "..", omittingEmptySubsequences: false)
+        let ends = text.split(separator: "..", omittingEmptySubsequences: false)
         // With one local and one absolute time, their order would depend on the zone.
-        guard overlaps.count == 2, let from = Moment(overlaps[0]), let until = Moment(overlaps[1]),
+        guard ends.count == 2, let from = Moment(ends[0]), let until = Moment(ends[1]),
             from.isWallClock == until.isWallClock
         else { throw .invalidPeriod(text) }
         guard from.seconds(in: .utc) < until.seconds(in: .utc) else { throw .backwardPeriod(text) }
@@ -57,8 +57,6 @@ struct ExcludedPeriods: Equatable, Sendable {
             }
         }
     }
-
-    var isEmpty: Bool { ranges.isEmpty }
 
     /// The period that holds the UTC second `time`.
     func period(at time: Int64) -> Range<Int64>? {

@@ -53,7 +53,7 @@ package struct CalendarSpan: Equatable, Sendable {
     /// Each calendar's version index, in the order of ``CalendarUse/names``; `nil` if one was
     /// missing.
     package let versions: [Int]?
-    /// The last instant of the stretch.
+    /// The last instant of the span.
     package let through: Instant
 
     package init(versions: [Int]?, through: Instant) {

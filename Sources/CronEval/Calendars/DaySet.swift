@@ -48,15 +48,9 @@ package struct DaySet: Equatable, Sendable {
         remove(dates.lowerBound.daysSinceEpoch...dates.upperBound.daysSinceEpoch)
     }
 
-    package mutating func formUnion(_ other: Self) {
-        for index in masks.indices { masks[index] |= other.masks[index] }
-    }
-
     package mutating func subtract(_ other: Self) {
         for index in masks.indices { masks[index] &= ~other.masks[index] }
     }
-
-    package var isEmpty: Bool { masks.allSatisfy { $0 == 0 } }
 
     /// The first day of the set that is not before `date`.
     package func first(onOrAfter date: CivilDate) -> CivilDate? {

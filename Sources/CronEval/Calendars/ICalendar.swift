@@ -27,30 +27,12 @@ package struct AllDayEvent: Equatable, Sendable {
     /// The unescaped title, or empty if there is none.
     package let summary: String
     /// The unescaped description, which in some files is the only marker of holidays.
-    package let details: String
-    package let categories: [String]
-    package let marker: Mark?
+    package var details = ""
+    package var categories: [String] = []
+    package var marker: Mark?
     /// The event's days from 1970 to 2199, sorted, with adjacent or overlapping ranges merged.
     package let days: [ClosedRange<CivilDate>]
-    package let recurrence: Recurrence
-
-    package init(
-        line: Int,
-        summary: String,
-        details: String = "",
-        categories: [String] = [],
-        marker: Mark? = nil,
-        days: [ClosedRange<CivilDate>],
-        recurrence: Recurrence = .listed
-    ) {
-        self.line = line
-        self.summary = summary
-        self.details = details
-        self.categories = categories
-        self.marker = marker
-        self.days = days
-        self.recurrence = recurrence
-    }
+    package var recurrence = Recurrence.listed
 }
 
 /// The all-day events of an iCalendar file, with notes on what was ignored.

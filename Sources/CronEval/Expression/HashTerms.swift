@@ -13,7 +13,7 @@ package struct HashTerms: Equatable, Sendable {
     }
 
     private let terms: [Term]
-    /// The number of possible settings, or `nil` if that overflows.
+    /// The number of possible variants, or `nil` if that overflows.
     package let count: UInt64?
 
     /// Parses `text`, or returns `nil` if it has no `H`.
@@ -27,17 +27,13 @@ package struct HashTerms: Equatable, Sendable {
         }.flatMap(\.self)
         guard !terms.isEmpty else { return nil }
         self.terms = terms.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-        var count: UInt64? = 1
-        for term in self.terms {
-            count = count.flatMap { count in
-                let (product, isTooMany) = count.multipliedReportingOverflow(by: term.modulus)
-                return isTooMany ? nil : product
-            }
+        count = self.terms.reduce(1) { (count: UInt64?, term) in
+            let product = count?.multipliedReportingOverflow(by: term.modulus)
+            return product?.overflow == false ? product?.partialValue : nil
         }
-        self.count = count
     }
 
-    /// The setting, from 0 to below ``count``, for a hasher that has consumed the seed.
+    /// The variant, from 0 to below ``count``, for a hasher that has consumed the seed.
     ///
     /// The result is meaningless if ``count`` is `nil`.
     package func variant(after seed: StableHash) -> UInt64 {

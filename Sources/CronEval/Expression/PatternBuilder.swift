@@ -37,20 +37,15 @@ struct PatternBuilder {
 
     mutating func add(_ selection: FieldSelection, to field: ScheduleField) {
         switch field {
-        case .second:
-            seconds = selection.values
-            isInterval = isInterval || selection.isStarred
-        case .minute:
-            minutes = selection.values
-            isInterval = isInterval || selection.isStarred
-        case .hour:
-            hours = selection.values
-            isInterval = isInterval || selection.isStarred
+        case .second: seconds = selection.values
+        case .minute: minutes = selection.values
+        case .hour: hours = selection.values
         case .dayOfMonth: dates = selection
         case .month: months = selection.values
         case .dayOfWeek: weekdays = selection
         case .year: years = selection.isPlain ? .all : selection.years
         }
+        if selection.isStarred, [.second, .minute, .hour].contains(field) { isInterval = true }
         if selection.hasExcessiveStep, let index = ScheduleField.allCases.firstIndex(of: field) {
             excessiveSteps.insert(.stepExceedsField(at: index))
         }

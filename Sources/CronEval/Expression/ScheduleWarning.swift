@@ -12,16 +12,6 @@ package enum ScheduleWarning: Hashable, Sendable {
     case neverFires
     /// Some of its months lack every day it names: `0 0 31 * *`.
     case skipsMonths
-
-    /// The kind of warning as the API spells it.
-    package var code: String {
-        switch self {
-        case .stepExceedsField: "stepExceedsField"
-        case .starStepDay: "starStepDay"
-        case .neverFires: "neverFires"
-        case .skipsMonths: "skipsMonths"
-        }
-    }
 }
 
 extension ScheduleWarning: CustomStringConvertible {
@@ -66,11 +56,9 @@ struct WarningSet: OptionSet, Sendable {
     }
 
     var all: [ScheduleWarning] {
-        var warnings: [ScheduleWarning] = []
-        for (index, field) in ScheduleField.allCases.enumerated()
-        where contains(.stepExceedsField(at: index)) {
-            warnings.append(.stepExceedsField(field))
-        }
+        var warnings: [ScheduleWarning] = ScheduleField.allCases.enumerated()
+            .filter { contains(.stepExceedsField(at: $0.offset)) }
+            .map { .stepExceedsField($0.element) }
         if contains(.starStepDay) { warnings.append(.starStepDay) }
         if contains(.neverFires) { warnings.append(.neverFires) }
         if contains(.skipsMonths) { warnings.append(.skipsMonths) }

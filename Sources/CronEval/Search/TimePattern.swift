@@ -2,18 +2,11 @@
 
 /// The second, minute and hour fields: a set of times of day, the same on every day.
 ///
-/// Times are wall-clock seconds from midnight, 0 to 86,399.
+/// Times are wall-clock seconds from midnight, 0 to 86,399. Each mask selects something.
 struct TimePattern: Equatable, Sendable {
     let seconds: UInt64
     let minutes: UInt64
     let hours: UInt32
-
-    /// - Precondition: Each of the masks selects something.
-    init(seconds: UInt64, minutes: UInt64, hours: UInt32) {
-        self.seconds = seconds
-        self.minutes = minutes
-        self.hours = hours
-    }
 
     /// The earliest selected time.
     var first: Int64 {

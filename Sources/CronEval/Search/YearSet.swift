@@ -8,16 +8,10 @@ struct YearSet: Equatable, Sendable {
     static let first = 1969
     static let last = 2199
 
-    private var words = SIMD4<UInt64>()
+    private(set) var words = SIMD4<UInt64>()
 
     /// 231 years.
     static var all: Self { Self(words: SIMD4(.max, .max, .max, 1 << 39 - 1)) }
-
-    init() {}
-
-    private init(words: SIMD4<UInt64>) {
-        self.words = words
-    }
 
     mutating func insert(_ year: Int) {
         let offset = year - Self.first

@@ -83,28 +83,19 @@ extension Schedule {
         } else {
             return nil
         }
-        guard let first = pattern.firstWall(atOrAfter: walls.lowerBound, under: restriction),
-            first < walls.upperBound
-        else { return nil }
+        let allowed = restriction?.calendar?.wallTimes(of: pattern)
+        let first =
+            if let allowed { allowed.first(atOrAfter: walls.lowerBound) } else {
+                pattern.wallTimes.first(atOrAfter: walls.lowerBound)
+            }
+        guard let first, first < walls.upperBound else { return nil }
         return ClockChangeEffect(
             zoneName: zoneName,
             wallBefore: wallBefore,
             wallAfter: wallAfter,
             first: first,
-            count: pattern.wallCount(in: walls, under: restriction),
+            count: allowed?.count(in: walls) ?? pattern.wallTimes.count(in: walls),
             outcome: outcome
         )
-    }
-}
-
-extension FieldPattern {
-    fileprivate func firstWall(atOrAfter wall: Int64, under rule: Restriction?) -> Int64? {
-        guard let calendar = rule?.calendar else { return wallTimes.first(atOrAfter: wall) }
-        return calendar.wallTimes(of: self).first(atOrAfter: wall)
-    }
-
-    fileprivate func wallCount(in range: Range<Int64>, under rule: Restriction?) -> Int {
-        guard let calendar = rule?.calendar else { return wallTimes.count(in: range) }
-        return calendar.wallTimes(of: self).count(in: range)
     }
 }

@@ -29,7 +29,7 @@ extension Schedule {
     }
 
     private func comingClockChanges(at now: Instant) -> [ClockChangeEffect] {
-        neverFires ? [] : clockChanges(in: now..<now.advanced(by: .seconds(366 * 86_400)))
+        neverFires ? [] : clockChanges(in: now..<(now + .seconds(366 * 86_400)))
     }
 
     private func sentence(in phrases: Phrases) -> String {

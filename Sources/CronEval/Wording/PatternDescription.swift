@@ -8,8 +8,7 @@ struct PatternDescription {
     var sentence: String {
         let clock = clockTimes
         var parts = [clock ?? timeOfDay]
-        let days = dayText
-        if !days.isEmpty {
+        if let days = dayText {
             parts.append(Phrases.fill(phrases.on, days))
         } else if clock != nil, pattern.cycle?.unit != .days {
             parts.append(phrases.everyDay)
@@ -81,9 +80,9 @@ struct PatternDescription {
     private var days: DayPattern { pattern.dates.days }
     private var special: SpecialDates { pattern.dates.special ?? .none }
 
-    /// The description of the selected days, or empty if every day is selected.
-    private var dayText: String {
-        if days.isEveryDay { return "" }
+    /// The description of the selected days, or `nil` if every day is selected.
+    private var dayText: String? {
+        if days.isEveryDay { return nil }
         if days.needsBoth {
             if days.selectsEveryDate { return weekdays }
             if days.selectsEveryWeekday { return dates }
@@ -153,13 +152,7 @@ struct PatternDescription {
     }
 
     private static func setBits(_ mask: UInt64) -> [Int] {
-        var setBits: [Int] = []
-        var rest = mask
-        while rest != 0 {
-            setBits.append(rest.trailingZeroBitCount)
-            rest &= rest - 1
-        }
-        return setBits
+        (0..<64).filter { mask >> $0 & 1 == 1 }
     }
 
     /// `minute 5`, `minutes 0 to 9 and 30`.

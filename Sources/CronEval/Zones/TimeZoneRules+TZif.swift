@@ -43,7 +43,7 @@ extension TimeZoneRules {
 
 /// A cursor over a file's bytes; every step is checked.
 private struct ZoneFile {
-    private struct Counts {
+    struct Counts {
         var utcFlags = 0
         var standardFlags = 0
         var leapSeconds = 0
@@ -57,14 +57,10 @@ private struct ZoneFile {
     var changes: [(time: Int64, offset: Int64)] = []
     var initialOffset: Int64 = 0
     var footer: PosixZoneRule?
-    private var counts = Counts()
+    var counts = Counts()
 
     /// RFC 9636, section 3.2: offsets must be more than -25 and less than 26 hours.
     private static let offsets: ClosedRange<Int64> = -89_999...93_599
-
-    init(bytes: [UInt8]) {
-        self.bytes = bytes
-    }
 
     /// - Returns: The version, a digit, or 0 for version 1.
     mutating func readHeader() throws(ZoneFileError) -> UInt8 {

@@ -6,7 +6,7 @@ package import Vocabulary
 ///
 /// Later instants keep the last offset of 2200.
 package struct TimeZoneRules: Sendable {
-    /// A stretch of time with one offset.
+    /// A period with one offset.
     struct Segment: Equatable, Sendable {
         /// The first second, in UTC.
         let start: Int64
@@ -77,27 +77,16 @@ package struct TimeZoneRules: Sendable {
         }
         var segments: [Segment] = []
         var (start, offset, shift) = (Self.farPast, initialOffset, Int64(0))
-        for change in changes where change.offset != offset {
+        func endSegment(at end: Int64, shifting next: Int64) {
             segments.append(
-                Segment(
-                    start: start,
-                    end: change.time,
-                    offset: offset,
-                    shift: shift,
-                    nextShift: change.offset - offset
-                )
+                Segment(start: start, end: end, offset: offset, shift: shift, nextShift: next)
             )
-            (start, shift, offset) = (change.time, change.offset - offset, change.offset)
+            (start, offset, shift) = (end, offset + next, next)
         }
-        segments.append(
-            Segment(
-                start: start,
-                end: Self.farFuture,
-                offset: offset,
-                shift: shift,
-                nextShift: 0
-            )
-        )
+        for change in changes where change.offset != offset {
+            endSegment(at: change.time, shifting: change.offset - offset)
+        }
+        endSegment(at: Self.farFuture, shifting: 0)
         table = Table(segments: segments)
     }
 
@@ -175,10 +164,4 @@ package struct ZoneChange: Equatable, Sendable {
     /// Seconds east of Greenwich before and from ``instant``.
     package let offsetBefore: Int
     package let offsetAfter: Int
-
-    package init(instant: Instant, offsetBefore: Int, offsetAfter: Int) {
-        self.instant = instant
-        self.offsetBefore = offsetBefore
-        self.offsetAfter = offsetAfter
-    }
 }
