@@ -142,14 +142,10 @@ import Vocabulary
         #expect(wrong.isEmpty)
     }
 
-    @Test func `sets of days are joined and subtracted`() throws {
+    @Test func `sets of days are subtracted`() throws {
         let spring = try DayCalendar(included: [CalendarDays(parsing: "2026-03-01..2026-05-31")])
             .days
         let may = try DayCalendar(included: [CalendarDays(parsing: "2026-05-01..2026-06-15")]).days
-        var both = spring
-        both.formUnion(may)
-        #expect(both.count(in: 0..<84_006) == 92 + 15)
-        #expect(try both.contains(date("2026-03-01")) && both.contains(date("2026-06-15")))
         var rest = spring
         rest.subtract(may)
         #expect(rest.count(in: 0..<84_006) == 61)

@@ -1,12 +1,12 @@
 // Keeps a member's keys up to date from the store, where they are encrypted for its identity.
 
 internal import Gossip
-package import JobList
+internal import JobList
 package import LockLease
 package import Platform
-package import Sealing
+internal import Sealing
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
 
 /// Registers this member in the store, and installs every newer ring encrypted for it.
 ///
