@@ -16,17 +16,13 @@ struct HostInstaller {
                 "The IP address at which other hosts reach this one (detected)"
             ),
             .number("port", "PORT", "The first of the host's four ports (8470)", in: 1...65_532),
-            .text(
+            .folderPath(
                 "config-folder",
-                "FOLDER",
-                "The folder for settings and keys (/etc/rota; without root ~/.config/rota)",
-                from: .files
+                "The folder for settings and keys (/etc/rota; without root ~/.config/rota)"
             ),
-            .text(
+            .folderPath(
                 "data",
-                "FOLDER",
-                "The data folder (/var/lib/rota; without root ~/.local/state/rota)",
-                from: .files
+                "The data folder (/var/lib/rota; without root ~/.local/state/rota)"
             ),
             .flag("no-start", "Write the files, but do not start the members"),
         ]

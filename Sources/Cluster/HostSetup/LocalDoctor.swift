@@ -17,7 +17,7 @@ package enum LocalDoctor {
     package static let command = Command(
         "doctor",
         "Prints this program's results for rota doctor --local, as JSON",
-        options: [.text("config", "FILE", "The settings to check", from: .files)],
+        options: [.filePath("config", "The settings to check")],
         visibility: .hidden
     )
 

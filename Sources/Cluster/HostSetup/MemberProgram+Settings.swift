@@ -15,12 +15,7 @@ extension MemberProgram {
             "Missed runs to catch up per second; on-time runs go first (20)",
             in: 1...100_000
         ),
-        .text(
-            "host-rule",
-            "FILE",
-            "The file that limits what tasks may do here (/etc/rota/host.rule)",
-            from: .files
-        ),
+        .filePath("host-rule", "The file that limits what tasks may do here (/etc/rota/host.rule)"),
         .repeated(
             "secrets",
             "FOLDER",
@@ -45,20 +40,10 @@ extension MemberProgram {
             from: .choices(["listed", "forgotten"])
         ),
         .text("log-store", "URL", "The database for run output (a file in --data)"),
-        .text(
-            "log-store-file",
-            "FILE",
-            "A file with the log store's URL, if that contains a password",
-            from: .files
-        ),
+        .filePath("log-store-file", "A file with the log store's URL, if that contains a password"),
         .text("log-limit", "SIZE", "The total size limit for the logs of all runs (4GB)"),
         .text("otlp-endpoint", "URL", "Export runs as spans to this OTLP/HTTP endpoint (off)"),
-        .text(
-            "otlp-headers-file",
-            "FILE",
-            "A file of headers for the OTLP endpoint, one per line",
-            from: .files
-        ),
+        .filePath("otlp-headers-file", "A file of headers for the OTLP endpoint, one per line"),
         .duration(
             "session-term",
             "DURATION",
@@ -95,7 +80,7 @@ extension MemberProgram {
         .duration("audit-age", "DURATION", "How long the audit log is kept (365d)"),
         .text("oidc-issuer", "URL", "Enable single sign-on with this OpenID Connect provider"),
         .text("oidc-client-id", "ID", "Rota's client ID at the provider (rota)"),
-        .text("oidc-client-secret-file", "FILE", "A file with the client secret", from: .files),
+        .filePath("oidc-client-secret-file", "A file with the client secret"),
         .repeated(
             "oidc-role",
             "GROUP=ROLE@TENANT",

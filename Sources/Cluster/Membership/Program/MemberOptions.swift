@@ -14,12 +14,7 @@ package struct MemberOptions: Sendable {
                 "NAME",
                 "This member's name, unique in the cluster; {host} is the host's name ({host})"
             ),
-            .text(
-                "data",
-                "FOLDER",
-                "The folder for this member's data; created if missing",
-                from: .files
-            ),
+            .folderPath("data", "The folder for this member's data; created if missing"),
             .text(
                 "listen",
                 "HOST:PORT",
@@ -42,11 +37,9 @@ package struct MemberOptions: Sendable {
                 "HOST:PORT",
                 "Gossip address of another member, or a DNS name for several"
             ),
-            .text(
+            .filePath(
                 "cluster-key-file",
-                "FILE",
-                "The cluster key (rota-master key generate), or another member's keys file",
-                from: .files
+                "The cluster key (rota-master key generate), or another member's keys file"
             ),
             .repeated(
                 "compat",
@@ -65,19 +58,12 @@ package struct MemberOptions: Sendable {
     package static let storeOptions: [Option] = [
         configOption,
         .text("store", "URL", "The shared store, as in sqlite:///var/lib/rota/store.db"),
-        .text(
-            "store-file",
-            "FILE",
-            "A file with the store's URL, if that contains a password",
-            from: .files
-        ),
+        .filePath("store-file", "A file with the store's URL, if that contains a password"),
     ]
 
-    package static let configOption = Option.text(
+    package static let configOption = Option.filePath(
         "config",
-        "FILE",
-        "A settings file, NAME = VALUE; defaults to this host's unless a store is given",
-        from: .files
+        "A settings file, NAME = VALUE; defaults to this host's unless a store is given"
     )
 
     package let settings: MemberSettings
@@ -257,5 +243,17 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
         } catch {
             throw MemberError("--\(option): \(error)")
         }
+    }
+}
+
+extension Option {
+    /// An option whose value is the path of a file.
+    package static func filePath(_ name: String, _ help: String) -> Self {
+        .text(name, "FILE", help, from: .files)
+    }
+
+    /// An option whose value is the path of a folder.
+    package static func folderPath(_ name: String, _ help: String) -> Self {
+        .text(name, "FOLDER", help, from: .files)
     }
 }

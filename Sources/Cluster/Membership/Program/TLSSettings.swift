@@ -7,19 +7,15 @@ internal import Vocabulary
 /// The settings of a member that uses HTTPS, both as a server and as a client.
 package struct TLSSettings: Sendable {
     package static let options: [Option] = [
-        .text(
+        .filePath(
             "tls-authority",
-            "FILE",
-            "Enable HTTPS, trusting the certificate authorities in this file",
-            from: .files
+            "Enable HTTPS, trusting the certificate authorities in this file"
         ),
-        .text(
+        .filePath(
             "tls-certificate",
-            "FILE",
-            "Enable HTTPS with your own certificate, instead of one from a master",
-            from: .files
+            "Enable HTTPS with your own certificate, instead of one from a master"
         ),
-        .text("tls-key", "FILE", "The private key for --tls-certificate", from: .files),
+        .filePath("tls-key", "The private key for --tls-certificate"),
         .repeated(
             "tls-name",
             "HOST",
@@ -29,11 +25,9 @@ package struct TLSSettings: Sendable {
 
     /// The additional options of a master that issues certificates.
     package static let issuerOptions: [Option] = [
-        .text(
+        .filePath(
             "tls-authority-key",
-            "FILE",
-            "The certificate authority's key, used to issue certificates",
-            from: .files
+            "The certificate authority's key, used to issue certificates"
         ),
         .duration(
             "tls-lifetime",
