@@ -6,7 +6,7 @@
 /// segment's end, and for later segments whose wall time continues from there. It must be repeated
 /// only where clocks went back to before the search's start.
 ///
-/// A schedule that catches up after gaps fires at S + r for each skipped wall time, where S is the end
+/// A schedule that catches up fires at S + r for each skipped wall time, where S is the end
 /// of the gap and r < 60 is the skipped time's remainder after whole minutes. This is its *echo*.
 extension WallTimes {
     private static var none: Int64 { .max / 4 }

@@ -246,7 +246,7 @@ struct `Gossip on loopback` {
             if bytes.count > 4 { bytes.replaceSubrange(..<4, with: [0x53, 0x47, 1, 1]) }
             _ = socket.send(bytes, to: [target])
         }
-        let streams = try (0..<3).map { _ in try Socket.connecting(to: [target]) }
+        let streams = try (0..<3).map { _ in try Socket.connecting(to: target) }
         for stream in streams {
             #expect(
                 await eventually {
