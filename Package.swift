@@ -391,14 +391,19 @@ let package = Package(
 
         // What tests of several modules need.
         module("TestSupport", in: .tests, on: ["Platform", "Vocabulary"]),
-        module("LogFixtures", in: .tests, on: ["LogSink", "Vocabulary"]),
-        module("ListFixtures", in: .tests, on: ["JobList", "LockLease", "Platform", "Vocabulary"]),
+        module("StoreFixtures", in: .tests, on: ["LockLease", "Vocabulary"]),
+        module("LogFixtures", in: .tests, on: ["LogSink", "Platform", "Vocabulary"]),
+        module(
+            "ListFixtures",
+            in: .tests,
+            on: ["Gossip", "JobList", "LockLease", "Platform", "Vocabulary"]
+        ),
         module(
             "RunnerFixtures",
             in: .tests,
             on: [
-                "HTTPClient", "LockLease", "LogSink", "Platform", "Runner", "TestSupport",
-                "Vocabulary",
+                "HTTPClient", "LockLease", "LogFixtures", "LogSink", "Platform", "Runner",
+                "TestSupport", "Vocabulary",
             ]
         ),
 
@@ -411,9 +416,9 @@ let package = Package(
             "ClusterSimulator",
             in: .tests,
             on: [
-                "API", "Notifier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
-                "LockLease", "Manifests", "Membership", "Messages", "Operations", "PeerNode",
-                "Platform", "Runner", "Scheduler", "Verdicts", "Vocabulary",
+                "API", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList", "LockLease",
+                "Manifests", "Membership", "Messages", "Notifier", "Operations", "PeerNode",
+                "Platform", "Runner", "Scheduler", "StoreFixtures", "Verdicts", "Vocabulary",
             ]
         ),
         tool("simulate-cluster", of: "ClusterSimulator", in: "Tests"),
@@ -473,13 +478,16 @@ let package = Package(
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
         tests(of: "HostSetup", on: ["CommandTable", "LockLease", "Platform", "Vocabulary"]),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
-        tests(of: "ClusterSimulator", on: ["LockLease", "Manifests", "Vocabulary"]),
+        tests(
+            of: "ClusterSimulator",
+            on: ["LockLease", "Manifests", "StoreFixtures", "Vocabulary"]
+        ),
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),
         tests(
             of: "LockLease",
             on: [
-                "Vocabulary", "Platform", "SQLite", "Postgres", "Manifests", "CronEval",
-                "StoreOpening", "EtcdStore", "PostgresStore", "SQLiteStore",
+                "CronEval", "EtcdStore", "Manifests", "Platform", "Postgres", "PostgresStore",
+                "SQLite", "SQLiteStore", "StoreFixtures", "StoreOpening", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
@@ -489,7 +497,10 @@ let package = Package(
         ),
         tests(
             of: "Scheduler",
-            on: ["CronEval", "GossipSimulator", "LockLease", "Platform", "Vocabulary"]
+            on: [
+                "CronEval", "GossipSimulator", "LockLease", "Platform", "StoreFixtures",
+                "Vocabulary",
+            ]
         ),
         tests(
             of: "Manifests",
@@ -511,8 +522,8 @@ let package = Package(
         tests(
             of: "Runner",
             on: [
-                "Documents", "HTTPClient", "HTTPService", "LockLease", "LogSink", "Messages",
-                "Platform", "RunnerFixtures", "Vocabulary", "Workers",
+                "Documents", "HTTPClient", "HTTPService", "LockLease", "LogFixtures", "LogSink",
+                "Messages", "Platform", "RunnerFixtures", "Vocabulary", "Workers",
             ],
             exclude: ["Recorded"]
         ),
@@ -520,14 +531,15 @@ let package = Package(
             of: "Membership",
             on: [
                 "CommandTable", "Gossip", "JobList", "ListFixtures", "LockLease", "Manifests",
-                "Platform", "SQLite", "Sealing", "Vocabulary",
+                "Platform", "SQLite", "Sealing", "StoreFixtures", "Vocabulary",
             ]
         ),
         tests(
             of: "Operations",
             on: [
                 "API", "CronEval", "Documents", "Fields", "Gossip", "JobList", "ListFixtures",
-                "LockLease", "Manifests", "Messages", "Platform", "Sealing", "Vocabulary",
+                "LockLease", "Manifests", "Messages", "Platform", "Sealing", "StoreFixtures",
+                "Vocabulary",
             ]
         ),
         tests(
@@ -535,17 +547,17 @@ let package = Package(
             on: [
                 "API", "Certificates", "CommandTable", "Documents", "Fields", "Gossip",
                 "HTTPClient", "HTTPService", "JobList", "ListFixtures", "LockLease", "LogFixtures",
-                "LogSink", "Manifests", "Membership", "Platform", "Vocabulary",
+                "LogSink", "Manifests", "Membership", "Platform", "StoreFixtures", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
         tests(
             of: "PeerNode",
             on: [
-                "API", "Notifier", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup",
-                "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership",
-                "Messages", "Operations", "Platform", "Runner", "RunnerFixtures", "Scheduler",
-                "StoreOpening", "Vocabulary",
+                "API", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup", "JobList",
+                "ListFixtures", "LockLease", "LogFixtures", "LogSink", "Manifests", "MemberAPI",
+                "Membership", "Messages", "Notifier", "Operations", "Platform", "Runner",
+                "RunnerFixtures", "Scheduler", "StoreFixtures", "StoreOpening", "Vocabulary",
             ]
         ),
         tests(

@@ -15,7 +15,7 @@ struct LogBuffer: Sendable {
 
     /// The log's row number.
     let number: Int64
-    private(set) var layout: LogLayout
+    var layout: LogLayout
     /// The time until which batches may be buffered: `flushDelay` after the log was last stored.
     private var due: MonotonicInstant?
 
@@ -31,29 +31,8 @@ struct LogBuffer: Sendable {
         return layout.unstored < Self.limit
     }
 
-    mutating func add(_ batch: LogBatch) {
-        layout.add(batch)
-    }
-
-    /// Appends the unstored lines of `other`, a state of this log from before another writer's
-    /// change.
-    mutating func appendUnstored(of other: LogBuffer) {
-        layout.appendUnstored(of: other.layout)
-    }
-
-    mutating func skip(to offset: Int64) {
-        layout.skip(to: offset)
-    }
-
     mutating func markStored(at now: MonotonicInstant) {
         layout.markStored()
         due = now + Self.flushDelay
-    }
-
-    /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.
-    func newLines(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
-        guard let offset, offset != layout.end else { return batch }
-        guard offset < layout.end else { return nil }
-        return batch.dropping(Int(min(layout.end - offset, Int64(batch.size))))
     }
 }

@@ -3,9 +3,9 @@
 internal import Vocabulary
 
 /// Consecutive lines, stored and dropped as one.
-struct LogChunk: Equatable, Sendable {
+package struct LogChunk: Equatable, Sendable {
     /// The log offset of the chunk's first line.
-    let start: Int64
+    package let start: Int64
     private(set) var batch = LogBatch()
 
     init(start: Int64) {
@@ -14,7 +14,7 @@ struct LogChunk: Equatable, Sendable {
 
     /// Bytes of text, newlines included.
     var size: Int { batch.size }
-    var end: Int64 { start + Int64(size) }
+    package var end: Int64 { start + Int64(size) }
 
     /// Adds the lines in `bytes[range]`.
     mutating func add(_ bytes: [UInt8], in range: Range<Int>, of segment: LogBatch.Segment) {

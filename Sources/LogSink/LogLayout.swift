@@ -7,13 +7,13 @@ internal import Platform
 /// Lines are moved as byte ranges, so the cost of adding them grows with bytes and chunks, not with
 /// the number of lines. Lines that are added and dropped between two stored changes are never
 /// written. Memory: one number per chunk of the tail, and the chunks not yet stored.
-struct LogLayout: Equatable, Sendable {
+package struct LogLayout: Equatable, Sendable {
     /// The writes and removals that bring the stored log up to date with the layout.
-    struct Change: Equatable, Sendable {
+    package struct Change: Equatable, Sendable {
         /// The chunks to store, in order; each replaces any chunk with the same start.
-        let writes: [LogChunk]
+        package let writes: [LogChunk]
         /// Any stored chunk that starts in this range must be removed.
-        let dropped: Range<Int64>
+        package let dropped: Range<Int64>
     }
 
     private enum Region: Equatable {
@@ -26,7 +26,7 @@ struct LogLayout: Equatable, Sendable {
     /// The maximum size of a chunk, unless it holds a single longer line.
     private let chunkLimit: Int
     /// The offset after everything printed so far.
-    private(set) var end: Int64 = 0
+    package private(set) var end: Int64 = 0
     /// The head is `[0, headEnd)`, the tail `[tailStart, end)`.
     private(set) var headEnd: Int64 = 0
     private(set) var tailStart: Int64 = 0
@@ -42,7 +42,7 @@ struct LogLayout: Equatable, Sendable {
     private var storedTailStart: Int64 = 0
 
     /// The layout of a log in which nothing has been printed.
-    init(limit: Int) {
+    package init(limit: Int) {
         let limit = max(0, limit)
         headLimit = limit / 2
         tailLimit = limit - headLimit
@@ -64,16 +64,23 @@ struct LogLayout: Equatable, Sendable {
         storedTailStart = tailStart
     }
 
-    var missing: Range<Int64> { headEnd..<tailStart }
+    package var missing: Range<Int64> { headEnd..<tailStart }
     var isHeadFull: Bool { region == .tail }
     /// Bytes of text that are kept.
-    var kept: Int64 { headEnd + (end - tailStart) }
+    package var kept: Int64 { headEnd + (end - tailStart) }
     var isStored: Bool { storedEnd == end }
     /// The approximate number of bytes of text not yet stored.
     var unstored: Int { fullChunks.reduce(open?.size ?? 0) { $0 + $1.size } }
 
+    /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.
+    package func newLines(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
+        guard let offset, offset != end else { return batch }
+        guard offset < end else { return nil }
+        return batch.dropping(Int(min(end - offset, Int64(batch.size))))
+    }
+
     /// Adds the lines of `batch`.
-    mutating func add(_ batch: LogBatch) {
+    package mutating func add(_ batch: LogBatch) {
         var position = 0
         for segment in batch.segments {
             let end = position + segment.size
@@ -113,7 +120,7 @@ struct LogLayout: Equatable, Sendable {
     }
 
     /// The writes and removals accumulated since ``markStored()``.
-    var change: Change {
+    package var change: Change {
         // The head's chunks are never dropped, including those that this change writes.
         let start = max(storedTailStart, headEnd)
         return Change(
@@ -123,7 +130,7 @@ struct LogLayout: Equatable, Sendable {
     }
 
     /// Records that ``change`` has been stored.
-    mutating func markStored() {
+    package mutating func markStored() {
         fullChunks = []
         storedEnd = end
         storedTailStart = tailStart

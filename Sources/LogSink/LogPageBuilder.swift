@@ -4,9 +4,9 @@ internal import Platform
 internal import Vocabulary
 
 /// Builds a page from chunks, added in order until the page is full.
-struct LogPageBuilder {
+package struct LogPageBuilder {
     /// The first offset that may be on the page.
-    let start: Int64
+    package let start: Int64
     private let limit: Int
     private let end: Int64
     private let missing: Range<Int64>
@@ -15,7 +15,13 @@ struct LogPageBuilder {
     private var segments: [LogPage.Segment] = []
     private var next: Int64
 
-    init(from offset: Int64, limit: Int, end: Int64, missing: Range<Int64>, isComplete: Bool) {
+    package init(
+        from offset: Int64,
+        limit: Int,
+        end: Int64,
+        missing: Range<Int64>,
+        isComplete: Bool
+    ) {
         let wanted = min(max(0, offset), end)
         start = missing.contains(wanted) ? missing.upperBound : wanted
         next = start
@@ -26,7 +32,7 @@ struct LogPageBuilder {
     }
 
     /// Adds the requested lines of `chunk`; returns whether there is room for more.
-    mutating func add(_ chunk: LogChunk) -> Bool {
+    package mutating func add(_ chunk: LogChunk) -> Bool {
         let text = chunk.batch.text
         var position = 0
         for segment in chunk.batch.segments {
@@ -62,7 +68,7 @@ struct LogPageBuilder {
         return size < limit
     }
 
-    var page: LogPage {
+    package var page: LogPage {
         // The dropped range will never arrive, so the reader continues after it.
         let next = missing.contains(next) ? missing.upperBound : next
         return LogPage(

@@ -68,18 +68,6 @@ package protocol LogSink: LogReader {
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
 }
 
-extension LogSink {
-    /// Appends `batch` where the log ends.
-    package func append(_ batch: LogBatch, to run: RunID) async throws(LogError) -> Int64 {
-        try await append(batch, to: run, at: nil)
-    }
-
-    /// Appends `lines` where the log ends.
-    package func append(_ lines: [LogLine], to run: RunID) async throws(LogError) -> Int64 {
-        try await append(LogBatch(lines), to: run, at: nil)
-    }
-}
-
 /// Reads what runs printed, wherever it is kept.
 package protocol LogReader: Sendable {
     /// Returns the lines from `offset` on, at most `limit` bytes of text, and the log's state.

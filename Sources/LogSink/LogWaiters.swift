@@ -1,10 +1,10 @@
 // Readers that wait for a log to grow, without a thread each.
 
 internal import Platform
-internal import Vocabulary
+package import Vocabulary
 
 /// The readers waiting for each log; confined to the actor of a back end.
-struct LogWaiters {
+package struct LogWaiters {
     private struct Waiter {
         let number: UInt64
         let offset: Int64
@@ -14,12 +14,14 @@ struct LogWaiters {
     private var waiters: [RunID: [Waiter]] = [:]
     private var count: UInt64 = 0
 
+    package init() {}
+
     var isEmpty: Bool { waiters.isEmpty }
     /// The runs whose logs have waiting readers.
     var runs: [RunID] { Array(waiters.keys) }
 
     /// Adds a reader that waits for output beyond `offset`; returns its number.
-    mutating func add(
+    package mutating func add(
         _ continuation: CheckedContinuation<Void, Never>,
         for run: RunID,
         beyond offset: Int64
@@ -32,17 +34,17 @@ struct LogWaiters {
     }
 
     /// Resumes the readers of `run` whose offset is less than `end`.
-    mutating func grew(_ run: RunID, to end: Int64) {
+    package mutating func grew(_ run: RunID, to end: Int64) {
         release(run) { $0.offset < end }
     }
 
     /// Resumes all readers waiting for `run`.
-    mutating func ended(_ run: RunID) {
+    package mutating func ended(_ run: RunID) {
         release(run) { _ in true }
     }
 
     /// Resumes one reader whose timeout has expired.
-    mutating func expire(_ number: UInt64, of run: RunID) {
+    package mutating func expire(_ number: UInt64, of run: RunID) {
         release(run) { $0.number == number }
     }
 

@@ -1,5 +1,6 @@
 // What has been listed and told, beside what has happened.
 
+internal import StoreFixtures
 import Notifier
 internal import LockLease
 internal import Messages

@@ -1,5 +1,6 @@
 // The channels of a simulated cluster, and all that has reached them.
 
+internal import StoreFixtures
 internal import Notifier
 internal import LockLease
 internal import Messages

@@ -1,5 +1,6 @@
 // The rules of chains and parts, from the runs alone, without the store's steps.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // Whether skips and lateness have an excuse, and whether executions kept apart.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import PeerNode

@@ -1,5 +1,6 @@
 // Reads the evidence when all is over: the history of edits, what tasks left, and the last dump.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

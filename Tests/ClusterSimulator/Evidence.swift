@@ -1,5 +1,6 @@
 // What tasks and the nemesis leave behind: true times, told by nobody who could be mistaken.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Runner
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // What must hold at every moment, kept in books of its own beside the store's.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

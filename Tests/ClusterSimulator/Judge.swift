@@ -1,5 +1,6 @@
 // Orders work, and knows nothing but its orders and what tasks have done.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Runner

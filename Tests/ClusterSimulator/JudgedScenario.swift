@@ -1,5 +1,6 @@
 // Whether "all is well" is true, while one fault lasts and after it is repaired.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Messages
 internal import Operations

@@ -1,5 +1,6 @@
 // Causes the troubles that a seed has drawn, and ends them all.
 
+internal import StoreFixtures
 internal import LockLease
 internal import PeerNode
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // The rules of a chain that people repair, from its runs and their orders alone.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

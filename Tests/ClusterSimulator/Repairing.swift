@@ -1,5 +1,6 @@
 // A chain, and somebody who keeps repairing it.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // Somebody with a master: makes jobs, edits, pauses and deletes them, starts and kills runs.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Membership

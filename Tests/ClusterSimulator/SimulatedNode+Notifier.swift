@@ -1,5 +1,6 @@
 // A node's notifier: the real machine, and what `Notifier` and `NotifierReader` do around it.
 
+internal import StoreFixtures
 internal import Notifier
 internal import Documents
 internal import Gossip

@@ -1,5 +1,6 @@
 // What `RunManager` does around `OutageRule`, and that it ends no task without need (I24).
 
+internal import StoreFixtures
 internal import LockLease
 internal import PeerNode
 internal import Runner

@@ -1,5 +1,6 @@
 // One node: the real cores, and a shell that does in virtual time what the product's shells do.
 
+internal import StoreFixtures
 internal import Notifier
 internal import CronEval
 internal import JobList

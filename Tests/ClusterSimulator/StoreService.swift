@@ -1,5 +1,6 @@
 // The store at the other end of the wire: its state, its weather, and the mistakes it may make.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // A job with timers, applications that set and cancel them, and the checks of what becomes of them.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import PeerNode

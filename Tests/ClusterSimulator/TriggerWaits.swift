@@ -1,5 +1,6 @@
 // That nothing waits unheard of (I21).
 
+internal import StoreFixtures
 internal import LockLease
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // A chain with fan-out, fan-in, parts, a broadcast and a pool, and mistakes about it.
 
+internal import StoreFixtures
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // What `ScanReader` and `ObligationFinder` read, from the model of the store.
 
+internal import StoreFixtures
 internal import Notifier
 internal import CronEval
 internal import Gossip

@@ -1,5 +1,6 @@
 // What `Trouble.settings` adds: edits of every field of a schedule, and a backlog.
 
+internal import StoreFixtures
 internal import CronEval
 internal import LockLease
 internal import Manifests

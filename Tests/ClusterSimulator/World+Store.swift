@@ -1,5 +1,6 @@
 // What the store does with a call that has arrived, by the real model or by a mistake.
 
+internal import StoreFixtures
 internal import LockLease
 internal import PeerNode
 internal import Vocabulary

@@ -1,3 +1,4 @@
+import StoreFixtures
 import Manifests
 import LockLease
 import TestSupport

@@ -1,3 +1,4 @@
+import StoreFixtures
 import EtcdStore
 import Foundation
 import LockLease

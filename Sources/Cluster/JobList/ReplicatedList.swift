@@ -95,22 +95,6 @@ extension ReplicatedList {
         let chunk = SnapshotChunk(records, at: position, isLast: records.isEmpty)
         return (chunk, records.last?.key)
     }
-
-    /// Replaces the whole copy by `records`, which are in key order.
-    package func install(
-        _ records: [ObjectRecord],
-        at position: Position
-    ) async throws(ReplicaError) {
-        await dropInstallation()
-        let installation = try await beginInstallation()
-        do throws(ReplicaError) {
-            try await installation.add(SnapshotChunk(records, at: position, isLast: true))
-            _ = try await finishInstallation()
-        } catch {
-            await dropInstallation()
-            throw error
-        }
-    }
 }
 
 /// The result of applying batches to a replica.

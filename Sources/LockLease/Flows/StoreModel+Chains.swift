@@ -1,6 +1,6 @@
 // Propagates a job's outcome to its downstream jobs within the same call.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension StoreModel {
     /// Records the start of an attempt at `key`, and returns its step.
@@ -62,7 +62,7 @@ extension StoreModel {
     }
 
     /// Records the outcome of the final attempt at `key`.
-    mutating func recordOutcome(
+    package mutating func recordOutcome(
         _ key: RunKey,
         _ cause: Cause,
         as state: RunState,

@@ -357,36 +357,4 @@ extension StoreModel {
         if isNew || !next.isEmpty { countWrite(kills: isNew) }
         return runs[order.run]?.record
     }
-
-    // MARK: Records
-
-    func runs(_ filter: RunFilter) -> [RunRecord] {
-        let found = runs.values.map(\.record).filter { run in
-            (filter.tenant.map { $0 == run.name.tenant } ?? true)
-                && (filter.job.map { $0 == run.key.job } ?? true)
-                && (filter.node.map { $0 == run.node } ?? true)
-                && (filter.session.map { $0 == run.session } ?? true)
-                && (filter.from.map { $0 <= run.key.scheduledTime } ?? true)
-                && (filter.through.map { $0 >= run.key.scheduledTime } ?? true)
-                && (filter.before.map { $0 > run.id } ?? true)
-                && (filter.states.isEmpty || filter.states.contains(run.state))
-        }
-        return Array(found.sorted { $0.id > $1.id }.prefix(max(0, filter.limit)))
-    }
-
-    func lastFailures(in tenant: String) -> [RunRecord] {
-        var newest: [UID: RunRecord] = [:]
-        for run in runs.values.map(\.record) where run.name.tenant == tenant {
-            guard !run.state.isOpen, jobs[run.key.job]?.cursor.isDeleted == false else { continue }
-            if newest[run.key.job].map({ $0.id < run.id }) ?? true { newest[run.key.job] = run }
-        }
-        return newest.values.filter { RunState.failures.contains($0.state) }
-            .sorted { $0.id > $1.id }
-    }
-
-    func skips(of job: UID, from: Instant, through: Instant, limit: Int) -> [SkipRange] {
-        let found = (jobs[job]?.skips ?? [:]).values.map(\.range)
-            .filter { $0.through >= from && $0.from < through }
-        return Array(found.sorted { $0.through < $1.through }.prefix(max(0, limit)))
-    }
 }

@@ -26,23 +26,6 @@ extension StoreModel {
             return
         }
     }
-
-    /// The position after the newest event.
-    var eventHead: EventPosition { events.last?.position ?? eventsPrunedThrough }
-
-    /// Returns the batches after `position`, or `nil` if some of them are no longer kept.
-    func events(after position: EventPosition, limit: Int) -> [RunEventBatch]? {
-        guard position.epoch == epoch, position >= eventsPrunedThrough else { return nil }
-        let first = events.lastIndex { $0.position <= position }.map { $0 + 1 } ?? 0
-        return Array(events[first...].prefix(max(0, limit)))
-    }
-
-    /// Removes the events older than `oldest`.
-    mutating func pruneEvents(before oldest: Instant) {
-        let old = events.prefix { $0.at < oldest }
-        if let last = old.last { eventsPrunedThrough = last.position }
-        events.removeFirst(old.count)
-    }
 }
 
 extension RunEvent {

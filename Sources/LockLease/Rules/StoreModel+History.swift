@@ -3,7 +3,7 @@
 package import Vocabulary
 
 extension StoreModel {
-    func identity(at now: Instant) -> StoreIdentity {
+    package func identity(at now: Instant) -> StoreIdentity {
         StoreIdentity(id: storeID, schema: 1, head: head, writes: counters.writes, clock: now)
     }
 

@@ -48,7 +48,7 @@ extension StoreModel {
     }
 
     /// Every session, oldest first.
-    func views() -> [SessionView] {
+    package func views() -> [SessionView] {
         var counts: [SessionID: Int] = [:]
         for run in openRuns {
             if let session = runs[run]?.record.session { counts[session, default: 0] += 1 }

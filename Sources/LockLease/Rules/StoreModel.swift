@@ -76,7 +76,7 @@ package struct StoreModel {
     /// The run events, in one batch per call, oldest first.
     package var events: [RunEventBatch] = []
     /// The position up to which events have been discarded.
-    var eventsPrunedThrough = EventPosition(epoch: 1, commit: 0)
+    package var eventsPrunedThrough = EventPosition(epoch: 1, commit: 0)
 
     package var ledger: [String: [UInt8]] = [:]
     /// The number of open runs of each tenant with a quota, for a slice that lacks some runs.
@@ -113,7 +113,7 @@ package struct StoreModel {
     }
 
     /// The open runs that satisfy `condition`, oldest first.
-    func open(where condition: (RunRecord) -> Bool) -> [StoredRun] {
+    package func open(where condition: (RunRecord) -> Bool) -> [StoredRun] {
         let found = openRuns.filter { runs[$0].map { condition($0.record) } == true }
         return found.sorted().compactMap { runs[$0] }
     }

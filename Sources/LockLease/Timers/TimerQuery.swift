@@ -182,46 +182,10 @@ extension LeaseStore {
 }
 
 extension StoreModel {
-    func timers(_ query: TimerQuery) -> [TimerRecord] {
-        switch query {
-        case .withHash(let hash):
-            return timers.values.filter { $0.id.keyHash == hash }.sorted { $0.id < $1.id }
-        case .all(let after, let limit):
-            let rest = timers.values.filter { timer in after.map { $0 < timer.id } ?? true }
-            return Array(rest.sorted { $0.id < $1.id }.prefix(max(0, limit)))
-        case .page(let job, let state, let after, let limit):
-            let all = timers(of: job, state).drop { timer in
-                after.map { timer.position <= $0 } == true
-            }
-            return Array(all.prefix(max(0, limit)))
-        }
-    }
-
     /// Returns the loaded timers of `job` in `state`, ordered by ``TimerPosition``.
-    func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
+    package func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
         timers.values.filter { $0.state == state && $0.id.job == job }.sorted {
             $0.position < $1.position
         }
-    }
-
-    func timerSummary(at now: Instant) -> TimerSummary {
-        var summary = TimerSummary(at: now)
-        // Avoids hashing, because a simulated node calls this every two seconds.
-        var sums: [(job: UID, state: TimerState, count: Int, oldest: Instant)] = []
-        for timer in timers.values {
-            let index = sums.firstIndex { $0.state == timer.state && $0.job == timer.id.job }
-            guard let index else {
-                sums.append((timer.id.job, timer.state, 1, timer.at))
-                continue
-            }
-            sums[index].count += 1
-            sums[index].oldest = min(sums[index].oldest, timer.at)
-        }
-        for sum in sums {
-            let job = jobs[sum.job]?.cursor
-            let name = job?.isDeleted == false ? job?.name : nil
-            summary.add(sum.count, sum.state, since: sum.oldest, of: sum.job, named: name)
-        }
-        return summary
     }
 }

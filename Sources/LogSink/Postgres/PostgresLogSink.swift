@@ -65,7 +65,7 @@ package actor PostgresLogSink: LogSink {
             open[run]?.canBuffer(for: offset, at: now) == true
         {
             // Mutates in place to avoid copying the buffer.
-            open[run]?.add(batch)
+            open[run]?.layout.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
         } else {
@@ -140,12 +140,12 @@ package actor PostgresLogSink: LogSink {
             guard var buffer = open[run] else { throw .noSuchLog(run) }
             if let sentEnd, buffer.layout.storedEnd == sentEnd { return sentEnd }
             // Trimmed only once: after another writer's lines, the same bytes are still all new.
-            guard let newLines = chosen ?? buffer.newLines(in: batch, at: offset) else {
+            guard let newLines = chosen ?? buffer.layout.newLines(in: batch, at: offset) else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
             }
             chosen = newLines
             guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
-            buffer.add(newLines)
+            buffer.layout.add(newLines)
             do throws(LogQueryFailure) {
                 if try store(buffer, run) { return buffer.layout.end }
             } catch {
@@ -175,7 +175,7 @@ package actor PostgresLogSink: LogSink {
         } else if open[run]?.layout.storedEnd != row.end {
             let starts = responses[1].map { $0.integer(0) ?? 0 }
             var buffer = row.buffer(tailChunks: starts)
-            if let known = open[run] { buffer.appendUnstored(of: known) }
+            if let known = open[run] { buffer.layout.appendUnstored(of: known.layout) }
             open[run] = buffer
         }
     }

@@ -80,7 +80,7 @@ package actor SQLiteLogSink: LogSink {
         var end: Int64
         if open[run]?.canBuffer(for: offset, at: now) == true {
             // Mutates in place to avoid copying the buffer.
-            open[run]?.add(batch)
+            open[run]?.layout.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
         } else {
@@ -146,7 +146,7 @@ package actor SQLiteLogSink: LogSink {
             try load(run)
             guard let known = open[run], offset > known.layout.end else { return }
             var buffer = known
-            buffer.skip(to: offset)
+            buffer.layout.skip(to: offset)
             if try store(buffer) {
                 buffer.markStored(at: SystemClock.monotonic)
                 open[run] = buffer
@@ -297,12 +297,12 @@ package actor SQLiteLogSink: LogSink {
         _ now: MonotonicInstant
     ) throws(LogError) -> Int64 {
         guard var buffer = open[run] else { throw .noSuchLog(run) }
-        guard let newLines = buffer.newLines(in: batch, at: offset) else {
+        guard let newLines = buffer.layout.newLines(in: batch, at: offset) else {
             throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
         }
         guard !newLines.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
         try requireSpace(for: newLines.size)
-        buffer.add(newLines)
+        buffer.layout.add(newLines)
         if try !store(buffer) {
             // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
@@ -329,7 +329,7 @@ package actor SQLiteLogSink: LogSink {
         var fresh = try LogError.translating { () throws(SQLiteError) in
             try tables.buffer(of: row)
         }
-        fresh.appendUnstored(of: buffer)
+        fresh.layout.appendUnstored(of: buffer.layout)
         return fresh
     }
 

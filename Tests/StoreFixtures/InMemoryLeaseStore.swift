@@ -1,5 +1,6 @@
 // A `LeaseStore` backed by the model, for tests and simulations of the layers above the store.
 
+package import LockLease
 package import Vocabulary
 
 /// An in-memory store with the same rules as every other, and a caller-supplied clock.

@@ -1,5 +1,6 @@
 // An in-memory log store, for testing code that writes or reads logs.
 
+package import LogSink
 internal import Platform
 package import Vocabulary
 
@@ -46,8 +47,7 @@ package actor InMemoryLogSink: LogSink {
     ) async throws(LogError) -> Int64 {
         guard var log = logs[run] else { throw .noSuchLog(run) }
         guard log.closedAt == nil else { throw .closed(run) }
-        let buffer = LogBuffer(number: 0, layout: log.layout)
-        guard let newLines = buffer.newLines(in: batch, at: offset) else {
+        guard let newLines = log.layout.newLines(in: batch, at: offset) else {
             throw .gap(run, from: log.layout.end, to: offset ?? 0)
         }
         log.layout.add(newLines)

@@ -1,5 +1,6 @@
 // The store model as a plain value, for simulating a whole cluster in one thread.
 
+package import LockLease
 package import Vocabulary
 
 /// A synchronous in-memory store that takes the current time as an argument.
