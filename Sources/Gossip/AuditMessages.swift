@@ -35,99 +35,89 @@ extension ByteWriter {
     mutating func auditRequest(_ value: ReplicaAuditRequest) {
         switch value {
         case .root(let root, let position):
-            byte(1)
-            digest(root)
-            self.position(position)
+            put(byte: 1)
+            put(root)
+            put(position)
         case .rowDigests(let buckets):
-            byte(2)
-            number(buckets.count)
-            for bucket in buckets { number(bucket) }
+            put(byte: 2)
+            put(each: buckets) { $0.put(unsigned: $1) }
         }
     }
 
     mutating func auditResponse(_ value: ReplicaAuditResponse) {
         switch value {
-        case .same: byte(1)
+        case .same: put(byte: 1)
         case .otherPosition(let position):
-            byte(2)
-            self.position(position)
+            put(byte: 2)
+            put(position)
         case .checksums(let bytes):
-            byte(3)
-            block(bytes)
+            put(byte: 3)
+            put(bytes)
         case .rowDigests(let rowDigests, let position):
-            byte(4)
-            self.position(position)
-            number(rowDigests.count)
+            put(byte: 4)
+            put(position)
+            put(unsigned: rowDigests.count)
             for row in rowDigests {
-                key(row.key)
-                revision(row.revision)
-                digest(row.digest)
+                put(row.key)
+                put(row.revision)
+                put(row.digest)
             }
         }
     }
 
     mutating func chunk(_ value: SnapshotChunk) {
-        position(value.position)
-        revision(value.tombstoneCutoff)
-        byte(value.isLast ? 1 : 0)
-        number(value.count)
-        digest(value.digest)
-        block(value.rows)
-    }
-
-    private mutating func digest(_ value: Digest) {
-        uint64(value.high)
-        uint64(value.low)
+        put(value.position)
+        put(value.tombstoneCutoff)
+        put(byte: value.isLast ? 1 : 0)
+        put(unsigned: value.count)
+        put(value.digest)
+        put(value.rows)
     }
 }
 
 extension ByteReader {
-    mutating func auditRequest() throws(GossipCodecError) -> ReplicaAuditRequest {
+    mutating func auditRequest() throws(UnreadableValue) -> ReplicaAuditRequest {
         let code = try byte()
         switch code {
         case 1: return .root(try digest(), at: try position())
         case 2:
-            var buckets: [Int] = []
-            for _ in 0..<(try count("buckets", upTo: WireLimit.buckets)) {
-                buckets.append(Int(try number("a bucket", upTo: UInt64(WireLimit.buckets - 1))))
+            let buckets = try items(count("buckets", upTo: WireLimit.buckets)) {
+                Int(try $0.unsigned("a bucket", upTo: UInt64(WireLimit.buckets - 1)))
             }
             return .rowDigests(buckets)
         default: throw makeError(.outOfRange("the request type", value: "\(code)"))
         }
     }
 
-    mutating func auditResponse() throws(GossipCodecError) -> ReplicaAuditResponse {
+    mutating func auditResponse() throws(UnreadableValue) -> ReplicaAuditResponse {
         let code = try byte()
         switch code {
         case 1: return .same
         case 2: return .otherPosition(try position())
-        case 3: return .checksums(try block("sums", upTo: WireLimit.buckets * 24))
+        case 3: return .checksums(try data("sums", upTo: WireLimit.buckets * 24))
         case 4:
             let position = try position()
-            var rowDigests: [RowDigest] = []
-            for _ in 0..<(try count("rows", upTo: WireLimit.records)) {
-                rowDigests.append(
-                    RowDigest(key: try key(), revision: try revision(), digest: try digest())
-                )
+            let rowDigests = try items(count("rows", upTo: WireLimit.records)) {
+                RowDigest(key: try $0.key(), revision: try $0.revision(), digest: try $0.digest())
             }
             return .rowDigests(rowDigests, at: position)
         default: throw makeError(.outOfRange("the response type", value: "\(code)"))
         }
     }
 
-    mutating func chunk() throws(GossipCodecError) -> SnapshotChunk {
+    mutating func chunk() throws(UnreadableValue) -> SnapshotChunk {
         let position = try position()
-        let tombFloor = try revision()
+        let tombstoneCutoff = try revision()
         let isLast = try byte() & 1 != 0
-        let count = Int(try number("rows", upTo: UInt64(WireLimit.records)))
+        let count = Int(try unsigned("rows", upTo: UInt64(WireLimit.records)))
         let digest = try digest()
         return SnapshotChunk(
             position: position,
-            tombstoneCutoff: tombFloor,
+            tombstoneCutoff: tombstoneCutoff,
             count: count,
             isLast: isLast,
             digest: digest,
-            rows: try block("rows", upTo: StreamCodec.messageLimit)
+            rows: try data("rows", upTo: StreamCodec.messageLimit)
         )
     }
 }

@@ -29,7 +29,7 @@ package enum PacketCodec {
 
     package static func encode(_ frames: [Frame]) -> [UInt8] {
         var writer = ByteWriter()
-        writer.byte(version)
+        writer.put(byte: version)
         for frame in frames { write(frame, to: &writer) }
         return writer.bytes
     }
@@ -48,12 +48,10 @@ package enum PacketCodec {
     package static func decode(
         _ bytes: [UInt8],
         keeping isNew: (Revision) -> Bool = { _ in true }
-    ) throws(GossipCodecError) -> [Frame] {
-        var reader = ByteReader(bytes)
-        let version = try reader.byte()
-        guard version == Self.version else { throw reader.makeError(.unknownVersion(version)) }
+    ) throws(UnreadableValue) -> [Frame] {
+        var reader = try ByteReader(message: bytes)
         var frames: [Frame] = []
-        while reader.remaining > 0 {
+        while !reader.isAtEnd {
             guard frames.count < frameLimit else {
                 throw reader.makeError(.outOfRange("frames", value: "more than \(frameLimit)"))
             }
@@ -77,21 +75,21 @@ package enum PacketCodec {
         switch frame {
         case .ping(let number, let target, let sender):
             type = .ping
-            writer.number(number)
-            writer.text(target?.text ?? "")
+            writer.put(number)
+            writer.put(target?.text ?? "")
             writer.sender(sender)
         case .ack(let number, let sender):
             type = .ack
-            writer.number(number)
+            writer.put(number)
             writer.sender(sender)
         case .pingRequest(let number, let target, let address):
             type = .pingRequest
-            writer.number(number)
-            writer.text(target.text)
-            writer.text(address.text)
+            writer.put(number)
+            writer.put(target.text)
+            writer.put(address.text)
         case .nack(let number):
             type = .nack
-            writer.number(number)
+            writer.put(number)
         case .statement(let statement):
             type = .statement
             writer.statement(statement)
@@ -103,7 +101,7 @@ package enum PacketCodec {
             writer.sender(sender)
         case .want(let revision):
             type = .want
-            writer.revision(revision)
+            writer.put(revision)
         case .requestedBatch(let batch):
             type = .requestedBatch
             writer.batch(batch)
@@ -112,12 +110,12 @@ package enum PacketCodec {
             writer.sender(sender)
         case .signal(let number, let signal, let sender):
             type = .signal
-            writer.number(number)
-            writer.text(sender.text)
+            writer.put(number)
+            writer.put(sender.text)
             writer.signal(signal)
         case .signalAck(let number):
             type = .signalAck
-            writer.number(number)
+            writer.put(number)
         }
         writer.endFrame(type.rawValue, from: start)
     }
@@ -126,24 +124,24 @@ package enum PacketCodec {
     private static func read(
         _ type: FrameType,
         from body: inout ByteReader
-    ) throws(GossipCodecError) -> Frame? {
+    ) throws(UnreadableValue) -> Frame? {
         switch type {
         case .ping:
-            let number = try body.number("a number")
+            let number = try body.unsigned("a number")
             let target = try body.text("a node's name", upTo: WireLimit.name)
             return .ping(
                 number,
                 target: target.isEmpty ? nil : NodeName(target),
                 from: try body.sender()
             )
-        case .ack: return .ack(try body.number("a number"), from: try body.sender())
+        case .ack: return .ack(try body.unsigned("a number"), from: try body.sender())
         case .pingRequest:
             return .pingRequest(
-                try body.number("a number"),
+                try body.unsigned("a number"),
                 target: try body.nodeName(),
                 at: try body.address()
             )
-        case .nack: return .nack(try body.number("a number"))
+        case .nack: return .nack(try body.unsigned("a number"))
         case .statement: return .statement(try body.statement())
         case .batch: return .batch(try body.batch())
         case .have: return .have(try body.sender())
@@ -151,11 +149,11 @@ package enum PacketCodec {
         case .requestedBatch: return .requestedBatch(try body.batch())
         case .endOfBatches: return .endOfBatches(try body.sender())
         case .signal:
-            let number = try body.number("a number")
+            let number = try body.unsigned("a number")
             let sender = try body.nodeName()
             guard let signal = try body.signal() else { return nil }
             return .signal(number, signal, from: sender)
-        case .signalAck: return .signalAck(try body.number("a number"))
+        case .signalAck: return .signalAck(try body.unsigned("a number"))
         }
     }
 }
@@ -171,62 +169,82 @@ private enum SignalCode {
 }
 
 extension ByteWriter {
+    /// Reserves a frame's type and length, and returns the offset of its body.
+    mutating func beginFrame() -> Int {
+        bytes.append(0)
+        bytes.append(0)
+        return bytes.count
+    }
+
+    /// Fills in the header of the frame whose body begins at `start`; short frames move no bytes.
+    mutating func endFrame(_ type: UInt8, from start: Int) {
+        let length = bytes.count - start
+        bytes[start - 2] = type
+        guard length >= 0x80 else {
+            bytes[start - 1] = UInt8(length)
+            return
+        }
+        var head = ByteWriter()
+        head.put(unsigned: length)
+        bytes.replaceSubrange(start - 1..<start, with: head.bytes)
+    }
+
     mutating func signal(_ value: Signal) {
         switch value {
         case .kill(let order):
-            byte(SignalCode.kill)
-            text(order.run.text)
-            text(order.author)
-            signed(order.requestedAt.unixMilliseconds)
-            byte(order.grace == nil ? 0 : 1)
-            signed(order.grace?.milliseconds ?? 0)
+            put(byte: SignalCode.kill)
+            put(order.run.text)
+            put(order.author)
+            put(order.requestedAt)
+            put(byte: order.grace == nil ? 0 : 1)
+            put(order.grace?.milliseconds ?? 0)
         case .settled(let shards):
-            byte(SignalCode.settled)
+            put(byte: SignalCode.settled)
             self.shards(shards)
         case .passed(let shards):
-            byte(SignalCode.passed)
+            put(byte: SignalCode.passed)
             self.shards(shards)
         case .ran(let lastNodes):
-            byte(SignalCode.ran)
-            number(lastNodes.count)
+            put(byte: SignalCode.ran)
+            put(unsigned: lastNodes.count)
             for lastNode in lastNodes {
-                text(lastNode.job.text)
-                text(lastNode.node.text)
-                signed(lastNode.fence.rawValue)
+                put(lastNode.job.text)
+                put(lastNode.node.text)
+                put(lastNode.fence.rawValue)
             }
         case .triggers:
-            byte(SignalCode.triggers)
+            put(byte: SignalCode.triggers)
         case .notifier:
-            byte(SignalCode.notifier)
+            put(byte: SignalCode.notifier)
         case .timers(let hint):
-            byte(SignalCode.timers)
-            text(hint.job.text)
-            signed(hint.at.unixMilliseconds)
-            signed(Int64(hint.lanes.rawValue))
+            put(byte: SignalCode.timers)
+            put(hint.job.text)
+            put(hint.at)
+            put(Int64(hint.lanes.rawValue))
         }
     }
 
     /// Writes times as one base plus small deltas, since most shards are at the same tick.
     private mutating func shards(_ shards: [SettledShard]) {
         let base = shards.map(\.through).max() ?? .epoch
-        signed(base.unixMilliseconds)
-        number(shards.count)
+        put(base)
+        put(unsigned: shards.count)
         for settled in shards {
-            number(settled.shard.number)
-            signed(base.unixMilliseconds - settled.through.unixMilliseconds)
+            put(unsigned: settled.shard.number)
+            put(base.unixMilliseconds - settled.through.unixMilliseconds)
         }
     }
 }
 
 extension ByteReader {
-    mutating func signal() throws(GossipCodecError) -> Signal? {
+    mutating func signal() throws(UnreadableValue) -> Signal? {
         switch try byte() {
         case SignalCode.kill:
             let run = RunID(try text("a run", upTo: WireLimit.name))
             let author = try text("an author", upTo: WireLimit.text)
             let requested = try instant()
             let hasGrace = try byte() & 1 != 0
-            let grace = try signed("a grace period", within: WireLimit.milliseconds)
+            let grace = try number("a grace period", within: WireLimit.milliseconds)
             return .kill(
                 KillOrder(
                     run: run,
@@ -243,7 +261,7 @@ extension ByteReader {
         case SignalCode.timers:
             let job = UID(try text("a job", upTo: WireLimit.name))
             let at = try instant()
-            let lanes = try signed("lanes", within: Int64(UInt16.max))
+            let lanes = try number("lanes", within: Int64(UInt16.max))
             return .timers(
                 TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: UInt16(clamping: lanes)))
             )
@@ -251,33 +269,25 @@ extension ByteReader {
         }
     }
 
-    private mutating func lastNodes() throws(GossipCodecError) -> [LastNode] {
-        var lastNodes: [LastNode] = []
-        for _ in 0..<(try count("placements", upTo: WireLimit.lastNodes)) {
-            lastNodes.append(
-                LastNode(
-                    job: UID(try text("a job", upTo: WireLimit.name)),
-                    node: try nodeName(),
-                    fence: FencingToken(try signed("a fencing token"))
-                )
+    private mutating func lastNodes() throws(UnreadableValue) -> [LastNode] {
+        try items(count("placements", upTo: WireLimit.lastNodes)) { reader in
+            LastNode(
+                job: UID(try reader.text("a job", upTo: WireLimit.name)),
+                node: try reader.nodeName(),
+                fence: FencingToken(try reader.number("a fencing token"))
             )
         }
-        return lastNodes
     }
 
-    private mutating func settledShards() throws(GossipCodecError) -> [SettledShard] {
+    private mutating func settledShards() throws(UnreadableValue) -> [SettledShard] {
         let base = try instant()
-        var shards: [SettledShard] = []
-        for _ in 0..<(try count("settled shards", upTo: WireLimit.settled)) {
-            let shard = try number("a shard", upTo: UInt64(VirtualShard.count - 1))
-            let behind = try signed("a timestamp", within: WireLimit.milliseconds)
-            shards.append(
-                SettledShard(
-                    shard: VirtualShard(number: Int(shard)),
-                    through: base + .milliseconds(-behind)
-                )
+        return try items(count("settled shards", upTo: WireLimit.settled)) { reader in
+            let shard = try reader.unsigned("a shard", upTo: UInt64(VirtualShard.count - 1))
+            let behind = try reader.number("a timestamp", within: WireLimit.milliseconds)
+            return SettledShard(
+                shard: VirtualShard(number: Int(shard)),
+                through: base + .milliseconds(-behind)
             )
         }
-        return shards
     }
 }

@@ -31,66 +31,65 @@ package enum StreamCodec {
 
     package static func encode(_ request: StreamRequest) -> [UInt8] {
         var writer = ByteWriter()
-        writer.byte(PacketCodec.version)
+        writer.put(byte: PacketCodec.version)
         switch request {
         case .pushPull(let roster):
-            writer.byte(RequestType.pushPull.rawValue)
+            writer.put(byte: RequestType.pushPull.rawValue)
             writer.roster(roster)
         case .compare(let rosterDigest):
-            writer.byte(RequestType.compare.rawValue)
+            writer.put(byte: RequestType.compare.rawValue)
             writer.rosterDigest(rosterDigest)
         case .pull(let revision):
-            writer.byte(RequestType.pull.rawValue)
-            writer.revision(revision)
+            writer.put(byte: RequestType.pull.rawValue)
+            writer.put(revision)
         case .snapshot(let key, let base):
-            writer.byte(RequestType.snapshot.rawValue)
-            writer.byte((key == nil ? 0 : 1) | (base == nil ? 0 : 2))
-            if let key { writer.key(key) }
-            if let base { writer.position(base) }
+            writer.put(byte: RequestType.snapshot.rawValue)
+            writer.put(byte: (key == nil ? 0 : 1) | (base == nil ? 0 : 2))
+            if let key { writer.put(key) }
+            if let base { writer.put(base) }
         case .audit(let audit):
-            writer.byte(RequestType.audit.rawValue)
+            writer.put(byte: RequestType.audit.rawValue)
             writer.auditRequest(audit)
         case .ping(let target):
-            writer.byte(RequestType.ping.rawValue)
-            writer.text(target.text)
+            writer.put(byte: RequestType.ping.rawValue)
+            writer.put(target.text)
         }
         return writer.bytes
     }
 
     package static func encode(_ reply: StreamReply) -> [UInt8] {
         var writer = ByteWriter()
-        writer.byte(PacketCodec.version)
+        writer.put(byte: PacketCodec.version)
         switch reply {
         case .roster(let roster):
-            writer.byte(ReplyType.roster.rawValue)
+            writer.put(byte: ReplyType.roster.rawValue)
             writer.roster(roster)
         case .difference(let roster, let wanted):
-            writer.byte(ReplyType.difference.rawValue)
+            writer.put(byte: ReplyType.difference.rawValue)
             writer.roster(roster)
             writer.hashes(wanted)
         case .batches(let batches):
-            writer.byte(ReplyType.batches.rawValue)
-            writer.number(batches.count)
-            for batch in batches { writer.batch(batch) }
+            writer.put(byte: ReplyType.batches.rawValue)
+            writer.put(each: batches) { $0.batch($1) }
         case .compacted(let oldest):
-            writer.byte(ReplyType.compacted.rawValue)
-            writer.revision(oldest)
+            writer.put(byte: ReplyType.compacted.rawValue)
+            writer.put(oldest)
         case .chunk(let chunk):
-            writer.byte(ReplyType.chunk.rawValue)
+            writer.put(byte: ReplyType.chunk.rawValue)
             writer.chunk(chunk)
-        case .busy: writer.byte(ReplyType.busy.rawValue)
+        case .busy: writer.put(byte: ReplyType.busy.rawValue)
         case .tooLarge(let revision):
-            writer.byte(ReplyType.tooLarge.rawValue)
-            writer.revision(revision)
+            writer.put(byte: ReplyType.tooLarge.rawValue)
+            writer.put(revision)
         case .audit(let response):
-            writer.byte(ReplyType.audit.rawValue)
+            writer.put(byte: ReplyType.audit.rawValue)
             writer.auditResponse(response)
         case .pong(let sender):
-            writer.byte(ReplyType.pong.rawValue)
+            writer.put(byte: ReplyType.pong.rawValue)
             writer.sender(sender)
         case .refused(let why):
-            writer.byte(ReplyType.refused.rawValue)
-            writer.text(String(why.prefix(200)))
+            writer.put(byte: ReplyType.refused.rawValue)
+            writer.put(String(why.prefix(200)))
         }
         return writer.bytes
     }
@@ -98,8 +97,8 @@ package enum StreamCodec {
     /// Decodes a request; safe for arbitrary input.
     package static func decodeRequest(
         _ bytes: [UInt8]
-    ) throws(GossipCodecError) -> StreamRequest {
-        var reader = try makeReader(bytes)
+    ) throws(UnreadableValue) -> StreamRequest {
+        var reader = try ByteReader(message: bytes)
         let code = try reader.byte()
         guard let type = RequestType(rawValue: code) else {
             throw reader.makeError(.unknownFrame(code))
@@ -120,8 +119,8 @@ package enum StreamCodec {
     }
 
     /// Decodes a response; safe for arbitrary input.
-    package static func decodeReply(_ bytes: [UInt8]) throws(GossipCodecError) -> StreamReply {
-        var reader = try makeReader(bytes)
+    package static func decodeReply(_ bytes: [UInt8]) throws(UnreadableValue) -> StreamReply {
+        var reader = try ByteReader(message: bytes)
         let code = try reader.byte()
         guard let type = ReplyType(rawValue: code) else {
             throw reader.makeError(.unknownFrame(code))
@@ -130,11 +129,8 @@ package enum StreamCodec {
         case .roster: return .roster(try reader.roster())
         case .difference: return .difference(try reader.roster(), wanted: try reader.hashes())
         case .batches:
-            var batches: [ChangeBatch] = []
-            for _ in 0..<(try reader.count("batches", upTo: WireLimit.batches)) {
-                batches.append(try reader.batch())
-            }
-            return .batches(batches)
+            let count = try reader.count("batches", upTo: WireLimit.batches)
+            return .batches(try reader.items(count) { try $0.batch() })
         case .compacted: return .compacted(oldest: try reader.revision())
         case .chunk: return .chunk(try reader.chunk())
         case .busy: return .busy
@@ -151,51 +147,35 @@ package enum StreamCodec {
         writer.batch(batch)
         return writer.bytes.count
     }
-
-    private static func makeReader(_ bytes: [UInt8]) throws(GossipCodecError) -> ByteReader {
-        var reader = ByteReader(bytes)
-        let version = try reader.byte()
-        guard version == PacketCodec.version else {
-            throw reader.makeError(.unknownVersion(version))
-        }
-        return reader
-    }
 }
 
 extension ByteWriter {
+    /// Writes a length-prefixed entry, to which a later release can append fields.
+    private mutating func entry(_ write: (inout Self) -> Void) {
+        var entry = ByteWriter()
+        write(&entry)
+        put(entry.bytes)
+    }
+
     mutating func roster(_ value: RosterSnapshot) {
-        // Entries are length-prefixed, so that a later release can append fields.
-        var entry = ByteWriter()
-        entry.sender(value.sender)
-        block(entry.bytes)
-        number(value.statements.count)
-        for statement in value.statements {
-            entry = ByteWriter()
-            entry.statement(statement)
-            block(entry.bytes)
+        entry { $0.sender(value.sender) }
+        put(each: value.statements) { writer, statement in writer.entry { $0.statement(statement) }
         }
     }
-}
 
-extension ByteWriter {
     mutating func rosterDigest(_ value: RosterDigest) {
-        var entry = ByteWriter()
-        entry.sender(value.sender)
-        block(entry.bytes)
-        entry = ByteWriter()
-        entry.statement(value.statement)
-        block(entry.bytes)
+        entry { $0.sender(value.sender) }
+        entry { $0.statement(value.statement) }
         hashes(value.hashes)
     }
 
     mutating func hashes(_ values: [UInt64]) {
-        number(values.count)
-        for value in values { uint64(value) }
+        put(each: values) { $0.put(fixed: $1) }
     }
 }
 
 extension ByteReader {
-    mutating func rosterDigest() throws(GossipCodecError) -> RosterDigest {
+    mutating func rosterDigest() throws(UnreadableValue) -> RosterDigest {
         var entry = try nestedReader("a sender", upTo: WireLimit.entry)
         let sender = try entry.sender()
         entry = try nestedReader("a member", upTo: WireLimit.entry)
@@ -203,15 +183,11 @@ extension ByteReader {
         return RosterDigest(sender: sender, statement: statement, hashes: try hashes())
     }
 
-    mutating func hashes() throws(GossipCodecError) -> [UInt64] {
-        var values: [UInt64] = []
-        for _ in 0..<(try count("marks", upTo: RosterSnapshot.limit)) {
-            values.append(try uint64())
-        }
-        return values
+    mutating func hashes() throws(UnreadableValue) -> [UInt64] {
+        try items(count("marks", upTo: RosterSnapshot.limit)) { try $0.fixed() }
     }
 
-    mutating func roster() throws(GossipCodecError) -> RosterSnapshot {
+    mutating func roster() throws(UnreadableValue) -> RosterSnapshot {
         var entry = try nestedReader("a sender", upTo: WireLimit.entry)
         let sender = try entry.sender()
         var statements: [Statement] = []

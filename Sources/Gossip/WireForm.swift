@@ -25,121 +25,90 @@ enum WireLimit {
 }
 
 extension ByteWriter {
-    mutating func position(_ value: Position) {
-        revision(value.revision)
-        uint64(value.digest.high)
-        uint64(value.digest.low)
-    }
-
-    mutating func revision(_ value: Revision) {
-        number(UInt64(value.epoch))
-        number(value.sequence)
-    }
-
     mutating func sender(_ value: Sender) {
-        text(value.name.text)
-        number(value.bootEpoch)
-        position(value.position)
+        put(value.name.text)
+        put(value.bootEpoch)
+        put(value.position)
         health(value.health)
     }
 
     mutating func health(_ value: PeerHealth) {
-        number(UInt64(value.load.running))
-        number(UInt64(value.load.slots))
-        byte(value.healthScore)
-        uint64(value.rosterDigest)
+        put(UInt64(value.load.running))
+        put(UInt64(value.load.slots))
+        put(byte: value.healthScore)
+        put(fixed: value.rosterDigest)
         // 0 encodes a missing time; a clock before 1970 is wrong anyway.
         let milliseconds = value.wallClock?.unixMilliseconds ?? -1
-        number(milliseconds < 0 ? 0 : UInt64(milliseconds) + 1)
+        put(milliseconds < 0 ? 0 : UInt64(milliseconds) + 1)
     }
 
     mutating func statement(_ value: Statement) {
         member(value.member)
-        number(value.ageInSeconds)
-        text(value.accuser.text)
+        put(value.ageInSeconds)
+        put(value.accuser.text)
         // Release 0.1.0 reads up to here, and passes on no more than that.
         guard !value.member.missingZones.isEmpty else { return }
-        number(value.member.missingZones.count)
-        for zone in value.member.missingZones { text(zone) }
+        put(each: value.member.missingZones) { $0.put($1) }
     }
 
     mutating func member(_ value: Member) {
-        text(value.name.text)
-        byte(value.role.rawValue)
-        byte(value.version.state.rawValue)
-        byte(value.flags.rawValue)
-        number(value.version.bootEpoch)
-        number(UInt64(value.version.incarnation))
-        text(value.address.text)
-        text(value.httpAddress)
-        text(value.release)
-        byte(value.wireVersion)
-        text(value.zoneData)
-        number(value.tags.count)
-        for (key, tag) in value.tags.sorted(by: { $0.key < $1.key }) {
-            text(key)
-            text(tag)
-        }
+        put(value.name.text)
+        put(byte: value.role.rawValue)
+        put(byte: value.version.state.rawValue)
+        put(byte: value.flags.rawValue)
+        put(value.version.bootEpoch)
+        put(UInt64(value.version.incarnation))
+        put(value.address.text)
+        put(value.httpAddress)
+        put(value.release)
+        put(byte: value.wireVersion)
+        put(value.zoneData)
+        put(named: value.tags) { $0.put($1) }
     }
 
     mutating func batch(_ value: ChangeBatch) {
-        position(value.previous)
-        position(value.position)
-        number(value.records.count)
-        for record in value.records { self.record(record) }
-    }
-
-    mutating func record(_ value: ObjectRecord) {
-        key(value.key)
-        text(value.uid.text)
-        signed(value.version.rawValue)
-        revision(value.revision)
-        byte(value.isDeleted ? 1 : 0)
-        block(value.body)
-        uint64(value.digest.high)
-        uint64(value.digest.low)
-        signed(value.createdAt.unixMilliseconds)
-        signed(value.updatedAt.unixMilliseconds)
-        text(value.author)
-    }
-
-    mutating func key(_ value: ObjectKey) {
-        text(value.tenant)
-        text(value.kind.rawValue)
-        text(value.name)
+        put(value.previous)
+        put(value.position)
+        put(each: value.records) { writer, record in
+            writer.put(record.key)
+            writer.put(stateOf: record)
+        }
     }
 }
 
 extension ByteReader {
-    mutating func nodeName() throws(GossipCodecError) -> NodeName {
+    /// Starts reading a datagram or a stream message, after checking its version.
+    init(message bytes: [UInt8]) throws(UnreadableValue) {
+        self.init(bytes)
+        let version = try byte()
+        guard version == PacketCodec.version else { throw makeError(.unknownVersion(version)) }
+    }
+
+    mutating func nodeName() throws(UnreadableValue) -> NodeName {
         let text = try text("a node's name", upTo: WireLimit.name)
         guard !text.isEmpty else { throw makeError(.outOfRange("a node's name", value: "empty")) }
         return NodeName(text)
     }
 
-    mutating func address() throws(GossipCodecError) -> PeerAddress {
+    mutating func address() throws(UnreadableValue) -> PeerAddress {
         PeerAddress(try text("an address", upTo: WireLimit.address))
     }
 
     /// Reads a boot epoch, bounded so that it can always be incremented.
-    mutating func bootEpoch() throws(GossipCodecError) -> UInt64 {
-        try number("a boot epoch", upTo: 1 << 62)
+    mutating func bootEpoch() throws(UnreadableValue) -> UInt64 {
+        try unsigned("a boot epoch", upTo: 1 << 62)
     }
 
-    mutating func digest() throws(GossipCodecError) -> Digest {
-        Digest(high: try uint64(), low: try uint64())
+    mutating func revision() throws(UnreadableValue) -> Revision {
+        let epoch = try unsigned("an epoch", upTo: UInt64(UInt32.max))
+        return Revision(epoch: UInt32(epoch), sequence: try unsigned("a sequence"))
     }
 
-    mutating func revision() throws(GossipCodecError) -> Revision {
-        let epoch = try number("an epoch", upTo: UInt64(UInt32.max))
-        return Revision(epoch: UInt32(epoch), sequence: try number("a sequence"))
-    }
-
-    mutating func position() throws(GossipCodecError) -> Position {
+    mutating func position() throws(UnreadableValue) -> Position {
         Position(revision: try revision(), digest: try digest())
     }
 
-    mutating func sender() throws(GossipCodecError) -> Sender {
+    mutating func sender() throws(UnreadableValue) -> Sender {
         Sender(
             name: try nodeName(),
             bootEpoch: try bootEpoch(),
@@ -148,12 +117,12 @@ extension ByteReader {
         )
     }
 
-    mutating func health() throws(GossipCodecError) -> PeerHealth {
-        let running = try number("runs", upTo: UInt64(UInt32.max))
-        let slots = try number("slots", upTo: UInt64(UInt32.max))
+    mutating func health() throws(UnreadableValue) -> PeerHealth {
+        let running = try unsigned("runs", upTo: UInt64(UInt32.max))
+        let slots = try unsigned("slots", upTo: UInt64(UInt32.max))
         let healthScore = try byte()
-        let digest = try uint64()
-        let clock = try number("a wall clock", upTo: UInt64(WireLimit.milliseconds))
+        let digest = try fixed()
+        let clock = try unsigned("a wall clock", upTo: UInt64(WireLimit.milliseconds))
         return PeerHealth(
             load: MemberLoad(running: UInt32(running), slots: UInt32(slots)),
             healthScore: min(healthScore, UInt8(Prober.maxHealthScore)),
@@ -162,19 +131,20 @@ extension ByteReader {
         )
     }
 
-    mutating func statement() throws(GossipCodecError) -> Statement {
+    mutating func statement() throws(UnreadableValue) -> Statement {
         var member = try member()
-        let age = try number("an age", upTo: WireLimit.seconds)
+        let age = try unsigned("an age", upTo: WireLimit.seconds)
         let accuser = try nodeName()
-        if remaining > 0 {
-            for _ in 0..<(try count("time zones", upTo: WireLimit.zones)) {
-                member.missingZones.append(try text("a time zone", upTo: WireLimit.zone))
+        if !isAtEnd {
+            let count = try count("time zones", upTo: WireLimit.zones)
+            member.missingZones = try items(count) {
+                try $0.text("a time zone", upTo: WireLimit.zone)
             }
         }
         return Statement(member, ageInSeconds: age, by: accuser)
     }
 
-    mutating func member() throws(GossipCodecError) -> Member {
+    mutating func member() throws(UnreadableValue) -> Member {
         let name = try nodeName()
         let roleCode = try byte()
         guard let role = MemberRole(rawValue: roleCode) else {
@@ -186,7 +156,7 @@ extension ByteReader {
         }
         let flags = try byte()
         let bootEpoch = try bootEpoch()
-        let incarnation = try number("an incarnation", upTo: UInt64(UInt32.max))
+        let incarnation = try unsigned("an incarnation", upTo: UInt64(UInt32.max))
         let version = MemberVersion(
             bootEpoch: bootEpoch,
             incarnation: UInt32(incarnation),
@@ -205,14 +175,14 @@ extension ByteReader {
         return member
     }
 
-    mutating func batch() throws(GossipCodecError) -> ChangeBatch {
+    mutating func batch() throws(UnreadableValue) -> ChangeBatch {
         let previous = try position()
         let position = try position()
         let count = try count("records", upTo: WireLimit.records)
         guard count > 0, previous.revision < position.revision else {
             throw makeError(.outOfRange("a batch", value: "empty or out of order"))
         }
-        let records = try records(count)
+        let records = try items(count) { try $0.record() }
         guard records.allSatisfy({ $0.revision == position.revision }) else {
             throw makeError(.outOfRange("a record's revision", value: "different from its batch's"))
         }
@@ -220,26 +190,20 @@ extension ByteReader {
     }
 
     /// Peeks at the revision of the next batch without consuming it.
-    func batchRevision() throws(GossipCodecError) -> Revision {
+    func batchRevision() throws(UnreadableValue) -> Revision {
         var reader = self
         _ = try reader.position()
         return try reader.revision()
     }
 
-    mutating func records(_ count: Int) throws(GossipCodecError) -> [ObjectRecord] {
-        var records: [ObjectRecord] = []
-        for _ in 0..<count { records.append(try record()) }
-        return records
-    }
-
-    mutating func record() throws(GossipCodecError) -> ObjectRecord {
+    mutating func record() throws(UnreadableValue) -> ObjectRecord {
         ObjectRecord(
             key: try key(),
             uid: UID(try text("a uid", upTo: WireLimit.name)),
-            version: Version(try signed("a version")),
+            version: Version(try number("a version")),
             revision: try revision(),
             isDeleted: try byte() & 1 != 0,
-            body: try block("a body", upTo: WireLimit.body),
+            body: try data("a body", upTo: WireLimit.body),
             digest: try digest(),
             createdAt: try instant(),
             updatedAt: try instant(),
@@ -247,7 +211,7 @@ extension ByteReader {
         )
     }
 
-    mutating func key() throws(GossipCodecError) -> ObjectKey {
+    mutating func key() throws(UnreadableValue) -> ObjectKey {
         let tenant = try text("a tenant", upTo: WireLimit.name)
         let kindName = try text("a kind", upTo: WireLimit.name)
         guard let kind = ObjectKind(rawValue: kindName) else {
@@ -260,7 +224,7 @@ extension ByteReader {
         )
     }
 
-    mutating func instant() throws(GossipCodecError) -> Instant {
-        Instant(unixMilliseconds: try signed("a timestamp", within: WireLimit.milliseconds))
+    mutating func instant() throws(UnreadableValue) -> Instant {
+        Instant(unixMilliseconds: try number("a timestamp", within: WireLimit.milliseconds))
     }
 }

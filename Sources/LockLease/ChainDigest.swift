@@ -17,22 +17,22 @@ package enum ChainDigest {
         revision: Revision,
         records: [ObjectRecord]
     ) -> Digest {
-        var form = CanonicalForm()
-        form.append(previous)
-        form.append(UInt64(revision.epoch))
-        form.append(revision.sequence)
-        form.append(UInt64(records.count))
+        var form = ByteWriter()
+        form.put(previous)
+        form.put(fixed: UInt64(revision.epoch))
+        form.put(fixed: revision.sequence)
+        form.put(fixed: UInt64(records.count))
         for record in records {
-            form.append(record.key.tenant)
-            form.append(record.key.kind.rawValue)
-            form.append(record.key.name)
-            form.append(record.uid.text)
-            form.append(UInt64(bitPattern: record.version.rawValue))
-            form.append(record.isDeleted ? 1 : 0)
-            form.append(record.digest)
-            form.append(UInt64(bitPattern: record.createdAt.unixMilliseconds))
-            form.append(UInt64(bitPattern: record.updatedAt.unixMilliseconds))
-            form.append(record.author)
+            form.put(fixed: record.key.tenant)
+            form.put(fixed: record.key.kind.rawValue)
+            form.put(fixed: record.key.name)
+            form.put(fixed: record.uid.text)
+            form.put(fixed: UInt64(bitPattern: record.version.rawValue))
+            form.put(fixed: record.isDeleted ? 1 : 0)
+            form.put(record.digest)
+            form.put(fixed: UInt64(bitPattern: record.createdAt.unixMilliseconds))
+            form.put(fixed: UInt64(bitPattern: record.updatedAt.unixMilliseconds))
+            form.put(fixed: record.author)
         }
         return Hashing.digest(form.bytes)
     }
@@ -45,26 +45,5 @@ package enum ChainDigest {
     /// The expected record digest for a body given as an array slice.
     package static func digest(ofBody body: ArraySlice<UInt8>) -> Digest {
         Hashing.digest(body)
-    }
-}
-
-/// An unambiguous encoding of a sequence of fields, in which every string is length-prefixed.
-private struct CanonicalForm {
-    var bytes: [UInt8] = []
-
-    mutating func append(_ number: UInt64) {
-        for shift in stride(from: 56, through: 0, by: -8) {
-            bytes.append(UInt8(truncatingIfNeeded: number >> UInt64(shift)))
-        }
-    }
-
-    mutating func append(_ text: String) {
-        append(UInt64(text.utf8.count))
-        bytes.append(contentsOf: text.utf8)
-    }
-
-    mutating func append(_ digest: Digest) {
-        append(digest.high)
-        append(digest.low)
     }
 }

@@ -1,74 +1,39 @@
-// An unambiguous encoding of numbers and strings, for digests and remembered requests.
+// The fixed-width format of digest columns and remembered requests.
 
 package import Vocabulary
 
-/// Writes fixed-width big-endian numbers and length-prefixed strings.
+/// A digest or a request's outcome, encoded with eight bytes for each number and length.
 package struct PackedBytes {
-    package private(set) var bytes: [UInt8]
+    var writer = ByteWriter(capacity: 16)
 
-    package init(bytes: [UInt8] = []) { self.bytes = bytes }
+    package init() {}
 
-    mutating func put(_ number: Int64) {
-        put(UInt64(bitPattern: number))
-    }
+    package var bytes: [UInt8] { writer.bytes }
 
-    mutating func put(_ text: String) {
-        put(Int64(text.utf8.count))
-        bytes += text.utf8
-    }
-
-    package mutating func put(_ digest: Digest) {
-        put(digest.high)
-        put(digest.low)
-    }
+    package mutating func put(_ digest: Digest) { writer.put(digest) }
+    mutating func put(_ number: Int64) { writer.put(fixed: UInt64(bitPattern: number)) }
+    mutating func put(_ text: String) { writer.put(fixed: text) }
 
     mutating func put(_ revision: Revision) {
         put(Int64(revision.epoch))
-        put(revision.sequence)
-    }
-
-    private mutating func put(_ number: UInt64) {
-        for shift in stride(from: UInt64(56), through: 0, by: -8) {
-            bytes.append(UInt8(truncatingIfNeeded: number >> shift))
-        }
+        writer.put(fixed: revision.sequence)
     }
 }
 
-/// Decodes the output of ``PackedBytes``, returning `nil` past the end.
+/// Decodes ``PackedBytes``, returning `nil` past the end.
 package struct PackedReader {
-    private var rest: ArraySlice<UInt8>
+    private var reader: ByteReader
 
-    package init(_ bytes: [UInt8]) {
-        rest = bytes[...]
-    }
+    package init(_ bytes: [UInt8]) { reader = ByteReader(bytes) }
 
-    var isAtEnd: Bool { rest.isEmpty }
+    var isAtEnd: Bool { reader.isAtEnd }
 
-    package mutating func number() -> Int64? {
-        uint64().map { Int64(bitPattern: $0) }
-    }
-
-    mutating func text() -> String? {
-        guard let count = number(), count >= 0, count <= rest.count else { return nil }
-        defer { rest = rest.dropFirst(Int(count)) }
-        return String(decoding: rest.prefix(Int(count)), as: UTF8.self)
-    }
-
-    package mutating func digest() -> Digest? {
-        guard let high = uint64(), let low = uint64() else { return nil }
-        return Digest(high: high, low: low)
-    }
+    package mutating func digest() -> Digest? { ifValid { try reader.digest() } }
+    package mutating func number() -> Int64? { ifValid { Int64(bitPattern: try reader.fixed()) } }
+    mutating func text() -> String? { ifValid { try reader.text(length: reader.fixed()) } }
 
     mutating func revision() -> Revision? {
-        guard let epoch = number().flatMap({ UInt32(exactly: $0) }), let sequence = uint64() else {
-            return nil
-        }
-        return Revision(epoch: epoch, sequence: sequence)
-    }
-
-    private mutating func uint64() -> UInt64? {
-        guard rest.count >= 8 else { return nil }
-        defer { rest = rest.dropFirst(8) }
-        return rest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+        guard let epoch = number().flatMap({ UInt32(exactly: $0) }) else { return nil }
+        return ifValid { Revision(epoch: epoch, sequence: try reader.fixed()) }
     }
 }

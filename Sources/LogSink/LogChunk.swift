@@ -35,92 +35,54 @@ extension LogChunk {
     private static let marker: UInt8 = 0x03
 
     var packed: [UInt8] {
-        var packed: [UInt8] = []
-        packed.reserveCapacity(size + 8 + batch.segments.count * 6)
-        packed.append(Self.marker)
-        Self.append(UInt64(batch.segments.count), to: &packed)
+        var writer = ByteWriter(capacity: size + 8 + batch.segments.count * 6)
+        writer.put(byte: Self.marker)
         var time: Int64 = 0
-        for segment in batch.segments {
-            Self.append(UInt64(segment.size) << 2 | segment.stream.code, to: &packed)
-            let delta = segment.at.unixMilliseconds &- time
-            // Zigzag: small steps back in time stay small numbers.
-            Self.append(UInt64(bitPattern: delta << 1 ^ delta >> 63), to: &packed)
+        writer.put(each: batch.segments) { writer, segment in
+            writer.put(UInt64(segment.size) << 2 | segment.stream.code)
+            writer.put(segment.at.unixMilliseconds &- time)
             time = segment.at.unixMilliseconds
         }
-        packed += batch.text
-        return packed
+        writer.bytes += batch.text
+        return writer.bytes
     }
 
     /// Decodes a stored chunk, stopping at the first invalid data.
     init(start: Int64, packed: [UInt8]) {
         self.init(start: start)
-        var position = 0
         guard packed.first == Self.marker else {
             readLegacyLines(from: packed)
             return
         }
-        position = 1
-        guard let count = Self.readNumber(from: packed, &position) else { return }
-        var headers: [LogBatch.Segment] = []
+        var reader = ByteReader(packed, in: 1..<packed.count)
         var time: Int64 = 0
-        for _ in 0..<min(count, UInt64(packed.count)) {
-            guard let header = Self.readHeader(from: packed, &position, after: &time) else {
-                return
-            }
-            headers.append(header)
-        }
-        for header in headers {
-            guard header.size > 0, header.size <= packed.count - position else { return }
-            add(packed, in: position..<position + header.size, of: header)
-            position += header.size
+        let headers = ifValid { try reader.list { try $0.segment(after: &time) } }
+        for header in headers ?? [] {
+            guard header.size > 0, let range = ifValid({ try reader.skip(UInt64(header.size)) })
+            else { return }
+            add(packed, in: range, of: header)
         }
     }
 
     /// Decodes a chunk in the per-line format of the first releases.
     private mutating func readLegacyLines(from packed: [UInt8]) {
-        var position = 0
+        var reader = ByteReader(packed)
         var time: Int64 = 0
-        while let header = Self.readHeader(from: packed, &position, after: &time),
-            header.size <= packed.count - position
+        while let header = ifValid({ try reader.segment(after: &time) }),
+            let range = ifValid({ try reader.skip(UInt64(header.size)) })
         {
-            let text = packed[position..<position + header.size]
-            batch.append(LogLine(stream: header.stream, at: header.at, text: Array(text)))
-            position += header.size
+            batch.append(LogLine(stream: header.stream, at: header.at, text: Array(packed[range])))
         }
     }
+}
 
-    private static func readHeader(
-        from bytes: [UInt8],
-        _ position: inout Int,
-        after time: inout Int64
-    ) -> LogBatch.Segment? {
-        guard let header = readNumber(from: bytes, &position),
-            let step = readNumber(from: bytes, &position),
-            let stream = LogStream(code: header & 3), let size = Int(exactly: header >> 2)
-        else { return nil }
-        time &+= Int64(bitPattern: step >> 1) ^ -Int64(bitPattern: step & 1)
+extension ByteReader {
+    fileprivate mutating func segment(after time: inout Int64) throws -> LogBatch.Segment {
+        let header = try unsigned()
+        time &+= try number()
+        guard let stream = LogStream(code: header & 3), let size = Int(exactly: header >> 2)
+        else { throw UnreadableValue() }
         return LogBatch.Segment(stream: stream, at: Instant(unixMilliseconds: time), size: size)
-    }
-
-    private static func append(_ number: UInt64, to bytes: inout [UInt8]) {
-        var rest = number
-        while rest > 0x7F {
-            bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-            rest >>= 7
-        }
-        bytes.append(UInt8(rest))
-    }
-
-    private static func readNumber(from bytes: [UInt8], _ position: inout Int) -> UInt64? {
-        var number: UInt64 = 0
-        for shift in stride(from: UInt64(0), to: 64, by: 7) {
-            guard position < bytes.count else { return nil }
-            let byte = bytes[position]
-            position += 1
-            number |= UInt64(byte & 0x7F) << shift
-            if byte < 0x80 { return number }
-        }
-        return nil
     }
 }
 

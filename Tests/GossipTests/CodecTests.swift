@@ -21,14 +21,14 @@ import Vocabulary
         let known = Samples.frames[0]
         let bytes = PacketCodec.encode([known])
         #expect(try PacketCodec.decode(bytes + [0x7E, 3, 1, 2, 3]) == [known])
-        let error = #expect(throws: GossipCodecError.self) {
+        let error = #expect(throws: UnreadableValue.self) {
             try PacketCodec.decode(bytes + [0x80, 0])
         }
         #expect(error?.kind == .unknownFrame(0x80))
     }
 
     @Test func `of another wire version are refused with a sentence`() {
-        let error = #expect(throws: GossipCodecError.self) {
+        let error = #expect(throws: UnreadableValue.self) {
             try PacketCodec.decode([9, 1, 0])
         }
         #expect(
@@ -76,9 +76,9 @@ import Vocabulary
     @Test func `claiming absurd lengths are refused before anything is made`() {
         let huge: [UInt8] = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01]
         for head in [[1, 0x20], [1, 0x30, 4, 1], [1, 2], [1, 4]] as [[UInt8]] {
-            #expect(throws: GossipCodecError.self) { try PacketCodec.decode(head + huge) }
-            #expect(throws: GossipCodecError.self) { try StreamCodec.decodeReply(head + huge) }
-            #expect(throws: GossipCodecError.self) { try StreamCodec.decodeRequest(head + huge) }
+            #expect(throws: UnreadableValue.self) { try PacketCodec.decode(head + huge) }
+            #expect(throws: UnreadableValue.self) { try StreamCodec.decodeReply(head + huge) }
+            #expect(throws: UnreadableValue.self) { try StreamCodec.decodeRequest(head + huge) }
         }
     }
 

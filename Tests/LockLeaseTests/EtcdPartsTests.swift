@@ -179,11 +179,11 @@ import Vocabulary
     }
 
     @Test func `take few bytes for small numbers and read all of them`() throws {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         let numbers: [Int64] = [0, 1, -1, 63, -64, 64, 300, .max, .min]
         for number in numbers { writer.put(number) }
         #expect(writer.bytes.prefix(5) == [0, 2, 1, 126, 127])
-        var reader = CompactReader(writer.bytes)
+        var reader = ByteReader(writer.bytes)
         let read = try numbers.map { _ in try reader.number() }
         #expect(read == numbers)
         #expect(reader.isAtEnd)

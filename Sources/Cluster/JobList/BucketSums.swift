@@ -51,23 +51,25 @@ package struct BucketSums: Equatable, Sendable {
 
     /// 24 bytes for each bucket: its count, then its sum.
     package var bytes: [UInt8] {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(Self.count * 24)
-        for bucket in buckets { bytes.append(bucket) }
-        return bytes
+        var writer = ByteWriter(capacity: Self.count * 24)
+        for bucket in buckets {
+            writer.put(fixed: UInt64(bitPattern: bucket.count))
+            writer.put(fixed: UInt64(truncatingIfNeeded: bucket.sum >> 64))
+            writer.put(fixed: UInt64(truncatingIfNeeded: bucket.sum))
+        }
+        return writer.bytes
     }
 
     /// Decodes the format of ``bytes``; returns `nil` if the length is wrong.
     package init?(bytes: [UInt8]) {
-        guard bytes.count == Self.count * 24 else { return nil }
-        let numbers = stride(from: 0, to: bytes.count, by: 8).map { offset in
-            bytes[offset..<offset + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        var reader = ByteReader(bytes)
+        let found = ifValid {
+            try reader.items(Self.count) {
+                try BucketSum(count: Int64(bitPattern: $0.fixed()), sum: $0.digest().number)
+            }
         }
-        buckets = stride(from: 0, to: numbers.count, by: 3).map { (first: Int) in
-            let high = UInt128(numbers[first + 1])
-            let low = UInt128(numbers[first + 2])
-            return BucketSum(count: Int64(bitPattern: numbers[first]), sum: high << 64 | low)
-        }
+        guard let found, reader.isAtEnd else { return nil }
+        buckets = found
     }
 
     /// The buckets in which two copies differ, in order.
@@ -105,18 +107,4 @@ private struct FowlerNollVo {
 
 extension Digest {
     fileprivate var number: UInt128 { UInt128(high) << 64 | UInt128(low) }
-}
-
-extension [UInt8] {
-    fileprivate mutating func append(_ bucket: BucketSum) {
-        let numbers = [
-            UInt64(bitPattern: bucket.count), UInt64(truncatingIfNeeded: bucket.sum >> 64),
-            UInt64(truncatingIfNeeded: bucket.sum),
-        ]
-        for number in numbers {
-            for shift in stride(from: UInt64(56), through: 0, by: -8) {
-                append(UInt8(truncatingIfNeeded: number >> shift))
-            }
-        }
-    }
 }

@@ -95,15 +95,15 @@ extension SnapshotChunk {
         tombstoneHorizon: Revision = .zero,
         isLast: Bool
     ) {
-        var rows: [UInt8] = []
+        var rows = ByteWriter()
         for record in records { RowCodec.append(record, to: &rows) }
         self.init(
             position: position,
             tombstoneCutoff: tombstoneHorizon,
             count: records.count,
             isLast: isLast,
-            digest: Hashing.digest(rows),
-            rows: rows
+            digest: Hashing.digest(rows.bytes),
+            rows: rows.bytes
         )
     }
 
@@ -144,7 +144,8 @@ extension SnapshotChunk {
         var offset = 0
         var last: RawRow?
         for _ in 0..<count {
-            guard let row = RawRow(rows, at: &offset), let key = row.key(in: rows) else {
+            guard let row = ifValid({ try RawRow(rows, at: &offset) }), let key = row.key(in: rows)
+            else {
                 throw .refused("a chunk has an invalid row at byte \(offset)")
             }
             if let last, !row.follows(last, in: rows) { throw .refused("\(key) is out of order") }

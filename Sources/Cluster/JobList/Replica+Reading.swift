@@ -131,11 +131,11 @@ extension Replica {
             let statement = try connection.prepare(sql)
             defer { statement.reset() }
             try statement.bind(start + [.integer(max(1, limit))])
-            var (rows, head): ([UInt8], [UInt8]) = ([], [])
-            rows.reserveCapacity(limit * 512)
+            var rows = ByteWriter(capacity: limit * 512)
+            var head = ByteWriter()
             var (count, last) = (0, 0)
-            while rows.count < pageBytes, try statement.step() {
-                last = rows.count
+            while rows.bytes.count < pageBytes, try statement.step() {
+                last = rows.bytes.count
                 RowCodec.append(statement.row, to: &rows, by: &head)
                 count += 1
             }
@@ -145,10 +145,10 @@ extension Replica {
                 count: count,
                 // Only an empty chunk marks the end, even if this one has the last rows.
                 isLast: count == 0,
-                digest: Hashing.digest(rows),
-                rows: rows
+                digest: Hashing.digest(rows.bytes),
+                rows: rows.bytes
             )
-            return (chunk, RawRow(rows, at: &last)?.key(in: rows))
+            return (chunk, ifValid { try RawRow(chunk.rows, at: &last).key(in: chunk.rows) })
         }
     }
 

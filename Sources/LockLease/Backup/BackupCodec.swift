@@ -6,7 +6,7 @@ package import Vocabulary
 package enum BackupCodec {
     /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: objects) { writer, object in
             writer.put(object.record.bytes)
             writer.put(object.cursor)
@@ -19,7 +19,7 @@ package enum BackupCodec {
 
     /// Encodes entries for ``ledger(in:)``, omitting the store-specific keys under `local/`.
     package static func text(of ledger: [LedgerEntry]) -> String {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: ledger.filter { !$0.key.hasPrefix("local/") }) { writer, entry in
             writer.put(entry.key)
             writer.put(entry.value)
@@ -29,7 +29,7 @@ package enum BackupCodec {
 
     /// Encodes `timers` for ``timers(in:)``.
     package static func text(of timers: [TimerRecord]) -> String {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: timers) { writer, timer in
             writer.put(timer.id.job.text)
             writer.put(timer.id.key.text)
@@ -40,17 +40,11 @@ package enum BackupCodec {
 
     /// Decodes the timers in `text`, or returns `nil` if any is invalid in a backup.
     package static func timers(in text: String) -> [TimerRecord]? {
-        var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
-        let timers = ifValid {
-            try reader.list { reader throws(UnreadableValue) in
-                let job = UID(try reader.text())
-                guard let key = TimerKey(checking: try reader.text()) else {
-                    throw UnreadableValue()
-                }
-                return try TimerRecord(TimerID(key, of: job), try reader.data())
-            }
+        list(in: text, where: isValid) { reader in
+            let job = UID(try reader.text())
+            guard let key = TimerKey(checking: try reader.text()) else { throw UnreadableValue() }
+            return try TimerRecord(TimerID(key, of: job), try reader.data())
         }
-        return timers?.allSatisfy(isValid) == true && reader.isAtEnd ? timers : nil
     }
 
     private static func isValid(_ timer: TimerRecord) -> Bool {
@@ -62,27 +56,28 @@ package enum BackupCodec {
 
     /// Decodes the ledger entries in `text`, or returns `nil` if any is invalid in a backup.
     package static func ledger(in text: String) -> [LedgerEntry]? {
-        var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
-        let entries = ifValid {
-            try reader.list { reader throws(UnreadableValue) in
-                LedgerEntry(key: try reader.text(), value: try reader.data())
-            }
-        }
-        let isValid = entries?.allSatisfy { !$0.key.hasPrefix("local/") && !$0.key.contains("\0") }
-        return isValid == true && reader.isAtEnd ? entries : nil
+        list(in: text, where: isValid) { LedgerEntry(key: try $0.text(), value: try $0.data()) }
+    }
+
+    private static func isValid(_ entry: LedgerEntry) -> Bool {
+        !entry.key.hasPrefix("local/") && !entry.key.contains("\0")
     }
 
     /// Decodes the objects in `text`, or returns `nil` if any is invalid in a backup.
     package static func objects(in text: String) -> [SavedObject]? {
-        guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)) else { return nil }
-        var reader = CompactReader(bytes)
-        let objects = ifValid {
-            try reader.list { reader throws(UnreadableValue) in
-                SavedObject(try ObjectRecord(try reader.data()), cursor: try reader.instant())
-            }
+        list(in: text, where: isValid) {
+            SavedObject(try ObjectRecord(try $0.data()), cursor: try $0.instant())
         }
-        guard let objects, reader.isAtEnd, objects.allSatisfy(isValid) else { return nil }
-        return objects
+    }
+
+    private static func list<Item>(
+        in text: String,
+        where isValid: (Item) -> Bool,
+        _ read: (inout ByteReader) throws -> Item
+    ) -> [Item]? {
+        var reader = ByteReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
+        let items = ifValid { try reader.list(read) }
+        return items?.allSatisfy(isValid) == true && reader.isAtEnd ? items : nil
     }
 
     /// Decodes the runs and skips in `text`, or returns `nil` if any is invalid in a backup.

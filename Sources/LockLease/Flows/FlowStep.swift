@@ -139,7 +139,7 @@ struct StepIndex {
 
 extension FlowStep {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for text in [phase.rawValue, state.rawValue, reason] { writer.put(text) }
         writer.put(named: upstreamStates) { $0.put($1.rawValue) }
         writer.put(named: awaited) { $0.put($1) }
@@ -173,10 +173,10 @@ extension FlowStep {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         (phase, state, reason) = try (reader.choice(), reader.choice(), reader.text())
-        upstreamStates = try reader.named { reader throws(UnreadableValue) in try reader.choice() }
-        awaited = try reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        upstreamStates = try reader.named { try $0.choice() }
+        awaited = try reader.named { try $0.instant() }
         inputs = try reader.namedTexts()
         results = try reader.namedTexts()
         (attempt, shards.count) = try (Int(reader.number()), Int(reader.number()))
@@ -192,13 +192,9 @@ extension FlowStep {
         withheld = try reader.losses()
         pausedAt = try reader.flag() ? reader.instant() : nil
         isSerial = try reader.flag()
-        shards.owners = try reader.named { reader throws(UnreadableValue) in
-            Int(try reader.number())
-        }
-        shards.results = try reader.named { reader throws(UnreadableValue) in
-            let pairs = try reader.list { reader throws(UnreadableValue) in
-                (Int(try reader.number()), try reader.text())
-            }
+        shards.owners = try reader.named { Int(try $0.number()) }
+        shards.results = try reader.named { reader in
+            let pairs = try reader.list { (Int(try $0.number()), try $0.text()) }
             return Dictionary(pairs) { $1 }
         }
         shards.lostByFailed = Set(try reader.texts())
@@ -211,7 +207,7 @@ extension FlowStep {
 
 extension StepIndex {
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(horizon)
         for list in [open, finished] { writer.put(each: list) { $0.put($1) } }
         // Members before 0.3.0 stop reading here.
@@ -220,10 +216,10 @@ extension StepIndex {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         horizon = try reader.instant()
-        open = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
-        finished = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
+        open = try reader.list { try $0.instant() }
+        finished = try reader.list { try $0.instant() }
         if !reader.isAtEnd { lastBegun = try reader.instant() }
     }
 }

@@ -70,7 +70,7 @@ package struct JobFlow: Equatable, Sendable {
 
 extension JobFlow {
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: needs) { writer, need in
             for text in [need.name, need.job.text, need.end.rawValue] { writer.put(text) }
             writer.put(need.first) { $0.put($1.text) }
@@ -96,8 +96,8 @@ extension JobFlow {
     }
 
     package init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
-        needs = try reader.list { reader throws(UnreadableValue) in
+        var reader = ByteReader(bytes)
+        needs = try reader.list { reader in
             Dependency(
                 name: try reader.text(),
                 job: UID(try reader.text()),
@@ -114,8 +114,8 @@ extension JobFlow {
         priority = Int(try reader.number())
         pausedUntil = try reader.flag() ? reader.instant() : nil
         guard !reader.isAtEnd else { return }
-        plannedPauses = try reader.list { reader throws(UnreadableValue) in
-            Pause(reason: "", since: try reader.instant(), until: try reader.instant())
+        plannedPauses = try reader.list {
+            Pause(reason: "", since: try $0.instant(), until: try $0.instant())
         }
         isSerial = try reader.flag()
         cooldown = reader.isAtEnd ? nil : try reader.duration()

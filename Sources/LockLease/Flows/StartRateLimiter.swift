@@ -21,7 +21,7 @@ struct StartRateLimiter {
         let refills = Int64(rate.count) - capacity + 1
         interval = (rate.period.length.milliseconds * 1_000 + refills - 1) / refills
         now = time.unixMilliseconds * 1_000
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         let stored = ifValid { try reader.number() } ?? 0
         // A value written by a clock that was far ahead must not block the pool until then.
         let isImplausible = stored > now + rate.period.length.milliseconds * 1_000
@@ -42,7 +42,7 @@ struct StartRateLimiter {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(emptyAt)
         return writer.bytes
     }

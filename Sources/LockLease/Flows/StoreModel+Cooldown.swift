@@ -13,14 +13,14 @@ package struct Cooldown {
 
     /// Decodes the stored state; `nil` means that no run has finished yet.
     package init(_ bytes: [UInt8]?) {
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         lastEnd = ifValid { try reader.instant() } ?? .epoch
         heldUntil = ifValid { try reader.instant() } ?? .epoch
         wasBackfill = ifValid { try reader.flag() } ?? false
     }
 
     fileprivate var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(lastEnd)
         writer.put(heldUntil)
         writer.put(wasBackfill)

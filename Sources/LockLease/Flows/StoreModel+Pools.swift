@@ -68,22 +68,16 @@ private struct PoolUsage {
     var served: Set<String> = []
 
     init(_ bytes: [UInt8]?) {
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         jobs = (ifValid { try reader.texts() } ?? []).map { UID($0) }
         freedAt = ifValid { try reader.instant() } ?? .epoch
-        let times = ifValid {
-            try reader.named { reader throws(UnreadableValue) in try reader.instant() }
-        }
-        lapsed = times ?? [:]
-        let offers = ifValid {
-            try reader.named { reader throws(UnreadableValue) in try reader.instant() }
-        }
-        offered = offers ?? [:]
+        lapsed = ifValid { try reader.named { try $0.instant() } } ?? [:]
+        offered = ifValid { try reader.named { try $0.instant() } } ?? [:]
         served = Set(ifValid { try reader.texts() } ?? [])
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
         writer.put(named: lapsed) { $0.put($1) }

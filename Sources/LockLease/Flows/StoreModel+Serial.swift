@@ -11,18 +11,14 @@ private struct ParallelRanges {
     static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "parallel" }
 
     init(_ bytes: [UInt8]?) {
-        var reader = CompactReader(bytes ?? [])
-        let pairs = ifValid {
-            try reader.list { reader throws(UnreadableValue) in
-                (try reader.instant(), try reader.instant())
-            }
-        }
+        var reader = ByteReader(bytes ?? [])
+        let pairs = ifValid { try reader.list { (try $0.instant(), try $0.instant()) } }
         all = (pairs ?? []).filter { $0 <= $1 }.map { $0...$1 }
     }
 
     var bytes: [UInt8]? {
         guard !all.isEmpty else { return nil }
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: all) { writer, range in
             for time in [range.lowerBound, range.upperBound] { writer.put(time) }
         }
@@ -93,7 +89,7 @@ extension StoreModel {
         guard isSerial else { return false }
         let rival = busyTime(inChainOf: job, besides: time, regularThrough: trigger.notBefore)
         guard rival == nil else { return true }
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: chain(from: job.uid)) { $0.put($1.uid.text) }
         ledger[Self.membersKey(job.uid)] = writer.bytes
         return false
@@ -111,7 +107,7 @@ extension StoreModel {
         regularThrough: Instant = .endOfTime
     ) -> Instant? {
         // Prefetch the chain's last known jobs, or each level would cost a round trip.
-        var reader = CompactReader(value(Self.membersKey(first.uid)) ?? [])
+        var reader = ByteReader(value(Self.membersKey(first.uid)) ?? [])
         for uid in ifValid({ try reader.texts() }) ?? [] { require(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
         let waiting = pending.values.lazy.map(\.trigger).filter { trigger in

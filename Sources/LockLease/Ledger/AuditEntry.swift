@@ -71,7 +71,7 @@ extension AuditEntry {
     static func key(_ number: Int64) -> String { prefix + (.max - max(0, number)).ledgerKey }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for text in [
             action, subject, tenant, source.name, source.address, source.via, source.master,
         ] { writer.put(text) }
@@ -81,7 +81,7 @@ extension AuditEntry {
     }
 
     fileprivate init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         (action, subject, tenant) = try (reader.text(), reader.text(), reader.text())
         source = try AuditSource(
             name: reader.text(),
@@ -90,7 +90,7 @@ extension AuditEntry {
             master: reader.text()
         )
         at = try reader.instant()
-        diff = try reader.list { reader throws(UnreadableValue) in try reader.text() }
+        diff = try reader.list { try $0.text() }
     }
 }
 

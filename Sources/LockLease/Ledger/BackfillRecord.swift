@@ -47,7 +47,7 @@ package struct BackfillRecord: Equatable, Sendable {
     private var keyPrefix: String { Self.keyPrefix(id, in: name.tenant) }
 
     var writes: [LedgerWrite] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for text in [id, job.text, author] { writer.put(text) }
         writer.put(job: name)
         writer.put(created)
@@ -68,7 +68,7 @@ package struct BackfillRecord: Equatable, Sendable {
     }
 
     private init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         id = try reader.text()
         let job = UID(try reader.text())
         self.job = job
@@ -76,8 +76,8 @@ package struct BackfillRecord: Equatable, Sendable {
         name = try reader.jobName()
         created = try reader.instant()
         isSerial = try reader.flag()
-        starts = try reader.list { reader throws(UnreadableValue) in
-            RunKey(job: job, scheduledTime: try reader.instant(), attempt: Int(try reader.number()))
+        starts = try reader.list {
+            RunKey(job: job, scheduledTime: try $0.instant(), attempt: Int(try $0.number()))
         }
         guard !starts.isEmpty else { throw UnreadableValue() }
     }

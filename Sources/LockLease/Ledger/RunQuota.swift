@@ -17,9 +17,9 @@ package struct RunQuota: Equatable, Sendable {
     }
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
-        running = try reader.optional { reader throws(UnreadableValue) in Int(try reader.number()) }
-        starts = try reader.optional { reader throws(UnreadableValue) in Int(try reader.number()) }
+        var reader = ByteReader(bytes)
+        running = try reader.optional { Int(try $0.number()) }
+        starts = try reader.optional { Int(try $0.number()) }
     }
 
     package static func key(_ tenant: String) -> String { prefix + tenant }
@@ -32,7 +32,7 @@ package struct RunQuota: Equatable, Sendable {
     /// The write that sets this quota for `tenant`; runs in progress are unaffected.
     package func write(for tenant: String) -> LedgerWrite {
         guard running != nil || starts != nil else { return .remove(Self.key(tenant)) }
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for limit in [running, starts] { writer.put(limit) { $0.put(Int64($1)) } }
         return .put(Self.key(tenant), writer.bytes)
     }
@@ -47,11 +47,9 @@ package struct StartWindow {
 
     /// Decodes the counts, keeping each minute until all of it is an hour old.
     init(_ bytes: [UInt8]?, at now: Instant) {
-        var reader = CompactReader(bytes ?? [0])
+        var reader = ByteReader(bytes ?? [0])
         let kept = ifValid {
-            try reader.list { reader throws(UnreadableValue) in
-                (minute: try reader.number(), starts: try reader.number())
-            }
+            try reader.list { (minute: try $0.number(), starts: try $0.number()) }
         }
         let minute = now.unixSeconds / 60
         self.minute = minute
@@ -70,7 +68,7 @@ package struct StartWindow {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(each: counts) { writer, count in
             writer.put(count.minute)
             writer.put(count.starts)

@@ -45,7 +45,7 @@ package struct RunTotals: Equatable, Sendable {
 
     /// Decodes a ledger value; a missing value means that all totals are zero.
     package init(_ bytes: [UInt8]?) {
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         for field in Self.fields { self[keyPath: field] = ifValid { try reader.number() } ?? 0 }
     }
 
@@ -60,7 +60,7 @@ package struct RunTotals: Equatable, Sendable {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for field in Self.fields { writer.put(self[keyPath: field]) }
         return writer.bytes
     }
@@ -103,7 +103,7 @@ private struct TotalsCheckpoint: Equatable {
     var head: EventPosition
 
     init(_ bytes: [UInt8]?, epoch: UInt32) {
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         func position() -> EventPosition {
             ifValid {
                 try EventPosition(epoch: UInt32(clamping: reader.number()), commit: reader.number())
@@ -114,7 +114,7 @@ private struct TotalsCheckpoint: Equatable {
     }
 
     var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for position in [added, head] {
             writer.put(Int64(position.epoch))
             writer.put(position.commit)

@@ -132,14 +132,6 @@ struct BackfillPlan: Equatable {
     }
 }
 
-extension PackedBytes {
-    /// Encodes a backfill's verdicts, to be returned if the request is repeated.
-    init(_ verdicts: [BackfillVerdict]) {
-        self.init()
-        for verdict in verdicts { put(verdict.rawValue) }
-    }
-}
-
 extension PackedReader {
     /// Decodes the verdicts of a repeated backfill; `nil` if the bytes are from another request.
     package mutating func backfill(of order: BackfillOrder) -> [BackfillVerdict]? {

@@ -38,7 +38,7 @@ package struct CatchUpLimit: Equatable, Sendable {
 extension StoreModel {
     /// The progress of an unfinished catch-up of `job`, or `nil` if there is none.
     mutating func catchUpProgress(of job: UID) -> CatchUpLimit.Progress? {
-        var reader = CompactReader(value(Self.catchUpKey(job)) ?? [])
+        var reader = ByteReader(value(Self.catchUpKey(job)) ?? [])
         return ifValid {
             try CatchUpLimit.Progress(runs: Int(reader.number()), through: reader.instant())
         }
@@ -46,7 +46,7 @@ extension StoreModel {
 
     mutating func save(_ progress: CatchUpLimit.Progress?, of job: UID) {
         ledger[Self.catchUpKey(job)] = progress.map { progress in
-            var writer = CompactWriter()
+            var writer = ByteWriter()
             writer.put(Int64(progress.runs))
             writer.put(progress.through)
             return writer.bytes

@@ -98,17 +98,14 @@ extension PackedBytes {
         case .claim(let outcomes):
             for (outcome, item) in zip(outcomes, items) { put(outcome, of: item) }
         case .commit(let sequence): put(Int64(clamping: sequence))
-        case .trigger(let trigger): self = PackedBytes(trigger)
-        case .backfill(let verdicts): self = PackedBytes(verdicts)
-        case .moved(let bytes): self = PackedBytes(bytes: bytes)
+        case .trigger(let trigger): put(trigger)
+        case .backfill(let verdicts): for verdict in verdicts { put(verdict.rawValue) }
+        case .moved(let bytes): writer.bytes = bytes
         }
     }
-}
 
-extension PackedBytes {
     /// Encodes a manual trigger without its author, which a repeated request supplies again.
-    init(_ trigger: Trigger) {
-        self.init()
+    private mutating func put(_ trigger: Trigger) {
         put(trigger.id.rawValue)
         put(trigger.key.job.text)
         put(trigger.key.scheduledTime.unixMilliseconds)
@@ -151,13 +148,7 @@ extension PackedReader {
                     guard ids.indices.contains(one.index), let run = runs[ids[one.index]] else {
                         return nil
                     }
-                    return Grant(
-                        run: run.id,
-                        key: run.key,
-                        cause: run.cause,
-                        fence: one.fence,
-                        digest: digest
-                    )
+                    return Grant(run, fence: one.fence, digest: digest)
                 }
                 outcomes.append(.won(grants))
             case nil: return nil
@@ -167,7 +158,7 @@ extension PackedReader {
     }
 }
 
-// MARK: - Claims that are told by their runs
+// MARK: - Claims that are recovered from their runs
 
 extension StoreModel {
     /// Whether the cursor or trigger is still in the state that `item` expects.
@@ -203,15 +194,15 @@ extension [ClaimItem] {
             .won(
                 item.runIDs.compactMap { id in
                     guard let run = runs[id], let digest = digests[id] else { return nil }
-                    return Grant(
-                        run: id,
-                        key: run.key,
-                        cause: run.cause,
-                        fence: run.fence,
-                        digest: digest
-                    )
+                    return Grant(run, fence: run.fence, digest: digest)
                 }
             )
         }
+    }
+}
+
+extension Grant {
+    fileprivate init(_ run: RunRecord, fence: FencingToken, digest: Digest) {
+        self.init(run: run.id, key: run.key, cause: run.cause, fence: fence, digest: digest)
     }
 }

@@ -24,7 +24,7 @@ package struct HistoryAcceptance {
     }
 
     package init(_ bytes: [UInt8]?) {
-        var reader = CompactReader(bytes ?? [])
+        var reader = ByteReader(bytes ?? [])
         guard let number = ifValid({ try reader.unsigned() }),
             let time = ifValid({ try reader.instant() })
         else { return }
@@ -33,7 +33,7 @@ package struct HistoryAcceptance {
     }
 
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(UInt64(epoch))
         writer.put(at)
         return writer.bytes

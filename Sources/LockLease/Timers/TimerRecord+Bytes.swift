@@ -23,7 +23,7 @@ extension TimerState {
 
 extension TimerRecord {
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(state.code)
         writer.put(at)
         writer.put(plan)
@@ -51,7 +51,7 @@ extension TimerRecord {
     }
 
     package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         guard let state = TimerState(code: try reader.number()) else { throw UnreadableValue() }
         let at = try reader.instant()
         self.init(id, try reader.timerPlan(), at: at)
@@ -62,18 +62,15 @@ extension TimerRecord {
         returned = Int(try reader.number())
         retries = Int(try reader.number())
         losses = Int(try reader.number())
-        attempts = try reader.list { reader throws(UnreadableValue) in try reader.timerAttempt() }
-        next = try reader.optional { reader throws(UnreadableValue) in try reader.timerPlan() }
-        firstDueTime = try reader.optional { reader throws(UnreadableValue) in try reader.instant()
-        }
+        attempts = try reader.list { try $0.timerAttempt() }
+        next = try reader.optional { try $0.timerPlan() }
+        firstDueTime = try reader.optional { try $0.instant() }
         isStopped = try reader.flag()
         mayHaveRun = try reader.flag()
         requestStamp = try reader.unsigned()
         epoch = UInt32(clamping: try reader.unsigned())
         if !reader.isAtEnd {
-            earlierRequestStamps = try reader.list { reader throws(UnreadableValue) in
-                try reader.unsigned()
-            }
+            earlierRequestStamps = try reader.list { try $0.unsigned() }
         }
         if !reader.isAtEnd {
             plan.traceContext = try reader.link()
@@ -92,7 +89,7 @@ extension TimerRecord {
     }
 }
 
-extension CompactWriter {
+extension ByteWriter {
     fileprivate mutating func put(link: TraceContext?) {
         put(link) { writer, link in
             for number in [link.trace.high, link.trace.low, link.span] { writer.put(number) }
@@ -125,7 +122,7 @@ extension CompactWriter {
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     fileprivate mutating func link() throws(UnreadableValue) -> TraceContext? {
         guard try flag() else { return nil }
         return try TraceContext(trace: Digest(high: unsigned(), low: unsigned()), span: unsigned())
@@ -134,7 +131,7 @@ extension CompactReader {
     fileprivate mutating func timerPlan() throws(UnreadableValue) -> TimerPlan {
         TimerPlan(
             due: try instant(),
-            latest: try optional { reader throws(UnreadableValue) in try reader.instant() },
+            latest: try optional { try $0.instant() },
             data: TimerData(payload: try text(), parameters: try namedTexts())
         )
     }
@@ -150,12 +147,10 @@ extension CompactReader {
         attempt.session = SessionID(try number())
         attempt.state = try choice()
         attempt.claimedAt = try instant()
-        attempt.finishedAt = try optional { reader throws(UnreadableValue) in try reader.instant() }
-        attempt.exit = try optional { reader throws(UnreadableValue) in try reader.exit() }
+        attempt.finishedAt = try optional { try $0.instant() }
+        attempt.exit = try optional { try $0.exit() }
         attempt.ending = RunEnding(legacyText: try text())
-        attempt.kill = try optional { reader throws(UnreadableValue) in
-            try reader.killOrder(of: run)
-        }
+        attempt.kill = try optional { try $0.killOrder(of: run) }
         attempt.ledgerKeys = try texts()
         return attempt
     }

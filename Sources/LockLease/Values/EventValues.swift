@@ -1,13 +1,13 @@
 // The binary encoding of run events.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension [RunEvent] {
     /// The encoded events, each prefixed by kind and length so that readers can skip unknown kinds.
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for event in self {
-            var body = CompactWriter()
+            var body = ByteWriter()
             switch event {
             case .claimed(let run): body.put(run: run)
             case .ended(let run, let consequence):
@@ -27,10 +27,10 @@ extension [RunEvent] {
 
     package init(_ bytes: [UInt8]) throws(UnreadableValue) {
         self = []
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         while !reader.isAtEnd {
             let kind = try reader.unsigned()
-            var body = CompactReader(try reader.data())
+            var body = ByteReader(try reader.data())
             switch kind {
             case 0: append(.claimed(try body.run()))
             case 1: append(.ended(try body.run(), try body.consequence()))
@@ -57,7 +57,7 @@ extension RunEvent {
 /// The code of a consequence, written after its run, where members before 0.3.0 stop reading.
 private enum ConsequenceCode: UInt64 { case attempt, shardsPending, finished }
 
-extension CompactWriter {
+extension ByteWriter {
     fileprivate mutating func put(run: RunRecord) {
         put(run.id.text)
         put(StoredRun(record: run, lineage: Lineage()).bytes)
@@ -75,7 +75,7 @@ extension CompactWriter {
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     fileprivate mutating func consequence() throws(UnreadableValue) -> RunConsequence {
         guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else {
             return .unrecorded

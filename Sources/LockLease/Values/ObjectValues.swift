@@ -2,33 +2,7 @@
 
 package import Vocabulary
 
-extension CompactWriter {
-    /// Writes every field of `record` except its key.
-    package mutating func put(stateOf record: ObjectRecord) {
-        put(record.uid.text)
-        put(record.version.rawValue)
-        put(record.revision)
-        put(record.isDeleted)
-        put(record.body)
-        put(record.digest)
-        put(record.createdAt)
-        put(record.updatedAt)
-        put(record.author)
-    }
-
-    package mutating func put(_ key: ObjectKey) {
-        put(key.tenant)
-        put(key.kind.rawValue)
-        put(key.name)
-    }
-
-    package mutating func put(_ position: Position) {
-        put(position.revision)
-        put(position.digest)
-    }
-}
-
-extension CompactReader {
+extension ByteReader {
     package mutating func record(of key: ObjectKey) throws(UnreadableValue) -> ObjectRecord {
         ObjectRecord(
             key: key,
@@ -45,9 +19,7 @@ extension CompactReader {
     }
 
     package mutating func objectKey() throws(UnreadableValue) -> ObjectKey {
-        let tenant = try text()
-        guard let kind = ObjectKind(rawValue: try text()) else { throw UnreadableValue() }
-        return ObjectKey(tenant: tenant, kind: kind, name: try text())
+        ObjectKey(tenant: try text(), kind: try choice(), name: try text())
     }
 
     package mutating func position() throws(UnreadableValue) -> Position {
@@ -58,14 +30,14 @@ extension CompactReader {
 extension ObjectRecord {
     /// The encoded record, including its key so that bulk readers need not parse etcd keys.
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(key)
         writer.put(stateOf: self)
         return writer.bytes
     }
 
     package init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         let key = try reader.objectKey()
         self = try reader.record(of: key)
     }

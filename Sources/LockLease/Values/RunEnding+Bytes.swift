@@ -5,7 +5,7 @@ internal import Vocabulary
 
 private enum ValueTag: UInt64 { case null, bool, integer, number, string, array, object }
 
-extension CompactWriter {
+extension ByteWriter {
     mutating func put(factsOf ending: RunEnding) {
         put(ending.details) { writer, facts in
             writer.put(facts.unconfirmedEnd?.rawValue ?? "")
@@ -34,7 +34,7 @@ extension CompactWriter {
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     /// A nesting depth that exceeds any reason with its notes, but cannot overflow the stack.
     private static let nestingLimit = 32
 
@@ -51,7 +51,7 @@ extension CompactReader {
     }
 
     private mutating func members(depth: Int) throws(UnreadableValue) -> [String: Value] {
-        try named { reader throws(UnreadableValue) in try reader.taggedValue(depth: depth + 1) }
+        try named { try $0.taggedValue(depth: depth + 1) }
     }
 
     private mutating func taggedValue(depth: Int) throws(UnreadableValue) -> Value {
@@ -65,11 +65,7 @@ extension CompactReader {
         case .number: return .number(Double(bitPattern: try unsigned()))
         case .string: return .string(try text())
         case .object: return .object(try members(depth: depth))
-        case .array:
-            let items = try list { reader throws(UnreadableValue) in
-                try reader.taggedValue(depth: depth + 1)
-            }
-            return .array(items)
+        case .array: return .array(try list { try $0.taggedValue(depth: depth + 1) })
         }
     }
 }

@@ -12,7 +12,7 @@ extension RunRecord {
         let hasGrace = values.outageGrace > .zero
         let hasFacts = ending.details != nil || hasGrace
         guard !values.isEmpty || hasFacts else { return [] }
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         for texts in [values.inputs, values.startParameters, values.results] {
             writer.put(named: texts) { $0.put($1) }
         }
@@ -38,7 +38,7 @@ extension RunRecord {
     /// Invalid bytes are treated as empty, so that the rest of the record stays readable.
     package mutating func read(details bytes: [UInt8]) {
         guard !bytes.isEmpty else { return }
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         do throws(UnreadableValue) {
             values.inputs = try reader.namedTexts()
             values.startParameters = try reader.namedTexts()
@@ -59,7 +59,7 @@ extension RunRecord {
     }
 }
 
-extension CompactWriter {
+extension ByteWriter {
     mutating func put(_ origin: ChainOrigin) {
         put(origin.first.text)
         put(origin.run) { $0.put($1.text) }
@@ -68,13 +68,13 @@ extension CompactWriter {
     mutating func put(losses: [String: ResultLoss]) { put(named: losses) { $0.put($1.rawValue) } }
 }
 
-extension CompactReader {
+extension ByteReader {
     mutating func chainOrigin() throws(UnreadableValue) -> ChainOrigin {
         ChainOrigin(first: UID(try text()), run: try flag() ? RunID(text()) : nil)
     }
 
     mutating func namedTexts() throws(UnreadableValue) -> [String: String] {
-        try named { reader throws(UnreadableValue) in try reader.text() }
+        try named { try $0.text() }
     }
 
     /// Reads the named ``ResultLoss`` values, omitting unknown ones from later releases.

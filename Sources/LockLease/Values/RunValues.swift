@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension CompactWriter {
+extension ByteWriter {
     package mutating func put(_ key: RunKey) {
         put(key.job.text)
         put(key.scheduledTime)
@@ -46,7 +46,7 @@ extension CompactWriter {
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     package mutating func runKey() throws(UnreadableValue) -> RunKey {
         let job = UID(try text())
         let instant = try instant()
@@ -75,7 +75,7 @@ extension CompactReader {
         KillOrder(
             run: run,
             author: try text(),
-            grace: try optional { reader throws(UnreadableValue) in try reader.duration() },
+            grace: try optional { try $0.duration() },
             requestedAt: try instant()
         )
     }
@@ -87,7 +87,7 @@ extension CompactReader {
 
 extension StoredRun {
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(record.key)
         writer.put(job: record.name)
         writer.put(record.cause)
@@ -110,44 +110,33 @@ extension StoredRun {
     }
 
     package init(_ id: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         let key = try reader.runKey()
         let name = try reader.jobName()
         let cause = try reader.cause()
         lineage = try reader.lineage()
-        let fence = FencingToken(try reader.number())
-        let revision = try reader.revision()
-        let node = NodeName(try reader.text())
-        let session = SessionID(try reader.number())
-        guard let state = RunState(rawValue: try reader.text()) else { throw UnreadableValue() }
         record = RunRecord(
             id: id,
             key: key,
             name: name,
             cause: cause,
-            fence: fence,
-            revision: revision,
-            node: node,
-            session: session,
-            state: state,
+            fence: FencingToken(try reader.number()),
+            revision: try reader.revision(),
+            node: NodeName(try reader.text()),
+            session: SessionID(try reader.number()),
+            state: try reader.choice(),
             claimedAt: try reader.instant(),
-            finishedAt: try reader.optional { reader throws(UnreadableValue) in
-                try reader.instant()
-            }
+            finishedAt: try reader.optional { try $0.instant() }
         )
-        record.exit = try reader.optional { reader throws(UnreadableValue) in try reader.exit() }
+        record.exit = try reader.optional { try $0.exit() }
         record.ending = RunEnding(legacyText: try reader.text())
-        record.kill = try reader.optional { reader throws(UnreadableValue) in
-            try reader.killOrder(of: id)
-        }
-        retry = try reader.optional { reader throws(UnreadableValue) in
-            TriggerID(try reader.number())
-        }
+        record.kill = try reader.optional { try $0.killOrder(of: id) }
+        retry = try reader.optional { TriggerID(try $0.number()) }
         if !reader.isAtEnd { record.read(details: try reader.data()) }
     }
 }
 
-extension CompactReader {
+extension ByteReader {
     mutating func exit() throws(UnreadableValue) -> ExitStatus {
         let kind = try unsigned()
         let number = try number()
@@ -162,7 +151,7 @@ extension CompactReader {
 
 extension PendingTrigger {
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(trigger.key)
         writer.put(job: trigger.name)
         writer.put(trigger.cause)
@@ -172,7 +161,7 @@ extension PendingTrigger {
     }
 
     package init(_ id: TriggerID, _ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         trigger = Trigger(
             id: id,
             key: try reader.runKey(),
@@ -187,7 +176,7 @@ extension PendingTrigger {
 extension StoredSkip {
     /// The encoded skip, without its last scheduled time, which is stored in the key.
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(range.from)
         writer.put(Int64(range.count))
         writer.put(range.reason.rawValue)
@@ -196,24 +185,23 @@ extension StoredSkip {
     }
 
     package init(through: Instant, _ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         let from = try reader.instant()
         let count = Int(try reader.number())
-        guard let reason = SkipReason(rawValue: try reader.text()) else { throw UnreadableValue() }
-        range = SkipRange(from: from, through: through, count: count, reason: reason)
+        range = SkipRange(from: from, through: through, count: count, reason: try reader.choice())
         at = try reader.instant()
     }
 }
 
 extension KillOrder {
     package var bytes: [UInt8] {
-        var writer = CompactWriter()
+        var writer = ByteWriter()
         writer.put(self)
         return writer.bytes
     }
 
     package init(_ run: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
+        var reader = ByteReader(bytes)
         self = try reader.killOrder(of: run)
     }
 }
