@@ -19,19 +19,15 @@ enum ChainRule {
     ///
     /// An inconsistent batch indicates a faulty sender, not a problem with this replica. A valid
     /// batch that does not link to this history means that one of the two histories is not the
-    /// store's. `digest` returns the digest of a revision from this replica's log, if it is there.
-    static func classify(
-        _ batch: ChangeBatch,
-        at current: Position,
-        logged digest: (Revision) -> Digest?
-    ) -> Verdict {
+    /// store's. `logged` is the digest of the batch's revision in this replica's log, if any.
+    static func classify(_ batch: ChangeBatch, at current: Position, logged: Digest?) -> Verdict {
         let revision = batch.position.revision
         if let why = validationError(in: batch) { return .refused(why) }
         if revision == current.revision {
             return batch.position.digest == current.digest ? .known : .diverged
         }
         if revision < current.revision {
-            guard let logged = digest(revision) else { return .known }
+            guard let logged else { return .known }
             return logged == batch.position.digest ? .known : .diverged
         }
         if batch.previous == current { return .follows }

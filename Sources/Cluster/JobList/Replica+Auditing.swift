@@ -21,7 +21,7 @@ extension Replica: AuditedList {
         in buckets: [Int]
     ) async throws(ReplicaError) -> (marks: [RowDigest], position: Position) {
         let wanted = Set(buckets)
-        return try await reading { connection throws(SQLiteError) in
+        return try await reading { connection in
             let position = try connection.requireMeta().position
             let sql = """
                 SELECT \(RowCodec.columns) FROM object WHERE deleted=0
@@ -83,7 +83,7 @@ extension Replica: AuditedList {
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {
         try flush()
         var pass = file.scrub ?? ScrubPass()
-        let records = try attempt { file throws(SQLiteError) in
+        let records = try attempt { file in
             try file.connection.records(
                 where: "(tenant, kind, name)>(?, ?, ?) ORDER BY tenant, kind, name LIMIT ?",
                 (pass.lastKey?.columns ?? [.text(""), .text(""), .text("")]) + [.integer(limit)]

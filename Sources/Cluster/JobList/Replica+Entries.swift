@@ -63,7 +63,7 @@ extension Replica {
         limit: Int,
         known: Set<Int64>
     ) async throws(ReplicaError) -> EntryPage {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             var page = EntryPage()
             page.total = Int(try connection.requireMeta().live)
             page.entries.reserveCapacity(limit)
@@ -112,7 +112,7 @@ extension Replica {
     package nonisolated func definitions(
         of uids: [UID]
     ) async throws(ReplicaError) -> [UID: Result<JobDefinition, FieldErrors>] {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             var found: [UID: Result<JobDefinition, FieldErrors>] = [:]
             for uid in uids where found[uid] == nil {
                 let records = try connection.records(

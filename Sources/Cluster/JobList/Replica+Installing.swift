@@ -50,11 +50,8 @@ extension Replica {
     private func adopt(_ copy: ReplicaBuilder) async throws(ReplicaError) -> Position {
         let (path, position) = try await copy.finalize()
         await reader.detach()
-        let result: Result<Position, ReplicaError>
-        do throws(ReplicaError) {
-            result = .success(try swapIn(path, at: position, unlessMovedFrom: copy.startPosition))
-        } catch {
-            result = .failure(error)
+        let result = Result { () throws(ReplicaError) in
+            try swapIn(path, at: position, unlessMovedFrom: copy.startPosition)
         }
         await reader.attach()
         return try result.get()
@@ -68,7 +65,7 @@ extension Replica {
     ) throws(ReplicaError) -> Position {
         let have = file.meta.position
         if have != began, have.revision >= position.revision { return have }
-        do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
+        try ReplicaError.translating { try file.close() }
         do throws(ReplicaError) {
             // SQLite would mistake the old file's WAL for the new file's.
             guard !FileStore.exists(settings.path + "-wal") else {
@@ -78,11 +75,7 @@ extension Replica {
                         + "\(settings.path)"
                 )
             }
-            do throws(SystemError) {
-                try FileStore.move(path, over: settings.path)
-            } catch {
-                throw .unavailable(error.description)
-            }
+            try ReplicaError.translating { try FileStore.move(path, over: settings.path) }
         } catch {
             try reopen()
             throw error

@@ -16,7 +16,7 @@ extension Replica {
     /// Looks up the names of `jobs` in one transaction, without reading their bodies.
     private nonisolated func names(of jobs: Set<UID>) async throws(ReplicaError) -> [UID: ObjectKey]
     {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             var names: [UID: ObjectKey] = [:]
             for job in jobs {
                 names[job] = try connection.query(

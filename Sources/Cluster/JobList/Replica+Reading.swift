@@ -11,7 +11,7 @@ extension Replica {
     package nonisolated func record(
         _ key: ObjectKey
     ) async throws(ReplicaError) -> ObjectRecord? {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             try connection.records(
                 where: "tenant=? AND kind=? AND name=? AND deleted=0",
                 key.columns
@@ -21,9 +21,7 @@ extension Replica {
 
     /// The object whose uid is `uid`; `nil` if there is none or it is deleted.
     package nonisolated func record(uid: UID) async throws(ReplicaError) -> ObjectRecord? {
-        try await reading { connection throws(SQLiteError) in
-            try connection.records(where: "uid=? AND deleted=0", [.text(uid.text)]).first
-        }
+        try await reading { try $0.records(where: "uid=? AND deleted=0", [.text(uid.text)]).first }
     }
 
     /// Returns live objects of one kind in key order after `key`; the result is empty at the end.
@@ -78,7 +76,7 @@ extension Replica {
         kind: ObjectKind,
         tenant: String
     ) async throws(ReplicaError) -> Int {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             let values: [SQLValue] = [.text(tenant), .text(kind.rawValue)]
             let own = "WHERE tenant=? AND kind=?"
             let all = try connection.integer("SELECT count(*) FROM object \(own)", values)
@@ -121,7 +119,7 @@ extension Replica {
         limit: Int
     ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?) {
         let pageBytes = settings.pageBytes
-        return try await reading { connection throws(SQLiteError) in
+        return try await reading { connection in
             let meta = try connection.requireMeta()
             let sql = """
                 SELECT \(RowCodec.columns) FROM object WHERE (tenant, kind, name)>(?, ?, ?)
@@ -160,8 +158,7 @@ extension Replica {
         if let known = recent.changes(after: revision, limit: limit, bytes: pageBytes) {
             return known
         }
-        let (found, horizon) = try await reading {
-            connection throws(SQLiteError) -> ([ChangeBatch]?, Revision) in
+        let (found, horizon) = try await reading { connection -> ([ChangeBatch]?, Revision) in
             let meta = try connection.requireMeta()
             let horizon = meta.horizon.revision
             if revision >= meta.position.revision { return ([], horizon) }
@@ -194,8 +191,7 @@ extension Replica {
         after revision: Revision,
         limit: Int
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
-        let (found, meta) = try await reading {
-            connection throws(SQLiteError) -> ([ObjectRecord]?, ReplicaMeta) in
+        let (found, meta) = try await reading { connection -> ([ObjectRecord]?, ReplicaMeta) in
             let meta = try connection.requireMeta()
             guard revision >= meta.tombstoneHorizon else { return (nil, meta) }
             let ends = try connection.query(
@@ -221,7 +217,7 @@ extension Replica {
 
     /// Locates an arbitrary `revision` relative to this replica's history.
     nonisolated func bounds(of revision: Revision) async throws(ReplicaError) -> HistoryBounds {
-        try await reading { connection throws(SQLiteError) in
+        try await reading { connection in
             let meta = try connection.requireMeta()
             let (head, horizon) = (meta.position.revision, meta.horizon.revision)
             var isKnown = [head, horizon].contains(revision)
@@ -243,7 +239,7 @@ extension Replica {
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
         let ordered = "\(condition) ORDER BY tenant, kind, name LIMIT ?"
         let pageBytes = settings.pageBytes
-        return try await reading { connection throws(SQLiteError) in
+        return try await reading { connection in
             let sizes = try connection.query(
                 "SELECT length(body) FROM object WHERE \(ordered)",
                 values + [.integer(max(0, limit))]
@@ -259,7 +255,7 @@ extension Replica {
 
     /// Runs a read concurrently with the writer, replacing the file if it proves to be corrupt.
     nonisolated func reading<Result: Sendable>(
-        _ work: @Sendable (Connection) throws(SQLiteError) -> Result
+        _ work: @Sendable (Connection) throws -> Result
     ) async throws(ReplicaError) -> Result {
         if recent.hasPending { try await flush() }
         let generation = reader.generation.current

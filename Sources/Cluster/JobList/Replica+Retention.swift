@@ -76,9 +76,7 @@ extension Replica {
     }
 
     private func logged(from number: Int64, limit: Int) throws(ReplicaError) -> [LogEntry] {
-        try attempt { file throws(SQLiteError) in
-            try file.connection.logged(from: number, limit: limit)
-        }
+        try attempt { try $0.connection.logged(from: number, limit: limit) }
     }
 }
 

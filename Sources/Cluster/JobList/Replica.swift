@@ -113,9 +113,7 @@ package actor Replica: ReplicatedList {
 
     /// Applies `batches` in one transaction and notifies the observers.
     private func commit(_ batches: [ChangeBatch]) throws(ReplicaError) -> ReplicaFile.ApplyResult {
-        let (result, applied) = try attempt { file throws(SQLiteError) in
-            try file.apply(batches, mayDefer: true)
-        }
+        let (result, applied) = try attempt { try $0.apply(batches, mayDefer: true) }
         if let last = applied.last {
             file.newestAt = last.committedAt
             recent.append(applied, hasPending: !file.pending.isEmpty)
@@ -161,7 +159,8 @@ package actor Replica: ReplicatedList {
         }
         let result = try commit(accepted)
         if case .refused(let revision, let why) = result {
-            try quarantine(revision, why)
+            let sql = "INSERT OR REPLACE INTO quarantine VALUES (?, ?, ?)"
+            try changeQuarantine(sql, revision.columns + [.text(why)])
             throw .quarantined(revision, why: why, isNew: true)
         }
         if let known, result.outcome == nil {
@@ -176,11 +175,7 @@ package actor Replica: ReplicatedList {
     ) {
         loop.call {
             self.assumeIsolated { replica in
-                let result: Result<ApplyOutcome, ReplicaError>
-                do throws(ReplicaError) {
-                    result = .success(try replica.applyFromPeer(batches))
-                } catch {
-                    result = .failure(error)
+                let result = Result { () throws(ReplicaError) in try replica.applyFromPeer(batches)
                 }
                 report(result, replica.file.meta.position)
             }
@@ -192,7 +187,7 @@ package actor Replica: ReplicatedList {
     }
 
     private func quarantined(_ revision: Revision) throws(ReplicaError) -> String? {
-        try attempt { file throws(SQLiteError) in
+        try attempt { file in
             try file.connection.query(
                 "SELECT why FROM quarantine WHERE epoch=? AND sequence=?",
                 revision.columns
@@ -200,26 +195,15 @@ package actor Replica: ReplicatedList {
         }
     }
 
-    private func quarantine(_ revision: Revision, _ why: String) throws(ReplicaError) {
-        _ = try attempt { file throws(SQLiteError) in
-            try file.connection.run(
-                "INSERT OR REPLACE INTO quarantine VALUES (?, ?, ?)",
-                revision.columns + [.text(why)]
-            )
-        }
+    private func changeQuarantine(_ sql: String, _ values: [SQLValue]) throws(ReplicaError) {
+        _ = try attempt { try $0.connection.run(sql, values) }
         quarantineCount = file.quarantineCount
     }
 
     /// Removes quarantine entries up to the current position, which the store has resolved.
     private func forgetQuarantine() throws(ReplicaError) {
-        let position = file.meta.position.revision
-        _ = try attempt { file throws(SQLiteError) in
-            try file.connection.run(
-                "DELETE FROM quarantine WHERE (epoch, sequence)<=(?, ?)",
-                position.columns
-            )
-        }
-        quarantineCount = file.quarantineCount
+        let sql = "DELETE FROM quarantine WHERE (epoch, sequence)<=(?, ?)"
+        try changeQuarantine(sql, file.meta.position.revision.columns)
     }
 
     func notifyObservers() {
@@ -231,33 +215,29 @@ package actor Replica: ReplicatedList {
     func write(
         _ work: (ReplicaFile, ReplicaMeta) throws(SQLiteError) -> ReplicaMeta
     ) throws(ReplicaError) {
-        try attempt { file throws(SQLiteError) in
+        try attempt { file in
             try file.change { meta throws(SQLiteError) in try work(file, meta) }
         }
         recent.markFlushed()
     }
 
     /// Runs `work` on the file; if that shows the file to be damaged, starts a fresh one.
-    func attempt<Result>(
-        _ work: (ReplicaFile) throws(SQLiteError) -> Result
-    ) throws(ReplicaError) -> Result {
+    func attempt<Result>(_ work: (ReplicaFile) throws -> Result) throws(ReplicaError) -> Result {
         guard !isClosed else { throw .unavailable("it was closed") }
         if file.isClosed { try recreateFile() }
-        do throws(SQLiteError) {
+        do {
             return try work(file)
         } catch {
-            if error.isDamage {
-                do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
-                try recreateFile()
-            }
-            throw ReplicaError(error)
+            let failure = ReplicaError(error)
+            if case .corrupt = failure { try handleDamage(in: reader.generation.current) }
+            throw failure
         }
     }
 
-    /// Replaces the file after a reader found it corrupt, unless `generation` is already outdated.
+    /// Replaces the file after it proved corrupt, unless `generation` is already outdated.
     func handleDamage(in generation: Int) throws(ReplicaError) {
         guard !isClosed, reader.generation.current == generation else { return }
-        do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
+        try ReplicaError.translating { try file.close() }
         try recreateFile()
     }
 
@@ -276,12 +256,8 @@ private enum ReplicaLock {
     static func path(_ path: String) -> String { path + ".lock" }
 
     static func acquire(_ path: String) throws(ReplicaError) -> FileLock {
-        do throws(SystemError) {
-            let lock = try FileLock(path: self.path(path))
-            if try lock.tryLock() { return lock }
-        } catch {
-            throw .unavailable(error.description)
-        }
+        let lock = try ReplicaError.translating { try FileLock(path: self.path(path)) }
+        if try ReplicaError.translating({ try lock.tryLock() }) { return lock }
         throw .unavailable("another process has it open")
     }
 }
@@ -345,7 +321,7 @@ extension ReplicaFile {
         if batch.position.revision < have.revision {
             logged = try connection.logged(batch.position.revision)?.position.digest
         }
-        return ChainRule.classify(batch, at: have) { _ in logged }
+        return ChainRule.classify(batch, at: have, logged: logged)
     }
 
     var quarantineCount: Int64 {
@@ -365,7 +341,16 @@ extension SQLiteError {
 }
 
 extension ReplicaError {
-    init(_ error: SQLiteError) {
+    /// Runs `work`, converting errors of SQLite and of the system to replica errors.
+    static func translating<Result>(_ work: () throws -> Result) throws(Self) -> Result {
+        do { return try work() } catch { throw Self(error) }
+    }
+
+    init(_ error: any Error) {
+        guard let error = error as? SQLiteError else {
+            self = .unavailable("\(error)")
+            return
+        }
         switch error.primaryCode {
         case SQLiteError.full: self = .full(error.message)
         case SQLiteError.corrupt, SQLiteError.notADatabase: self = .corrupt(error.message)

@@ -107,10 +107,7 @@ actor ReplicaBuilder: ListInstallation {
         guard let file, case .changes = installed.next else {
             throw .refused("changes can be applied only after all rows are loaded")
         }
-        let result: ReplicaFile.ApplyResult
-        do throws(SQLiteError) { result = try file.apply(batches).result } catch {
-            throw ReplicaError(error)
-        }
+        let result = try ReplicaError.translating { try file.apply(batches).result }
         installed.recordReplay(to: file.meta.position)
         switch result {
         case .all: break
@@ -124,10 +121,8 @@ actor ReplicaBuilder: ListInstallation {
         guard let file, case .finished(let position) = installed.next else {
             throw .refused("the snapshot is incomplete")
         }
-        do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
-        do throws(SystemError) { try FileStore.sync(path) } catch {
-            throw .unavailable(error.description)
-        }
+        try ReplicaError.translating { try file.close() }
+        try ReplicaError.translating { try FileStore.sync(path) }
         return (path, position)
     }
 

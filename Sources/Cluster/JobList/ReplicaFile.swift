@@ -30,15 +30,6 @@ final class ReplicaFile {
         self.sums = sums
     }
 
-    /// Wraps a verified file, and queues the logged batches that are ahead of `meta`.
-    private init(_ intact: VerifiedFile, _ connection: Connection) {
-        self.connection = connection
-        meta = intact.meta
-        sums = intact.sums
-        for batch in intact.ahead { pending.add(batch) }
-        meta.advance(over: intact.ahead, bytes: intact.aheadBytes)
-    }
-
     /// Opens the file at `path`, first setting it aside if it is damaged or has another schema.
     ///
     /// - Throws: ``ReplicaError/unavailable(_:)`` if the file belongs to another program.
@@ -48,7 +39,7 @@ final class ReplicaFile {
             let connection = try connect(path)
             switch try inspect(connection) {
             case .empty: return (try create(connection), nil)
-            case .intact(let intact): return (ReplicaFile(intact, connection), nil)
+            case .intact(let file): return (file, nil)
             case .damaged: break
             case .foreign:
                 throw SQLiteError(
@@ -70,11 +61,7 @@ final class ReplicaFile {
         _ path: String
     ) throws(ReplicaError) -> (file: ReplicaFile, setAside: String) {
         let suffix = try setAside(path)
-        do throws(SQLiteError) {
-            return (try create(connect(path)), path + suffix)
-        } catch {
-            throw ReplicaError(error)
-        }
+        return (try ReplicaError.translating { try create(connect(path)) }, path + suffix)
     }
 
     private static func notAReplicaMessage(_ path: String) -> String {
@@ -86,13 +73,11 @@ final class ReplicaFile {
     /// The journals go first: a fresh file must never find the old one's log.
     private static func setAside(_ path: String) throws(ReplicaError) -> String {
         let suffix = ".damaged-\(SystemClock.wall)"
-        do throws(SystemError) {
+        try ReplicaError.translating {
             for journal in ["-wal", "-shm", "-journal"] {
                 try FileStore.setAside(path + journal, suffix: suffix)
             }
             try FileStore.setAside(path, suffix: suffix)
-        } catch {
-            throw .unavailable(error.description)
         }
         return suffix
     }
@@ -114,7 +99,7 @@ final class ReplicaFile {
 
     private enum Contents {
         case empty
-        case intact(VerifiedFile)
+        case intact(ReplicaFile)
         case damaged
         case foreign
     }
@@ -139,24 +124,25 @@ final class ReplicaFile {
         let end = try connection.lastLogged()
         guard let end, end.number >= meta.nextLogged else {
             guard (end?.position ?? meta.horizon) == meta.position else { return .damaged }
-            return .intact(VerifiedFile(meta: meta, sums: try connection.bucketSums()))
+            return .intact(
+                ReplicaFile(connection: connection, meta: meta, sums: try connection.bucketSums())
+            )
         }
         // The process ended before the objects were written; the log has all that they need.
         let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)
         guard ahead.count == Int(end.number + 1 - meta.nextLogged), ChainRule.isChain(ahead) else {
             return .damaged
         }
-        return .intact(
-            VerifiedFile(
-                meta: meta,
-                sums: try connection.bucketSums(),
-                ahead: ahead,
-                aheadBytes: try connection.integer(
-                    "SELECT sum(length(records)) FROM log WHERE number>=?",
-                    [.integer(meta.nextLogged)]
-                )
-            )
+        let file = ReplicaFile(
+            connection: connection,
+            meta: meta,
+            sums: try connection.bucketSums()
         )
+        let sql = "SELECT sum(length(records)) FROM log WHERE number>=?"
+        let bytes = try connection.integer(sql, [.integer(meta.nextLogged)])
+        file.meta.advance(over: ahead, bytes: bytes)
+        for batch in ahead { file.pending.add(batch) }
+        return .intact(file)
     }
 
     private static func create(_ connection: Connection) throws(SQLiteError) -> ReplicaFile {
@@ -254,15 +240,6 @@ final class ReplicaFile {
         touched[bucket] = sum
         if let passed = scrub?.lastKey, key <= passed { scrub?.count(bucket, change) }
     }
-}
-
-/// The state read from an intact replica file.
-private struct VerifiedFile {
-    var meta: ReplicaMeta
-    var sums: BucketSums
-    /// The logged batches that `meta` does not cover yet.
-    var ahead: [ChangeBatch] = []
-    var aheadBytes: Int64 = 0
 }
 
 /// A small, short-lived buffer of changes that are logged but not yet in the `object` table.

@@ -42,19 +42,17 @@ actor ReplicaReader {
 
     /// Runs `work` on a consistent snapshot of the replica.
     func read<Result: Sendable>(
-        _ work: @Sendable (Connection) throws(SQLiteError) -> Result
+        _ work: @Sendable (Connection) throws -> Result
     ) async throws(ReplicaError) -> Result {
         while isDetached {
             await withCheckedContinuation { waiting.append($0) }
         }
         guard !isClosed else { throw .unavailable("it was closed") }
-        do throws(SQLiteError) {
+        return try ReplicaError.translating {
             let connection = try current()
             try connection.run("BEGIN")
             defer { bestEffort { try connection.run("COMMIT") } }
             return try work(connection)
-        } catch {
-            throw ReplicaError(error)
         }
     }
 

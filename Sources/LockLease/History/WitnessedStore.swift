@@ -32,7 +32,7 @@ package struct WitnessedStore: LeaseStore {
     private func reading<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
-        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+        _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         try ReadRequest.check()
         if witness.needsCheck {
@@ -48,7 +48,7 @@ package struct WitnessedStore: LeaseStore {
     /// Makes a read-only call, and updates the returned records to their jobs' current names.
     private func readingNamed<Answer: HasJobNames>(
         _ name: String = #function,
-        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+        _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         try await jobNames.applied(to: reading(name, call))
     }
@@ -57,18 +57,17 @@ package struct WitnessedStore: LeaseStore {
     private func writing<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
-        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+        _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         ReadRequest.recordWrite()
-        if witness.needsCheck { _ = try await checkHistory() }
-        try witness.check()
+        try await requireAccepted()
         return try await detectingOutage(name, isSlow: isSlow, call)
     }
 
     private func detectingOutage<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
-        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+        _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         do throws(StoreError) { return try await monitoring(name, isSlow: isSlow, call) } catch {
             if error.isConnectivityFailure { witness.requireCheck() }
@@ -80,31 +79,33 @@ package struct WitnessedStore: LeaseStore {
         _ name: String = #function,
         isSlow: Bool = false,
         isFlowCall: Bool = false,
-        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+        _ call: (any LeaseStore) async throws -> Answer
     ) async throws(StoreError) -> Answer {
         // Flows may use separate connections, whose failures plain jobs' successes must not mask.
         let activity = Activity.storeCall(
             isFlowCall ? "\(name.prefix { $0 != "(" }) of flows" : name
         )
         let ticket = monitor?.begin(activity, isSlow: isSlow) ?? 0
-        do throws(StoreError) {
-            if InjectedFault.isEnabled {
-                do { try await InjectedFault.check(name) } catch { throw .unavailable("\(error)") }
-            }
+        do {
+            if InjectedFault.isEnabled { try await InjectedFault.check(name) }
             let response = try await call(store)
             monitor?.end(ticket)
             return response
         } catch {
+            let error = error as? StoreError ?? .unavailable("\(error)")
             monitor?.end(ticket, error: error.isStoreFailure ? "\(error)" : nil)
             throw error
         }
     }
 
+    private func requireAccepted() async throws(StoreError) {
+        if witness.needsCheck { _ = try await checkHistory() }
+        try witness.check()
+    }
+
     private func checkHistory() async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        let identity = try await detectingOutage("identify()") { store async throws(StoreError) in
-            try await store.identify()
-        }
+        let identity = try await detectingOutage("identify()") { try await $0.identify() }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
@@ -156,26 +157,19 @@ extension WitnessedStore {
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)
         }
-        let identity = try await detectingOutage { store async throws(StoreError) in
-            try await store.acceptHistory(beyond: past)
-        }
+        let identity = try await detectingOutage { try await $0.acceptHistory(beyond: past) }
         try witness.verify(HistoryCheckpoint(identity), since: view)
         return identity
     }
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
-        try await writing { store async throws(StoreError) in
-            try await store.restore(past: past)
-        }
+        try await writing { try await $0.restore(past: past) }
     }
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
-        if witness.needsCheck { _ = try await checkHistory() }
-        try witness.check()
+        try await requireAccepted()
         let view = witness.view
-        let renewal = try await detectingOutage { store async throws(StoreError) in
-            try await store.renew(session)
-        }
+        let renewal = try await detectingOutage { try await $0.renew(session) }
         if let seen = view.seen {
             let checkpoint = HistoryCheckpoint(
                 storeID: seen.storeID,
@@ -188,36 +182,28 @@ extension WitnessedStore {
     }
 
     package func pulse() async throws(StoreError) -> StorePulse {
-        try await reading { store async throws(StoreError) in
-            try await store.pulse()
-        }
+        try await reading { try await $0.pulse() }
     }
 
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {
-        try await reading { store async throws(StoreError) in
-            try await store.pulse(after: seen, within: limit)
-        }
+        try await reading { try await $0.pulse(after: seen, within: limit) }
     }
 
     package func openSession(
         _ node: NodeIdentity,
         term: Duration
     ) async throws(StoreError) -> SessionID {
-        try await writing { store async throws(StoreError) in
-            try await store.openSession(node, term: term)
-        }
+        try await writing { try await $0.openSession(node, term: term) }
     }
 
     package func resumeSession(
         _ session: SessionID,
         of node: NodeName
     ) async throws(StoreError) {
-        try await writing { store async throws(StoreError) in
-            try await store.resumeSession(session, of: node)
-        }
+        try await writing { try await $0.resumeSession(session, of: node) }
     }
 
     package func holdFile(of session: SessionID) async -> String? {
@@ -225,31 +211,23 @@ extension WitnessedStore {
     }
 
     package func connectionBudget() async throws(StoreError) -> ConnectionBudget? {
-        try await reading { store async throws(StoreError) in try await store.connectionBudget() }
+        try await reading { try await $0.connectionBudget() }
     }
 
     package func examine() async throws(StoreError) -> [Reason] {
-        try await reading(isSlow: true) { store async throws(StoreError) in
-            try await store.examine()
-        }
+        try await reading(isSlow: true) { try await $0.examine() }
     }
 
     package func sessions() async throws(StoreError) -> [SessionView] {
-        try await reading { store async throws(StoreError) in
-            try await store.sessions()
-        }
+        try await reading { try await $0.sessions() }
     }
 
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
-        try await writing { store async throws(StoreError) in
-            try await store.expire(session, observed: observed)
-        }
+        try await writing { try await $0.expire(session, observed: observed) }
     }
 
     package func closeSession(_ session: SessionID) async throws(StoreError) {
-        try await writing { store async throws(StoreError) in
-            try await store.closeSession(session)
-        }
+        try await writing { try await $0.closeSession(session) }
     }
 
     package func takeOver(
@@ -258,8 +236,8 @@ extension WitnessedStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord] {
-        try await writing { store async throws(StoreError) in
-            try await store.takeOver(dead, by: session, limit: limit, sparing: spared)
+        try await writing {
+            try await $0.takeOver(dead, by: session, limit: limit, sparing: spared)
         }
     }
 
@@ -269,35 +247,29 @@ extension WitnessedStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch {
-        let batch = try await writing { store async throws(StoreError) in
-            try await store.commit(edits, id: id, author: author, posting: writes)
+        let batch = try await writing {
+            try await $0.commit(edits, id: id, author: author, posting: writes)
         }
         witness.recordCommit(batch.position.revision)
         return batch
     }
 
     package func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord? {
-        try await reading { store async throws(StoreError) in
-            try await store.object(key)
-        }
+        try await reading { try await $0.object(key) }
     }
 
     package func changes(
         after revision: Revision,
         limit: Int
     ) async throws(StoreError) -> [ChangeBatch] {
-        try await reading { store async throws(StoreError) in
-            try await store.changes(after: revision, limit: limit)
-        }
+        try await reading { try await $0.changes(after: revision, limit: limit) }
     }
 
     package func snapshot(
         after key: ObjectKey?,
         limit: Int
     ) async throws(StoreError) -> (records: [ObjectRecord], position: Position) {
-        try await reading { store async throws(StoreError) in
-            try await store.snapshot(after: key, limit: limit)
-        }
+        try await reading { try await $0.snapshot(after: key, limit: limit) }
     }
 
     package func claim(
@@ -305,14 +277,12 @@ extension WitnessedStore {
         id: RequestID,
         items: [ClaimItem]
     ) async throws(StoreError) -> [ClaimOutcome] {
-        if witness.needsCheck { _ = try await checkHistory() }
-        try witness.check()
+        try await requireAccepted()
         let view = witness.view
         do throws(StoreError) {
             let isFlowCall = items.first?.lane.tenant != nil
             let outcomes = try await monitoring(isFlowCall: isFlowCall) {
-                store async throws(StoreError) in
-                try await store.claim(session, id: id, items: items)
+                try await $0.claim(session, id: id, items: items)
             }
             if outcomes.contains(where: \.isWon) { witness.recordWrite(id, since: view) }
             return outcomes
@@ -323,18 +293,14 @@ extension WitnessedStore {
     }
 
     package func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant] {
-        try await reading { store async throws(StoreError) in
-            try await store.cursors(of: jobs)
-        }
+        try await reading { try await $0.cursors(of: jobs) }
     }
 
     package func finish(
         _ session: SessionID,
         completions: [Completion]
     ) async throws(StoreError) -> [FinishOutcome] {
-        try await writing { store async throws(StoreError) in
-            try await store.finish(session, completions: completions)
-        }
+        try await writing { try await $0.finish(session, completions: completions) }
     }
 
     package func trigger(
@@ -344,8 +310,8 @@ extension WitnessedStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
-        try await writing { store async throws(StoreError) in
-            try await store.trigger(job, id: id, author: author, inputs: inputs, posting: writes)
+        try await writing {
+            try await $0.trigger(job, id: id, author: author, inputs: inputs, posting: writes)
         }
     }
 
@@ -355,30 +321,22 @@ extension WitnessedStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] {
-        try await writing { store async throws(StoreError) in
-            try await store.backfill(order, id: id, author: author, posting: writes)
-        }
+        try await writing { try await $0.backfill(order, id: id, author: author, posting: writes) }
     }
 
     package func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook {
-        try await reading { store async throws(StoreError) in
-            try await store.triggerOutlook(perJob: limit)
-        }
+        try await reading { try await $0.triggerOutlook(perJob: limit) }
     }
 
     package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.waitingTriggers(of: job)
-        }
+        try await readingNamed { try await $0.waitingTriggers(of: job) }
     }
 
     package func waitingTriggers(
         in tenant: String?,
         limit: Int
     ) async throws(StoreError) -> [Trigger] {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.waitingTriggers(in: tenant, limit: limit)
-        }
+        try await readingNamed { try await $0.waitingTriggers(in: tenant, limit: limit) }
     }
 
     package var timerLimit: Int? { store.timerLimit }
@@ -387,26 +345,22 @@ extension WitnessedStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
-        try await writing { store async throws(StoreError) in
-            try await store.timers(order, posting: writes)
-        }
+        try await writing { try await $0.timers(order, posting: writes) }
     }
 
     package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] {
-        try await readingNamed { store async throws(StoreError) in try await store.timers(query) }
+        try await readingNamed { try await $0.timers(query) }
     }
 
     package func timerSummary() async throws(StoreError) -> TimerSummary {
-        try await reading { store async throws(StoreError) in try await store.timerSummary() }
+        try await reading { try await $0.timerSummary() }
     }
 
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome {
-        try await writing { store async throws(StoreError) in
-            try await store.steer(order, posting: writes)
-        }
+        try await writing { try await $0.steer(order, posting: writes) }
     }
 
     package func cancel(
@@ -414,9 +368,7 @@ extension WitnessedStore {
         of job: UID,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger? {
-        let cancelled = try await writing { store async throws(StoreError) in
-            try await store.cancel(trigger, of: job, posting: writes)
-        }
+        let cancelled = try await writing { try await $0.cancel(trigger, of: job, posting: writes) }
         return await jobNames.applied(to: cancelled)
     }
 
@@ -424,28 +376,20 @@ extension WitnessedStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> RunRecord? {
-        let run = try await writing { store async throws(StoreError) in
-            try await store.kill(order, posting: writes)
-        }
+        let run = try await writing { try await $0.kill(order, posting: writes) }
         return await jobNames.applied(to: run)
     }
 
     package func run(_ id: RunID) async throws(StoreError) -> RunRecord? {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.run(id)
-        }
+        try await readingNamed { try await $0.run(id) }
     }
 
     package func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord] {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.runs(filter)
-        }
+        try await readingNamed { try await $0.runs(filter) }
     }
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.lastFailures(in: tenant)
-        }
+        try await readingNamed { try await $0.lastFailures(in: tenant) }
     }
 
     package func skips(
@@ -454,54 +398,40 @@ extension WitnessedStore {
         through: Instant,
         limit: Int
     ) async throws(StoreError) -> [SkipRange] {
-        try await reading { store async throws(StoreError) in
-            try await store.skips(of: job, from: from, through: through, limit: limit)
+        try await reading {
+            try await $0.skips(of: job, from: from, through: through, limit: limit)
         }
     }
 
     package func eventHead() async throws(StoreError) -> EventPosition {
-        try await reading { store async throws(StoreError) in
-            try await store.eventHead()
-        }
+        try await reading { try await $0.eventHead() }
     }
 
     package func events(
         after position: EventPosition,
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]? {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.events(after: position, limit: limit)
-        }
+        try await readingNamed { try await $0.events(after: position, limit: limit) }
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
-        try await writing(isSlow: true) { store async throws(StoreError) in
-            try await store.prune(retention)
-        }
+        try await writing(isSlow: true) { try await $0.prune(retention) }
     }
 
     package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
-        try await readingNamed { store async throws(StoreError) in
-            try await store.recentRuns(of: jobs, count: count)
-        }
+        try await readingNamed { try await $0.recentRuns(of: jobs, count: count) }
     }
 
     package func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]] {
-        try await reading { store async throws(StoreError) in
-            try await store.ledger(keys: keys)
-        }
+        try await reading { try await $0.ledger(keys: keys) }
     }
 
     package func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
     {
-        try await reading { store async throws(StoreError) in
-            try await store.ledger(in: range, limit: limit)
-        }
+        try await reading { try await $0.ledger(in: range, limit: limit) }
     }
 
     package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
-        try await writing { store async throws(StoreError) in
-            try await store.post(writes)
-        }
+        try await writing { try await $0.post(writes) }
     }
 }

@@ -78,11 +78,8 @@ package actor PostgresLogSink: LogSink {
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         guard !logs.isEmpty else { return }
         let now = clock()
-        let areNew = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) })
-            .map {
-                $0.count == 1
-            }
-        for (log, isNew) in zip(logs, areNew) where !isNew { try await addInSteps(log) }
+        let inserted = try client.runWithRetry(logs.map { PostgresLogQueries.insert($0, at: now) })
+        for (log, rows) in zip(logs, inserted) where rows.count != 1 { try await addInSteps(log) }
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
@@ -202,14 +199,8 @@ package actor PostgresLogSink: LogSink {
 
     private func flushAll() {
         isFlushArmed = false
-        for run in open.keys {
-            do throws(LogError) {
-                try flush(run)
-            } catch {
-                // The next batch retries the write, and its caller gets the error if it fails
-                // again.
-            }
-        }
+        // The next batch retries a failed write, and its caller gets the error if it fails again.
+        for run in open.keys { bestEffort { try flush(run) } }
     }
 
     /// Stores the changes in `buffer` and caches it; returns `false` if the log changed meanwhile.

@@ -10,7 +10,7 @@ internal import Vocabulary
 struct SQLiteLogInventory {
     /// The file version and policy that the table was built for.
     private struct Basis: Equatable {
-        let dataVersion: Int64?
+        let dataVersion: Int64
         let runsPerJob: Int
         let age: Int64
     }
@@ -26,7 +26,7 @@ struct SQLiteLogInventory {
     /// Returns a batch of closed logs that exceed the age or count limit of `policy` or their job.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let present = Basis(
-            dataVersion: try number("PRAGMA data_version"),
+            dataVersion: try connection.number("PRAGMA data_version"),
             runsPerJob: max(0, policy.runsPerJob),
             age: policy.ageInMilliseconds
         )
@@ -48,17 +48,13 @@ struct SQLiteLogInventory {
     /// first.
     func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         // Checks the total first, because the next query sorts all logs.
-        guard try number("SELECT sum(kept) FROM job_logs") ?? 0 > policy.totalBytes else {
+        guard try connection.number("SELECT sum(kept) FROM job_logs") > policy.totalBytes else {
             return []
         }
         return try logs(
             LogShares.surplus,
             [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
         )
-    }
-
-    private func number(_ sql: String) throws(SQLiteError) -> Int64? {
-        try connection.query(sql) { $0.integer(0) }.first
     }
 
     private func logs(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {

@@ -43,11 +43,10 @@ package actor SQLiteLogReader: LogReader {
         limit: Int
     ) async throws(LogError) -> LogPage {
         guard let tables = try tables() else { throw .noSuchLog(run) }
-        let page = try LogError.translating { () throws(SQLiteError) -> LogPage? in
+        let page = try LogError.translating {
             // Reads the row and its chunks from one snapshot.
-            try tables.reading { () throws(SQLiteError) -> LogPage? in
-                guard let row = try tables.row(of: run) else { return nil }
-                return try tables.page(of: row, from: offset, limit: limit)
+            try tables.reading {
+                try tables.row(of: run).map { try tables.page(of: $0, from: offset, limit: limit) }
             }
         }
         guard let page else { throw .noSuchLog(run) }
@@ -58,8 +57,8 @@ package actor SQLiteLogReader: LogReader {
     {
         guard let tables = try tables() else { return [:] }
         var pages: [RunID: LogPage] = [:]
-        try LogError.translating { () throws(SQLiteError) in
-            try tables.reading { () throws(SQLiteError) in
+        try LogError.translating {
+            try tables.reading {
                 for run in runs {
                     guard let row = try tables.row(of: run) else { continue }
                     pages[run] = try tables.page(of: row, from: 0, limit: limit)
@@ -71,11 +70,7 @@ package actor SQLiteLogReader: LogReader {
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
         guard let tables = try tables() else { throw .noSuchLog(run) }
-        let facts = try LogError.translating { () throws(SQLiteError) in
-            try tables.facts(of: run)
-        }
-        guard let facts else { throw .noSuchLog(run) }
-        return facts
+        return try tables.facts(of: run)
     }
 
     package func lengths(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
@@ -83,9 +78,7 @@ package actor SQLiteLogReader: LogReader {
         var lengths: [RunID: LogLength] = [:]
         for start in stride(from: 0, to: runs.count, by: Self.lengthsPerQuery) {
             let some = runs[start..<min(start + Self.lengthsPerQuery, runs.count)]
-            let found = try LogError.translating { () throws(SQLiteError) in
-                try tables.lengths(of: some)
-            }
+            let found = try LogError.translating { try tables.lengths(of: some) }
             lengths.merge(found) { $1 }
             await Task.yield()
         }
@@ -98,9 +91,7 @@ package actor SQLiteLogReader: LogReader {
         at now: Instant
     ) throws(LogError) -> [ClosedLog] {
         guard let tables = try tables() else { return [] }
-        return try LogError.translating { () throws(SQLiteError) in
-            try tables.lastClosed(limits, at: now)
-        }
+        return try LogError.translating { try tables.lastClosed(limits, at: now) }
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
@@ -165,6 +156,6 @@ package actor SQLiteLogReader: LogReader {
     }
 
     private static func dataVersion(_ tables: SQLiteLogTables) throws(SQLiteError) -> Int64 {
-        try tables.connection.query("PRAGMA data_version") { $0.integer(0) }.first ?? 0
+        try tables.connection.number("PRAGMA data_version")
     }
 }

@@ -61,36 +61,26 @@ enum SQLiteLogSchema {
     /// Creates or migrates the tables for this release.
     ///
     /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
-    static func prepare(_ connection: Connection) throws(SQLiteError) {
+    static func prepare(_ connection: Connection) throws {
         try connection.execute(settings)
-        try connection.execute("BEGIN IMMEDIATE")
-        do throws(SQLiteError) {
-            let found = try storedVersion(of: connection)
-            guard found <= version else { throw newerSchemaError(found) }
+        try connection.writing {
+            let found = try supportedVersion(of: connection)
             if found < 1 { try connection.execute(tables + migrationToV1) }
             if found < 2 { try connection.execute(migrationToV2) }
             try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
-            try connection.execute("COMMIT")
-        } catch {
-            if connection.isInTransaction { bestEffort { try connection.execute("ROLLBACK") } }
-            throw error
         }
     }
 
     /// Whether the writer has created the tables that a reader needs.
     static func isReady(_ connection: Connection) throws(SQLiteError) -> Bool {
         try connection.execute("PRAGMA busy_timeout = 2000")
-        let found = try storedVersion(of: connection)
-        guard found <= version else { throw newerSchemaError(found) }
-        return found == version
+        return try supportedVersion(of: connection) == version
     }
 
-    private static func storedVersion(of connection: Connection) throws(SQLiteError) -> Int64 {
-        try connection.query("PRAGMA user_version") { $0.integer(0) }.first ?? 0
-    }
-
-    private static func newerSchemaError(_ found: Int64) -> SQLiteError {
-        SQLiteError(
+    private static func supportedVersion(of connection: Connection) throws(SQLiteError) -> Int64 {
+        let found = try connection.number("PRAGMA user_version")
+        if found <= version { return found }
+        throw SQLiteError(
             code: SQLiteError.cannotOpen,
             message:
                 "its schema version is \(found), but this release supports only up to \(version)",

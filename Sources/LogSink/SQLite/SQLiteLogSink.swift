@@ -36,7 +36,7 @@ package actor SQLiteLogSink: LogSink {
         path: String,
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
-        do throws(SQLiteError) {
+        do {
             let connection = try Connection(path: path)
             PrivateFile.restrict(path)
             try SQLiteLogSchema.prepare(connection)
@@ -55,7 +55,7 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError) {
-        _ = try LogError.translating { () throws(SQLiteError) in
+        _ = try LogError.translating {
             try tables.connection.run(
                 """
                 INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at)
@@ -93,19 +93,12 @@ package actor SQLiteLogSink: LogSink {
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         try requireSpace(for: logs.reduce(0) { $0 + $1.lines.size })
         let now = clock()
-        var begun: [WholeLog] = []
-        try LogError.translating { () throws(SQLiteError) in
-            try inTransaction { () throws(SQLiteError) in
-                for log in logs where try !tables.insert(log, at: now) {
-                    begun.append(log)
-                }
-            }
-        }
+        let begun = try write { try logs.filter { try !tables.insert($0, at: now) } }
         for log in begun { try await addInSteps(log) }
     }
 
     package func record(_ facts: RunFacts, of run: RunID) async throws(LogError) {
-        let changed = try LogError.translating { () throws(SQLiteError) in
+        let changed = try LogError.translating {
             try tables.connection.run(
                 "UPDATE log SET facts = ? WHERE run = ?",
                 [.text(facts.text), .text(run.text)]
@@ -115,17 +108,13 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        let facts = try LogError.translating { () throws(SQLiteError) in
-            try tables.facts(of: run)
-        }
-        guard let facts else { throw .noSuchLog(run) }
-        return facts
+        try tables.facts(of: run)
     }
 
     package func close(_ run: RunID) async throws(LogError) {
         try flush(run)
         open[run] = nil
-        let changed = try LogError.translating { () throws(SQLiteError) in
+        let changed = try LogError.translating {
             try tables.connection.run(
                 "UPDATE log SET closed_at = ? WHERE run = ? AND closed_at IS NULL",
                 [.integer(clock().unixMilliseconds), .text(run.text)]
@@ -160,7 +149,7 @@ package actor SQLiteLogSink: LogSink {
 
     /// Closes the logs opened before `time` that are still open, so that retention applies.
     package func close(openedBefore time: Instant) async throws(LogError) {
-        let runs = try LogError.translating { () throws(SQLiteError) in
+        let runs = try LogError.translating {
             try tables.connection.query(
                 "SELECT run FROM log WHERE closed_at IS NULL AND opened_at < ?",
                 [.integer(time.unixMilliseconds)]
@@ -176,9 +165,7 @@ package actor SQLiteLogSink: LogSink {
     ) async throws(LogError) -> LogPage {
         try flush(run)
         let row = try row(of: run)
-        return try LogError.translating { () throws(SQLiteError) in
-            try tables.page(of: row, from: offset, limit: limit)
-        }
+        return try LogError.translating { try tables.page(of: row, from: offset, limit: limit) }
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
@@ -193,25 +180,17 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        let expired = try await removeAll { () throws(SQLiteError) in
-            try inventory.surplus(under: policy)
-        }
-        try LogError.translating { () throws(SQLiteError) in
-            try inTransaction { () throws(SQLiteError) in
-                try tables.remember(policy.tenants)
-            }
-        }
+        let expired = try await removeAll { try inventory.surplus(under: policy) }
+        try write { try tables.remember(policy.tenants) }
         var pruned = PrunedLogs()
-        pruned.overLimit = try await removeAll { () throws(SQLiteError) in
-            try inventory.surplus(beyondTotalOf: policy)
-        }
+        pruned.overLimit = try await removeAll { try inventory.surplus(beyondTotalOf: policy) }
         pruned.count = expired + pruned.overLimit
         return pruned
     }
 
     /// The jobs that have logs here, and whose tenant no ``LogRetention`` has named yet.
     package func jobsWithoutTenant() throws(LogError) -> [UID] {
-        try LogError.translating { () throws(SQLiteError) in
+        try LogError.translating {
             try tables.connection.query("SELECT job FROM log EXCEPT SELECT job FROM log_tenant") {
                 UID($0.text(0))
             }
@@ -228,7 +207,7 @@ package actor SQLiteLogSink: LogSink {
             [.integer(now.unixMilliseconds)]
         ) { UID($0.text(0)) }
         let wanted = try await ages(expiring)
-        try inTransaction { () throws(SQLiteError) in
+        try tables.connection.writing {
             for (job, age) in wanted {
                 try tables.connection.run(
                     "UPDATE log SET keep_age = max(keep_age, ?) WHERE job = ?",
@@ -239,17 +218,15 @@ package actor SQLiteLogSink: LogSink {
     }
 
     /// Removes logs until `find` returns none; returns how many were removed.
-    private func removeAll(
-        _ find: () throws(SQLiteError) -> [ExpiredLog]
-    ) async throws(LogError) -> Int {
+    private func removeAll(_ find: () throws -> [ExpiredLog]) async throws(LogError) -> Int {
         var removed = 0
         while true {
             let surplus = try LogError.translating(find)
             guard !surplus.isEmpty else { return removed }
             for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
                 let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
-                try LogError.translating { () throws(SQLiteError) in
-                    try inTransaction { () throws(SQLiteError) in try tables.remove(step) }
+                try LogError.translating {
+                    try tables.connection.writing { try tables.remove(step) }
                     // Releases the disk space of the removed logs, a bounded amount at a time.
                     try tables.connection.execute("PRAGMA incremental_vacuum(4096)")
                 }
@@ -275,13 +252,11 @@ package actor SQLiteLogSink: LogSink {
         guard open[run] == nil else { return }
         let row = try row(of: run)
         guard !row.isClosed else { throw .closed(run) }
-        open[run] = try LogError.translating { () throws(SQLiteError) in
-            try tables.buffer(of: row)
-        }
+        open[run] = try LogError.translating { try tables.buffer(of: row) }
     }
 
     private func row(of run: RunID) throws(LogError) -> LogRow {
-        let row = try LogError.translating { () throws(SQLiteError) in try tables.row(of: run) }
+        let row = try LogError.translating { try tables.row(of: run) }
         guard let row else { throw .noSuchLog(run) }
         return row
     }
@@ -326,9 +301,7 @@ package actor SQLiteLogSink: LogSink {
             open[run] = nil
             throw error
         }
-        var fresh = try LogError.translating { () throws(SQLiteError) in
-            try tables.buffer(of: row)
-        }
+        var fresh = try LogError.translating { try tables.buffer(of: row) }
         fresh.layout.appendUnstored(of: buffer.layout)
         return fresh
     }
@@ -350,37 +323,15 @@ package actor SQLiteLogSink: LogSink {
 
     private func flushAll() {
         isFlushArmed = false
-        for run in open.keys {
-            do throws(LogError) {
-                try flush(run)
-            } catch {
-                // The next batch retries the write, and its caller gets the error if it fails
-                // again.
-            }
-        }
+        // The next batch retries a failed write, and its caller gets the error if it fails again.
+        for run in open.keys { bestEffort { try flush(run) } }
+    }
+
+    private func write<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
+        try LogError.translating { try tables.connection.writing(body) }
     }
 
     private func store(_ buffer: LogBuffer) throws(LogError) -> Bool {
-        try LogError.translating { () throws(SQLiteError) in
-            var isStored = false
-            try inTransaction { () throws(SQLiteError) in isStored = try tables.store(buffer) }
-            return isStored
-        }
-    }
-
-    /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
-    private func inTransaction(
-        _ body: () throws(SQLiteError) -> Void
-    ) throws(SQLiteError) {
-        let connection = tables.connection
-        try connection.execute("BEGIN IMMEDIATE")
-        do throws(SQLiteError) {
-            try body()
-            try connection.execute("COMMIT")
-        } catch {
-            // A full disk may have rolled back already.
-            if connection.isInTransaction { bestEffort { try connection.execute("ROLLBACK") } }
-            throw error
-        }
+        try write { try tables.store(buffer) }
     }
 }

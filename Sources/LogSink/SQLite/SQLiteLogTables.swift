@@ -75,11 +75,15 @@ struct SQLiteLogTables {
         }
     }
 
-    /// Returns the progress and results of `run`, or `nil` if it has no log.
-    func facts(of run: RunID) throws(SQLiteError) -> RunFacts? {
-        try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) { row in
-            RunFacts(stored: row.isNull(0) ? nil : row.text(0))
-        }.first
+    /// Returns the progress and results of `run`.
+    func facts(of run: RunID) throws(LogError) -> RunFacts {
+        let texts = try LogError.translating {
+            try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) {
+                $0.optionalText(0)
+            }
+        }
+        guard let text = texts.first else { throw .noSuchLog(run) }
+        return RunFacts(stored: text)
     }
 
     /// Returns a buffer for appending to the log that `row` describes.
@@ -124,9 +128,7 @@ struct SQLiteLogTables {
     }
 
     /// Runs `body` on one consistent snapshot of the file.
-    func reading<Result>(
-        _ body: () throws(SQLiteError) -> Result
-    ) throws(SQLiteError) -> Result {
+    func reading<Result>(_ body: () throws -> Result) throws -> Result {
         try connection.execute("BEGIN")
         defer { if connection.isInTransaction { bestEffort { try connection.execute("COMMIT") } } }
         return try body()
@@ -218,21 +220,36 @@ struct SQLiteLogTables {
     }
 }
 
-extension LogError {
-    init(_ error: SQLiteError) {
-        self =
-            error.primaryCode == SQLiteError.full
-            ? .full(error.message) : .unavailable("\(error)")
+extension Connection {
+    /// Returns the single integer that `sql` selects, or 0 if there is no row.
+    func number(_ sql: String) throws(SQLiteError) -> Int64 {
+        try query(sql) { $0.integer(0) }.first ?? 0
     }
 
-    /// Runs `body`, converting SQLite errors to log errors.
-    static func translating<Result>(
-        _ body: () throws(SQLiteError) -> Result
-    ) throws(LogError) -> Result {
-        do throws(SQLiteError) {
-            return try body()
+    /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
+    func writing<Result>(_ body: () throws -> Result) throws -> Result {
+        try execute("BEGIN IMMEDIATE")
+        do {
+            let result = try body()
+            try execute("COMMIT")
+            return result
         } catch {
-            throw LogError(error)
+            // A full disk may have rolled back already.
+            if isInTransaction { bestEffort { try execute("ROLLBACK") } }
+            throw error
+        }
+    }
+}
+
+extension LogError {
+    /// Runs `body`, converting SQLite errors to log errors.
+    static func translating<Result>(_ body: () throws -> Result) throws(LogError) -> Result {
+        do {
+            return try body()
+        } catch let error as SQLiteError where error.primaryCode == SQLiteError.full {
+            throw .full(error.message)
+        } catch {
+            throw .unavailable("\(error)")
         }
     }
 }
