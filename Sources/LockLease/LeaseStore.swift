@@ -128,7 +128,7 @@ package protocol LeaseStore: Sendable {
         sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord]
 
-    // MARK: The list
+    // MARK: The job list
 
     /// Commits `edits` atomically as one revision; each edit sees the earlier ones.
     ///
@@ -147,7 +147,7 @@ package protocol LeaseStore: Sendable {
     func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord?
     /// The batches after `revision`, oldest first, at most `limit`.
     ///
-    /// - Throws: ``StoreError/compacted(floor:)`` if the history no longer goes back that far.
+    /// - Throws: ``StoreError/compacted(oldest:)`` if the history no longer goes back that far.
     func changes(
         after revision: Revision,
         limit: Int
@@ -220,7 +220,7 @@ package protocol LeaseStore: Sendable {
     /// verdict for each time in the same order.
     ///
     /// A time is left out if it has run, is running or waiting, is not yet decided, or is unknown
-    /// because its records were pruned. `isAgain` includes times that ran or may have, as their
+    /// because its records were pruned. `isRerun` includes times that ran or may have, as their
     /// next attempt. The triggers wait for capacity like any others, and while the job is paused.
     /// In a chain they also wait until the previous time has finished in all jobs, unless they are
     /// parallel. A dry run writes nothing.
@@ -290,7 +290,7 @@ package protocol LeaseStore: Sendable {
     func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns
 
     /// Returns the latest finished run of each job of `tenant` if its state is in
-    /// ``RunState/troubles``, newest first and excluding deleted jobs.
+    /// ``RunState/failures``, newest first and excluding deleted jobs.
     ///
     /// Runs of any age are found, and the cost grows with the number of jobs, not of runs.
     func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord]

@@ -58,11 +58,11 @@ package struct NodeIdentity: Equatable, Sendable {
 package struct SessionView: Equatable, Sendable {
     package let id: SessionID
     package let node: NodeIdentity
-    package let beat: Beat
+    package internal(set) var beat: Beat
     package let term: Duration
-    package let isLive: Bool
+    package internal(set) var isLive: Bool
     /// Whether the session's process is certainly gone; only a single-host store can detect this.
-    package let isGone: Bool
+    package internal(set) var isGone: Bool
     package var openRuns: Int
 
     package init(

@@ -14,10 +14,10 @@ extension FlowStep {
     ///
     /// The chain's start parameters take precedence over the schedule's, and those over the
     /// defaults.
-    mutating func resolveParameters(by snapshot: ClaimContext?, at time: Instant) {
-        for (name, parameter) in snapshot?.parameters ?? [:]
+    mutating func resolveParameters(by context: ClaimContext?, at time: Instant) {
+        for (name, parameter) in context?.parameters ?? [:]
         where inputs[InputName.parameter(name)] == nil {
-            startParameters[name] = startParameters[name] ?? snapshot?.scheduled[time]?[name]
+            startParameters[name] = startParameters[name] ?? context?.scheduled[time]?[name]
             inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.defaultValue
         }
     }

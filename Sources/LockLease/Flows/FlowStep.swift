@@ -64,6 +64,13 @@ package struct FlowStep: Equatable, Sendable {
     /// Detects a pause in a 0.2.0 record, which has only this reason and no ``pausedAt``.
     private var isPausedInLegacyRecord: Bool { reason == "it was paused" }
 
+    /// Enters `phase`, and forgets why the step had stopped.
+    mutating func enter(_ phase: Phase) {
+        self.phase = phase
+        reason = ""
+        pausedAt = nil
+    }
+
     /// The ledger key prefix for all data about a job's steps.
     package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }
 

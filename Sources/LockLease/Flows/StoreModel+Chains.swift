@@ -9,7 +9,7 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) -> FlowStep {
         var step = step(job.uid, key.scheduledTime)
@@ -17,13 +17,11 @@ extension StoreModel {
         if cause.isBackfill, step.phase != .begun {
             resetStep(&step, of: job, key.scheduledTime, at: now)
         }
-        step.phase = .begun
-        step.reason = ""
-        step.pausedAt = nil
+        step.enter(.begun)
         if !job.flow.isFollower { step.origin = nil }
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
-        step.resolveParameters(by: snapshot, at: key.scheduledTime)
+        step.resolveParameters(by: context, at: key.scheduledTime)
         if !cause.isShard {
             step.results = [:]
             step.dropped = [:]
@@ -157,13 +155,11 @@ extension StoreModel {
         at now: Instant
     ) {
         var step = step
-        step.phase = .begun
-        step.reason = ""
-        step.pausedAt = nil
+        step.enter(.begun)
         guard step.shards.count == 0 else { return resumeShards(step, of: job, time, at: now) }
         save(step, job.uid, time, at: now)
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
-        _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
+        add(key, of: job.name, cause, notBefore: now)
     }
 
     /// Ends a step without a run; downstream jobs treat it as skipped.
@@ -215,7 +211,7 @@ extension StoreModel {
         return true
     }
 
-    /// Copies the outcome and results of `need` into `step`, if its step at `instant` is over.
+    /// Copies the outcome and results of `need` into `step`, if its step at `time` is over.
     mutating func copyUpstream(
         _ need: JobFlow.Dependency,
         _ time: Instant,
@@ -266,14 +262,14 @@ extension StoreModel {
         of step: inout FlowStep,
         _ job: JobCursor,
         _ time: Instant,
-        _ snapshot: ClaimContext?
+        _ context: ClaimContext?
     ) {
-        let due = time - (snapshot?.jitter[time] ?? .zero)
+        let due = time - (context?.jitter[time] ?? .zero)
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Manual starts are in no schedule, and a time that just came due may have no step yet.
             var known = (index(of: first).map { $0.open + $0.finished } ?? []).filter { $0 <= due }
-            if let last = snapshot?.lastDue[time]?[first] {
+            if let last = context?.lastDue[time]?[first] {
                 known.append(self.scheduledTime(substitutingFor: last, of: first, begun: known))
             }
             step.awaited[need.name] = known.max()
@@ -289,13 +285,7 @@ extension StoreModel {
         save(step, job.uid, key.scheduledTime, at: now)
         // Jitter may have moved an awaited time later than this one.
         let start = max(now, step.awaited.values.max() ?? now)
-        _ = add(
-            key,
-            of: job.name,
-            .after,
-            Lineage(),
-            notBefore: start.advanced(by: job.flow.within ?? .zero)
-        )
+        add(key, of: job.name, .after, notBefore: start + (job.flow.within ?? .zero))
     }
 
     /// Starts the steps of `job` that were waiting only for this step of `other` to finish.
@@ -325,11 +315,9 @@ extension FlowStep {
     /// Resets the step to wait again for the jobs `names`.
     fileprivate mutating func reopen(for names: Set<String>) {
         for name in names.union(outdated) { upstreamStates[name] = nil }
-        phase = .waiting
+        enter(.waiting)
         outdated = []
         shards = StepShards()
-        reason = ""
-        pausedAt = nil
         clearParameters()
     }
 

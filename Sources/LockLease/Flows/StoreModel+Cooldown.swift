@@ -131,6 +131,6 @@ extension StoreModel {
     /// Reschedules `trigger` by replacing it, since back ends index triggers by time.
     private mutating func move(_ trigger: Trigger, to time: Instant) {
         guard let lineage = pending.removeValue(forKey: trigger.id)?.lineage else { return }
-        _ = add(trigger.key, of: trigger.name, trigger.cause, lineage, notBefore: time)
+        add(trigger.key, of: trigger.name, trigger.cause, lineage, notBefore: time)
     }
 }

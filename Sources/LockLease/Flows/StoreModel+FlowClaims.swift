@@ -23,19 +23,13 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) {
         let end = hold(job, at: now)
-        guard end != nil || !holdOrShard(key, cause, of: job, snapshot, at: now) else { return }
+        guard end != nil || !holdOrShard(key, cause, of: job, context, at: now) else { return }
         // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
-        _ = add(
-            key,
-            of: job.name,
-            cause,
-            Lineage(),
-            notBefore: cause == .catchUp ? now : end ?? now
-        )
+        add(key, of: job.name, cause, notBefore: cause == .catchUp ? now : end ?? now)
     }
 
     /// The outcome of claiming `trigger` if it does not start a run; `nil` if it may start.
@@ -43,7 +37,7 @@ extension StoreModel {
         of trigger: Trigger,
         _ job: JobCursor,
         by node: NodeName,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) -> ClaimOutcome? {
         if case .shard(let owner) = trigger.cause {
@@ -54,7 +48,7 @@ extension StoreModel {
         }
         guard job.hasCapacity else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
-        guard !job.lacksNodes(in: snapshot) else { return .taken(cursor: job.at) }
+        guard !job.lacksNodes(in: context) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
             activeTimes(of: job.uid, counting: \.isShard).count >= job.capacity
         {
@@ -62,7 +56,7 @@ extension StoreModel {
         }
         if let refusal = cooldownRefusal(of: trigger, job, at: now) { return refusal }
         guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
-        guard holdOrShard(trigger.key, trigger.cause, of: job, snapshot, at: now) else {
+        guard holdOrShard(trigger.key, trigger.cause, of: job, context, at: now) else {
             return poolRefusal(of: trigger, job, at: now)
         }
         pending[trigger.id] = nil
@@ -74,14 +68,14 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) -> Bool {
-        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, snapshot, at: now) {
+        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, context, at: now) {
             return true
         }
-        guard job.flow.shards != nil, !job.lacksNodes(in: snapshot) else { return false }
-        createShards(key, cause, of: job, snapshot, at: now)
+        guard job.flow.shards != nil, !job.lacksNodes(in: context) else { return false }
+        createShards(key, cause, of: job, context, at: now)
         return true
     }
 
@@ -90,7 +84,7 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) -> Bool {
         var step = step(job.uid, key.scheduledTime)
@@ -102,7 +96,7 @@ extension StoreModel {
             skipStep(step, of: job, key.scheduledTime, because: .after, at: now)
             return true
         }
-        resolveDependencies(of: &step, job, key.scheduledTime, snapshot)
+        resolveDependencies(of: &step, job, key.scheduledTime, context)
         // Manual starts do not wait for preconditions.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
             if cause.isBackfill, !canStillBeMet(step, of: job, key.scheduledTime, at: now) {
@@ -127,19 +121,17 @@ extension StoreModel {
         _ time: Instant,
         at now: Instant
     ) -> Bool {
-        guard now >= time.advanced(by: job.flow.within ?? .zero) else { return true }
+        guard now >= time + (job.flow.within ?? .zero) else { return true }
         return job.flow.needs.contains { need in
             guard let awaited = step.awaited[need.name] else { return false }
-            return chain(from: need.first ?? need.job).contains { member in
-                activeTimes(of: member.uid) { _ in true }.contains(awaited)
-            }
+            return chain(from: need.first ?? need.job).contains { isBusy($0, at: awaited) }
         }
     }
 }
 
 extension JobCursor {
     /// Whether the job runs on every node but the claim lists none, so the start must wait.
-    fileprivate func lacksNodes(in snapshot: ClaimContext?) -> Bool {
-        flow.shards == .nodes && snapshot?.nodes.isEmpty != false
+    fileprivate func lacksNodes(in context: ClaimContext?) -> Bool {
+        flow.shards == .nodes && context?.nodes.isEmpty != false
     }
 }

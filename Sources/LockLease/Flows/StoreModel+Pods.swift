@@ -43,12 +43,7 @@ extension StoreModel {
         jobs[key.job]?.cursor.open -= 1
         var next = former.record
         next.id = id
-        next.key = RunKey(
-            job: key.job,
-            scheduledTime: key.scheduledTime,
-            shard: key.shard,
-            attempt: key.attempt + 1
-        )
+        next.key = key.nextAttempt
         if !next.cause.isShard { next.cause = .nodeLoss(of: former.record.id) }
         next.fence = fence
         next.node = node

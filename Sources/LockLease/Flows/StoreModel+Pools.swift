@@ -20,20 +20,24 @@ struct PoolName {
 package enum PoolLimit {
     /// The write that sets the limit of `pool`, or with `nil` removes it.
     package static func write(_ limit: Int?, for pool: ObjectKey) -> LedgerWrite {
-        let key = PoolName(pool).limitKey
-        return limit.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
+        write(limit, to: PoolName(pool).limitKey)
     }
 
     /// The write that sets or removes the time of the pool's last edit, which may have freed slots.
     package static func write(editedAt time: Instant?, for pool: ObjectKey) -> LedgerWrite {
-        let key = PoolName(pool).editKey
-        return time.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
+        write(time, to: PoolName(pool).editKey)
     }
 
     /// The write that sets the rate of `pool`, or with `nil` removes it.
     package static func write(rate: StartRate?, for pool: ObjectKey) -> LedgerWrite {
-        let key = PoolName(pool).rateKey
-        return rate.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
+        write(rate, to: PoolName(pool).rateKey)
+    }
+
+    private static func write(
+        _ value: (some CustomStringConvertible)?,
+        to key: String
+    ) -> LedgerWrite {
+        value.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
     }
 }
 

@@ -74,13 +74,13 @@ extension StoreModel {
         let key = RunKey(job: job.uid, scheduledTime: time, attempt: step.attempt + 1)
         let lineage = Lineage(isManual: true)
         if job.gate.flow == nil {
-            _ = add(key, of: job.name, .manual(by: author), lineage, notBefore: now)
+            add(key, of: job.name, .manual(by: author), lineage, notBefore: now)
         } else if job.flow.within != nil, step.attempt == 0 || step.phase == .passed {
             // The precondition was never met, so it is evaluated when a node claims this trigger.
             var step = step
             step.phase = .waiting
             save(step, job.uid, time, at: now)
-            _ = add(key, of: job.name, .backfill(by: author), lineage, notBefore: now)
+            add(key, of: job.name, .backfill(by: author), lineage, notBefore: now)
         } else {
             start(step, of: job, time, .manual(by: author), at: now)
         }
@@ -111,10 +111,8 @@ extension StoreModel {
             copyUpstream(need, time, &step, for: job)
         }
         step.attempt += 1
-        step.phase = .ended
+        step.enter(.ended)
         step.state = order.state
-        step.reason = ""
-        step.pausedAt = nil
         step.replaceResults(manual: order.results)
         record(order, of: job, step, at: now)
         if job.gate.flow != nil {

@@ -139,7 +139,7 @@ extension StoreModel {
         return busyTime(inChainOf: first, besides: time, regularThrough: .startOfTime)
     }
 
-    /// The last scheduled time that entered the serial chain of `step` after `instant`, if any.
+    /// The last scheduled time that entered the serial chain of `step` after `time`, if any.
     ///
     /// A first job is exempt because it regenerates its data, unless it keeps some successful
     /// shards or is only marked.
@@ -169,7 +169,7 @@ extension StoreModel {
         ledger[StepIndex.key(job.uid)] = index.bytes
     }
 
-    /// The jobs from `job` up to its chain's first; `nil` if `instant` was started mid-chain.
+    /// The jobs from `job` up to its chain's first; `nil` if `time` was started mid-chain.
     private mutating func path(to job: JobCursor, at time: Instant) -> [JobCursor]? {
         var path = [job]
         while let last = path.last {

@@ -8,12 +8,12 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
+        _ context: ClaimContext?,
         at now: Instant
     ) {
-        let nodes = snapshot?.nodes ?? []
+        let nodes = context?.nodes ?? []
         let lastAttempt = step(job.uid, key.scheduledTime).attempt
-        var step = begin(key, cause, of: job, snapshot, at: now)
+        var step = begin(key, cause, of: job, context, at: now)
         (step.state, step.shards.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
         case .count(let count): step.shards.count = count
@@ -55,7 +55,7 @@ extension StoreModel {
                 attempt: step.shards.firstAttempt
             )
             let node = step.shards.nodes.dropFirst(number - 1).first
-            _ = add(key, of: job.name, .shard(on: node), Lineage(), notBefore: now)
+            add(key, of: job.name, .shard(on: node), notBefore: now)
         }
         guard step.shards.live.isEmpty else { return save(step, job.uid, time, at: now) }
         step.phase = .ended

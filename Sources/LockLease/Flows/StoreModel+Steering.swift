@@ -120,9 +120,7 @@ extension StoreModel {
         where job.flow.isFollower && step.phase == .waiting
             && !self.step(need.job, time).isStandalone
         { copyUpstream(need, time, &step, for: job) }
-        guard !activeTimes(of: job.uid, counting: { _ in true }).contains(time) else {
-            return false
-        }
+        guard !isBusy(job, at: time) else { return false }
         return switch step.phase {
         // The step has no run or trigger left, as after a restore of the store.
         case .begun: true
@@ -139,7 +137,7 @@ extension StoreModel {
         by author: String,
         at now: Instant
     ) -> [JobCursor] {
-        let busy = chain.filter { activeTimes(of: $0.uid) { _ in true }.contains(time) }
+        let busy = chain.filter { isBusy($0, at: time) }
         guard let first = busy.first else { return [] }
         let isStandalone = step(first.uid, time).isStandalone
         for job in chain where !isStandalone && !busy.contains(job) {
@@ -160,16 +158,7 @@ extension StoreModel {
             var step = step(job.uid, time)
             if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, time, at: now) }
             stop(job, time, at: now)
-            for run in open(where: {
-                $0.key.job == job.uid && $0.key.scheduledTime == time && $0.kill == nil
-            }) {
-                runs[run.record.id]?.record.kill = KillOrder(
-                    run: run.record.id,
-                    author: author,
-                    grace: nil,
-                    requestedAt: now
-                )
-            }
+            _ = killRuns(by: author, at: now) { $0.job == job.uid && $0.scheduledTime == time }
         }
         return busy
     }

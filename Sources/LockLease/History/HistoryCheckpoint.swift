@@ -6,9 +6,9 @@ package import Vocabulary
 package struct HistoryCheckpoint: Equatable, Sendable {
     package let storeID: String
     /// The job list's head revision.
-    package let revision: Revision
+    package var revision: Revision
     /// The store's write count; see ``StoreIdentity/writes``.
-    package let writes: Int64
+    package var writes: Int64
 
     package init(storeID: String, revision: Revision, writes: Int64) {
         self.storeID = storeID

@@ -97,14 +97,8 @@ package final class HistoryWitness: Sendable {
     /// requests, which the store counted only once.
     package func recordWrite(_ request: RequestID, since view: View) {
         state.withLock { state in
-            guard state.remember(request), state.checkCount == view.checkCount,
-                let seen = state.seen
-            else { return }
-            state.seen = HistoryCheckpoint(
-                storeID: seen.storeID,
-                revision: seen.revision,
-                writes: seen.writes + 1
-            )
+            guard state.remember(request), state.checkCount == view.checkCount else { return }
+            state.seen?.writes += 1
         }
     }
 
@@ -120,11 +114,8 @@ package final class HistoryWitness: Sendable {
         guard MoveTicket(found.storeID) == nil else { throw .unfinishedMove }
         do throws(StoreError) {
             // The request's own write must not mask a lost one.
-            let before = HistoryCheckpoint(
-                storeID: found.storeID,
-                revision: found.revision,
-                writes: found.writes - writes
-            )
+            var before = found
+            before.writes -= writes
             try view.seen?.check(before)
         } catch {
             throw state.withLock { state in

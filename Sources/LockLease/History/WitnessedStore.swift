@@ -170,12 +170,9 @@ extension WitnessedStore {
         try await requireAccepted()
         let view = witness.view
         let renewal = try await detectingOutage { try await $0.renew(session) }
-        if let seen = view.seen {
-            let checkpoint = HistoryCheckpoint(
-                storeID: seen.storeID,
-                revision: renewal.head.revision,
-                writes: renewal.writes
-            )
+        if var checkpoint = view.seen {
+            checkpoint.revision = renewal.head.revision
+            checkpoint.writes = renewal.writes
             try witness.verify(checkpoint, since: view, after: 1)
         }
         return renewal

@@ -54,9 +54,9 @@ package struct StoreDelta: Equatable {
         requests = Changes(from: before.requests, to: after.requests).put
             .map { Request(id: $0.key, outcome: $0.value) }
         ledger = Changes(from: before.ledger, to: after.ledger)
-        head = Change(from: before.head, to: after.head)
-        epoch = Change(from: before.epoch, to: after.epoch)
-        counters = Change(from: before.counters, to: after.counters)
+        head = Change(before: before.head, after: after.head)
+        epoch = Change(before: before.epoch, after: after.epoch)
+        counters = Change(before: before.counters, after: after.counters)
     }
 
     /// Whether the call changed nothing at all, so that nothing need be written.
@@ -90,11 +90,6 @@ package struct StoreDelta: Equatable {
 package struct Change<Value: Equatable>: Equatable {
     package let before: Value
     package let after: Value
-
-    init(from before: Value, to after: Value) {
-        self.before = before
-        self.after = after
-    }
 
     package var isChanged: Bool { before != after }
 }

@@ -29,7 +29,7 @@ extension StoreModel {
         guard !wanted.isEmpty else { return plan.verdicts }
         for key in wanted {
             let cause = Cause.backfill(by: author)
-            _ = add(key, of: order.job, cause, Lineage(isManual: true), notBefore: now)
+            add(key, of: order.job, cause, Lineage(isManual: true), notBefore: now)
         }
         recordBackfill(of: job.cursor, wanted.map(\.scheduledTime), isParallel: order.isParallel)
         if let name = order.id {

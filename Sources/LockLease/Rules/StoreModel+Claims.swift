@@ -2,12 +2,13 @@
 
 package import Vocabulary
 
-/// The session and node that make a claim, and its time by the store's clock.
+/// The session and node that claim an item, and the time by the store's clock.
 private struct Claim {
     let session: SessionID
     let node: NodeName
     let now: Instant
     let tolerance: Duration
+    var context: ClaimContext?
 
     func isEarly(_ time: Instant) -> Bool {
         time > now + tolerance
@@ -46,6 +47,8 @@ extension StoreModel {
             guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
                 return .early(clock: now)
             }
+            var claim = claim
+            claim.context = item.snapshot
             let outcome = decide(item, for: claim, &hasKilled)
             for run in item.runIDs { valueBytes += runs[run]?.record.details.count ?? 0 }
             return outcome
@@ -91,24 +94,19 @@ extension StoreModel {
             if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
-            if plan.killsOpen {
-                let killed = killOpenRuns(
-                    of: job.uid,
-                    author: KillOrder.replaceAuthor,
-                    at: claim.now
-                )
-                hasKilled = killed || hasKilled
+            if plan.killsOpen,
+                killOpenRuns(of: job.uid, author: KillOrder.replaceAuthor, at: claim.now)
+            {
+                hasKilled = true
             }
             shortenCooldown(of: job, at: claim.now)
             jobs[job.uid]?.cursor.at = to
-            return .won(
-                applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim)
-            )
+            return .won(applyVerdicts(Array(zip(runs, plan.verdicts)), of: job, for: claim))
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
             }
-            return decide(waiting, as: run, of: job, item.snapshot, for: claim)
+            return decide(waiting, as: run, of: job, for: claim)
         }
     }
 
@@ -116,34 +114,22 @@ extension StoreModel {
         _ waiting: PendingTrigger,
         as run: RunID,
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> ClaimOutcome {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
         guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
-        if let outcome = outcomeWithoutRun(
+        let outcome = outcomeWithoutRun(
             of: trigger,
             job,
             by: claim.node,
-            snapshot,
+            claim.context,
             at: claim.now
-        ) {
-            return outcome
-        }
+        )
+        if let outcome { return outcome }
         guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
         pending[trigger.id] = nil
-        return .won([
-            open(
-                run,
-                trigger.key,
-                trigger.cause,
-                waiting.lineage,
-                of: job.uid,
-                snapshot,
-                for: claim
-            )
-        ])
+        return .won([open(run, trigger.key, trigger.cause, waiting.lineage, for: claim)])
     }
 
     /// Returns the current revision of a calendar whose digest differs from that in `item`.
@@ -160,7 +146,6 @@ extension StoreModel {
     private mutating func applyVerdicts(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
-        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> [Grant] {
         var grants: [Grant] = []
@@ -168,21 +153,11 @@ extension StoreModel {
             let key = RunKey(job: job.uid, scheduledTime: planned.scheduledTime)
             switch verdict {
             case .start where job.gate.flow?.defersStart == true:
-                postpone(key, planned.cause, of: job, snapshot, at: claim.now)
+                postpone(key, planned.cause, of: job, claim.context, at: claim.now)
             case .start:
-                grants.append(
-                    open(
-                        planned.run,
-                        key,
-                        planned.cause,
-                        Lineage(),
-                        of: job.uid,
-                        snapshot,
-                        for: claim
-                    )
-                )
+                grants.append(open(planned.run, key, planned.cause, Lineage(), for: claim))
             case .wait(let cause):
-                _ = add(key, of: job.name, cause, Lineage(), notBefore: claim.now)
+                add(key, of: job.name, cause, notBefore: claim.now)
             case .skip(let reason):
                 put(.single(planned.scheduledTime, because: reason), of: job.uid, at: claim.now)
             }
@@ -195,13 +170,12 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         _ lineage: Lineage,
-        of uid: UID,
-        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> Grant {
+        let uid = key.job
         guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
         let hasStep = job.gate.flow != nil || cause.isShard
-        let step = hasStep ? begin(key, cause, of: job, snapshot, at: claim.now) : nil
+        let step = hasStep ? begin(key, cause, of: job, claim.context, at: claim.now) : nil
         let node = if case .shard(let owner?) = cause { owner } else { claim.node }
         let fence = job.issueFence()
         jobs[uid]?.cursor = job
@@ -251,14 +225,18 @@ extension StoreModel {
                 stop(cursor, time, at: now)
             }
         }
-        let running = open { $0.key.job == job && $0.kill == nil }
-        for run in running {
-            runs[run.record.id]?.record.kill = KillOrder(
-                run: run.record.id,
-                author: author,
-                grace: nil,
-                requestedAt: now
-            )
+        return killRuns(by: author, at: now) { $0.job == job }
+    }
+
+    /// Orders the matching open runs killed; returns whether any run got a new order.
+    mutating func killRuns(
+        by author: String,
+        at now: Instant,
+        where matches: (RunKey) -> Bool
+    ) -> Bool {
+        let running = open { matches($0.key) && $0.kill == nil }
+        for id in running.map(\.record.id) {
+            runs[id]?.record.kill = KillOrder(run: id, author: author, grace: nil, requestedAt: now)
         }
         return !running.isEmpty
     }

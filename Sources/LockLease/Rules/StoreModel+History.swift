@@ -28,7 +28,9 @@ extension StoreModel {
             jobs[uid]?.cursor.at = now
         }
         let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
-        for uid in jobs.keys { jobs[uid]?.cursor.raiseFence(to: FencingToken(numbers)) }
+        for (uid, job) in jobs {
+            jobs[uid]?.cursor.fence = max(job.cursor.fence, FencingToken(numbers))
+        }
         counters.minimumFence = max(counters.minimumFence, FencingToken(numbers))
         counters.sessions = max(counters.sessions, numbers)
         counters.triggers = max(counters.triggers, numbers)
@@ -67,11 +69,5 @@ extension Cause {
         case .schedule, .catchUp, .queued, .replacement: true
         case .manual, .retry, .nodeLoss, .backfill, .after, .shard, .timer: false
         }
-    }
-}
-
-extension JobCursor {
-    mutating func raiseFence(to minimum: FencingToken) {
-        fence = max(fence, minimum)
     }
 }

@@ -9,7 +9,7 @@ internal import Vocabulary
 extension RunEnding {
     /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
-        // Only a takeover is amended, not a restore. Earlier releases recorded no doubt with it.
+        // Only a takeover is amended, not a restore. Earlier releases did not mark it unconfirmed.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason, takeovers.contains(reason.code) else { return nil }
         guard details == nil || unconfirmedEnd == .nodeSilent,
@@ -39,12 +39,7 @@ extension StoreModel {
         facts?.subject = key.job
         guard require(.work(key.job)), jobs[key.job] != nil else { return false }
         runs[id]?.record.ending = ending
-        let next = RunKey(
-            job: key.job,
-            scheduledTime: key.scheduledTime,
-            shard: key.shard,
-            attempt: key.attempt + 1
-        )
+        let next = key.nextAttempt
         let waiting = triggers(of: key.job).first { $0.key == next }
         if report.state.isSuccessful, let waiting,
             waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
@@ -55,7 +50,7 @@ extension StoreModel {
         {
             let cause =
                 run.record.cause.isKept(after: .returned) ? run.record.cause : .nodeLoss(of: id)
-            _ = add(next, of: run.record.name, cause, run.lineage, notBefore: now)
+            add(next, of: run.record.name, cause, run.lineage, notBefore: now)
         }
         return true
     }
@@ -114,7 +109,7 @@ extension StoreModel {
         return true
     }
 
-    /// Whether a later job may have started because `job` was lost at `instant`.
+    /// Whether a later job may have started because `job` was lost at `time`.
     private mutating func mayHaveFollowed(_ job: JobCursor, _ time: Instant) -> Bool {
         let members = chain(from: job.uid)
         let steps = members.dropFirst().map { step($0.uid, time) }

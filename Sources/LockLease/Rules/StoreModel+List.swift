@@ -54,7 +54,9 @@ extension StoreModel {
             }
         }
         objects.merge(staged) { $1 }
-        let batch = ChangeBatch(after: head, revision: revision, records: records)
+        let digest = ChainDigest.next(after: head.digest, revision: revision, records: records)
+        let position = Position(revision: revision, digest: digest)
+        let batch = ChangeBatch(previous: head, position: position, records: records)
         batches.append(batch)
         head = batch.position
         remember(id, .commit(revision.sequence), at: now)
@@ -94,18 +96,5 @@ extension StoreModel {
         }
         let later = batches.drop { $0.position.revision.sequence <= revision.sequence }
         return Array(later.prefix(max(0, limit)))
-    }
-}
-
-extension ChangeBatch {
-    /// Creates the batch that advances the job list from `previous` to `revision`.
-    init(after previous: Position, revision: Revision, records: [ObjectRecord]) {
-        let digest = ChainDigest.next(
-            after: previous.digest,
-            revision: revision,
-            records: records
-        )
-        let position = Position(revision: revision, digest: digest)
-        self.init(previous: previous, position: position, records: records)
     }
 }

@@ -14,11 +14,6 @@ extension Completion {
             retryDelay: .zero
         )
     }
-
-    /// The end of a run whose node cannot be asked whether the work has stopped.
-    init(losing run: StoredRun, because reason: Reason) {
-        self.init(closing: run, as: .lost, RunEnding(reason, unconfirmedEnd: .nodeSilent))
-    }
 }
 
 extension StoreModel {
@@ -55,16 +50,10 @@ extension StoreModel {
         }
         // Sorts the small ids, not the views, so that each view is built once and never moved.
         return sessions.keys.sorted().compactMap { id in
-            guard let view = sessions[id]?.view else { return nil }
-            return SessionView(
-                id: id,
-                node: view.node,
-                beat: view.beat,
-                term: view.term,
-                isLive: view.isLive,
-                isGone: gone.contains(id),
-                openRuns: counts[id] ?? 0
-            )
+            var view = sessions[id]?.view
+            view?.isGone = gone.contains(id)
+            view?.openRuns = counts[id] ?? 0
+            return view
         }
     }
 
@@ -152,13 +141,12 @@ extension StoreModel {
     mutating func raiseBeat(of session: SessionID) -> Beat {
         guard let view = sessions[session]?.view else { return Beat(0) }
         let beat = Beat(view.beat.rawValue + 1)
-        sessions[session]?.view = view.with(beat: beat, isLive: true)
+        sessions[session]?.view.beat = beat
         return beat
     }
 
     mutating func end(_ session: SessionID, at now: Instant) {
-        guard let view = sessions[session]?.view else { return }
-        sessions[session]?.view = view.with(beat: view.beat, isLive: false)
+        sessions[session]?.view.isLive = false
         sessions[session]?.endedAt = now
     }
 
@@ -173,13 +161,10 @@ extension StoreModel {
         )
     }
 
-    private mutating func lose(
-        _ run: StoredRun,
-        because reason: Reason,
-        at now: Instant
-    ) -> Bool {
-        let completion = Completion(losing: run, because: reason)
-        return close(run, completion, at: now).hasMovedTriggers
+    /// Closes a run whose node cannot confirm its end; returns whether any trigger may now be due.
+    private mutating func lose(_ run: StoredRun, because reason: Reason, at now: Instant) -> Bool {
+        let ending = RunEnding(reason, unconfirmedEnd: .nodeSilent)
+        return close(run, Completion(closing: run, as: .lost, ending), at: now).hasMovedTriggers
     }
 
     mutating func close(
@@ -200,20 +185,10 @@ extension StoreModel {
                 gate: job.gate
             )
         {
-            run.retry =
-                add(
-                    RunKey(
-                        job: key.job,
-                        scheduledTime: key.scheduledTime,
-                        shard: key.shard,
-                        attempt: key.attempt + 1
-                    ),
-                    of: job.name,
-                    run.record.cause.isKept(after: completion.state)
-                        ? run.record.cause : next.cause,
-                    next.lineage,
-                    notBefore: now + max(.zero, completion.retryDelay)
-                ).id
+            let cause =
+                run.record.cause.isKept(after: completion.state) ? run.record.cause : next.cause
+            let due = now + max(.zero, completion.retryDelay)
+            run.retry = add(key.nextAttempt, of: job.name, cause, next.lineage, notBefore: due).id
         }
         record(completion, of: run, now)
         if completion.state != .returned { beginCooldown(after: run.record, at: now) }
@@ -262,17 +237,9 @@ extension StoreModel {
     }
 }
 
-extension SessionView {
-    fileprivate func with(beat: Beat, isLive: Bool) -> Self {
-        Self(
-            id: id,
-            node: node,
-            beat: beat,
-            term: term,
-            isLive: isLive,
-            isGone: isGone,
-            openRuns: openRuns
-        )
+extension RunKey {
+    var nextAttempt: Self {
+        Self(job: job, scheduledTime: scheduledTime, shard: shard, attempt: attempt + 1)
     }
 }
 

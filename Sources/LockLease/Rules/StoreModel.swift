@@ -122,11 +122,12 @@ package struct StoreModel {
         pending.values.contains { $0.trigger.key.job == job }
     }
 
+    @discardableResult
     mutating func add(
         _ key: RunKey,
         of name: ObjectKey,
         _ cause: Cause,
-        _ lineage: Lineage,
+        _ lineage: Lineage = Lineage(),
         notBefore: Instant
     ) -> Trigger {
         usePool(of: key.job)

@@ -210,7 +210,7 @@ package struct TimerOutcome: Equatable, Sendable {
     }
 
     package var blocker: Blocker?
-    /// The result of each change; empty if there is an obstacle.
+    /// The result of each change; empty if there is a blocker.
     package var responses: [TimerResponse] = []
     package var grants: [Grant] = []
     /// The result of each reported end of a run.
