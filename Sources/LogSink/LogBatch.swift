@@ -36,14 +36,16 @@ package struct LogBatch: Equatable, Sendable {
     package var isEmpty: Bool { text.isEmpty }
     /// The number of bytes by which the batch extends a log.
     package var size: Int { text.count }
-    /// The number of newlines, recounted on each access.
-    package var lineCount: Int { text.count(of: LogLine.newline) }
 
     /// The individual lines; allocates an array for each, so avoid it on hot paths.
     package var lines: [LogLine] {
-        var lines: [LogLine] = []
-        eachLine { lines.append(line(in: $0, of: $1)) }
-        return lines
+        var rest = text[...]
+        return segments.flatMap { segment in
+            let bytes = Array(rest.prefix(segment.size))
+            rest = rest.dropFirst(segment.size)
+            return LogPage.Segment(offset: 0, stream: segment.stream, at: segment.at, text: bytes)
+                .lines.map(\.line)
+        }
     }
 
     /// Makes room for `size` bytes of text at once.
@@ -95,38 +97,14 @@ package struct LogBatch: Equatable, Sendable {
         return rest
     }
 
-    /// Calls `body` with each line's byte range, including its newline, and its ``Segment``.
-    func eachLine(_ body: (Range<Int>, Segment) -> Void) {
-        var position = 0
-        for segment in segments {
-            let end = position + segment.size
-            while position < end {
-                let next = endOfLine(in: position..<end)
-                body(position..<next, segment)
-                position = next
-            }
-        }
-    }
-
     /// Returns the index after the first newline in `range`, or the range's end if it has none.
     func endOfLine(in range: Range<Int>) -> Int {
         text.firstIndex(of: LogLine.newline, in: range).map { $0 + 1 } ?? range.upperBound
     }
 
-    /// Returns the line at a `range` that ``eachLine(_:)`` supplied.
-    func line(in range: Range<Int>, of segment: Segment) -> LogLine {
-        let isOpen = text[range.upperBound - 1] != LogLine.newline
-        return LogLine(
-            stream: segment.stream,
-            at: segment.at,
-            text: Array(text[isOpen ? range : range.dropLast()]),
-            isOpen: isOpen
-        )
-    }
-
     /// Extends `segments` by `size` bytes; call it before appending the text.
     ///
-    /// Text after an open line starts a new stretch, so that no line grows without limit.
+    /// Text after an open line starts a new segment, so that no line grows without limit.
     private mutating func extend(by size: Int, from stream: LogStream, at now: Instant) {
         guard size > 0 else { return }
         if let last = segments.indices.last, segments[last].stream == stream,

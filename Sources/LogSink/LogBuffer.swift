@@ -19,9 +19,10 @@ struct LogBuffer: Sendable {
     /// The time until which batches may be buffered: `flushDelay` after the log was last stored.
     private var due: MonotonicInstant?
 
-    init(number: Int64, layout: LogLayout) {
-        self.number = number
-        self.layout = layout
+    /// Continues a stored log; `tailChunks` are the offsets of its tail's chunks.
+    init(_ row: LogRow, tailChunks: [Int64]) {
+        number = row.number
+        layout = LogLayout(row, tailChunks: tailChunks)
     }
 
     /// Whether a batch for `offset` that arrives `now` may be buffered.

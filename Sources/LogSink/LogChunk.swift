@@ -24,10 +24,10 @@ package struct LogChunk: Equatable, Sendable {
 
 // MARK: - Stored
 
-/// The stored format: a marker byte, the number of stretches, a header for each, and the text.
+/// The stored format: a marker byte, the number of segments, a header for each, and the text.
 ///
 /// A header holds the size, with the stream in the two lowest bits, and the milliseconds since the
-/// previous stretch.
+/// previous segment.
 ///
 /// The first releases prefixed each line with its own size and time. That size never had both
 /// lowest bits set, as the marker does, so their chunks can be recognized and are still read.

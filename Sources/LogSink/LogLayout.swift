@@ -16,11 +16,6 @@ package struct LogLayout: Equatable, Sendable {
         package let dropped: Range<Int64>
     }
 
-    private enum Region: Equatable {
-        case head
-        case tail
-    }
-
     private let headLimit: Int
     private let tailLimit: Int
     /// The maximum size of a chunk, unless it holds a single longer line.
@@ -30,7 +25,7 @@ package struct LogLayout: Equatable, Sendable {
     /// The head is `[0, headEnd)`, the tail `[tailStart, end)`.
     private(set) var headEnd: Int64 = 0
     private(set) var tailStart: Int64 = 0
-    private var region = Region.head
+    private(set) var isHeadFull = false
     /// Where the chunks of the tail start, the oldest first.
     private var tailChunks: ArraySlice<Int64> = []
     /// Chunks that take no more lines and have not been stored.
@@ -53,19 +48,18 @@ package struct LogLayout: Equatable, Sendable {
     /// The layout of a log as it was stored.
     ///
     /// The newest chunk is not added to; further lines start another one.
-    init(limit: Int, end: Int64, missing: Range<Int64>, isHeadFull: Bool, tailChunks: [Int64]) {
-        self.init(limit: limit)
-        self.end = end
-        headEnd = missing.lowerBound
-        tailStart = missing.upperBound
-        region = isHeadFull ? .tail : .head
-        self.tailChunks = tailChunks[...]
+    init(_ row: LogRow, tailChunks: [Int64]) {
+        self.init(limit: Int(clamping: row.limit))
+        end = row.end
+        headEnd = row.missing.lowerBound
+        tailStart = row.missing.upperBound
+        isHeadFull = row.isHeadFull
+        if isHeadFull { self.tailChunks = tailChunks[...] }
         storedEnd = end
         storedTailStart = tailStart
     }
 
     package var missing: Range<Int64> { headEnd..<tailStart }
-    var isHeadFull: Bool { region == .tail }
     /// Bytes of text that are kept.
     package var kept: Int64 { headEnd + (end - tailStart) }
     var isStored: Bool { storedEnd == end }
@@ -93,13 +87,12 @@ package struct LogLayout: Equatable, Sendable {
     /// The current tail is dropped too, since a log can have only one missing range.
     mutating func skip(to offset: Int64) {
         guard offset > end else { return }
-        switch region {
-        case .head:
-            closeChunk()
-            region = .tail
-        case .tail:
+        if isHeadFull {
             open = nil
             fullChunks.removeAll { $0.start >= tailStart }
+        } else {
+            closeChunk()
+            isHeadFull = true
         }
         tailChunks = []
         end = offset
@@ -144,7 +137,7 @@ package struct LogLayout: Equatable, Sendable {
         in range: Range<Int>,
         of segment: LogBatch.Segment
     ) -> Int {
-        let headRoom = region == .head ? headLimit - Int(headEnd) : Int.max
+        let headRoom = isHeadFull ? Int.max : headLimit - Int(headEnd)
         let capacity = min(chunkLimit - (open?.size ?? 0), headRoom)
         if let cut = Self.lastCut(bytes, in: range, within: capacity) {
             append(bytes, in: range.lowerBound..<cut, of: segment)
@@ -154,7 +147,7 @@ package struct LogLayout: Equatable, Sendable {
         let cut = newline.map { $0 + 1 } ?? range.upperBound
         if cut - range.lowerBound > headRoom {
             closeChunk()
-            region = .tail
+            isHeadFull = true
             return range.lowerBound
         }
         guard open == nil else {
@@ -185,17 +178,14 @@ package struct LogLayout: Equatable, Sendable {
     ) {
         if open == nil {
             open = LogChunk(start: end)
-            if region == .tail { tailChunks.append(end) }
+            if isHeadFull { tailChunks.append(end) }
         }
         // Mutates in place, because copying the chunk would copy its text.
         open?.add(bytes, in: range, of: segment)
         end += Int64(range.count)
-        switch region {
-        case .head:
-            headEnd = end
-            tailStart = end
-        case .tail: dropOldest()
-        }
+        guard !isHeadFull else { return dropOldest() }
+        headEnd = end
+        tailStart = end
     }
 
     private mutating func closeChunk() {

@@ -36,11 +36,8 @@ extension LogPage {
         guard let items = value["lines"]?.array, let next = value["next"]?.integer,
             let end = value["end"]?.integer, let isComplete = value["complete"]?.bool
         else { return nil }
-        var lines: [(offset: Int64, line: LogLine)] = []
-        for item in items {
-            guard let line = Self.line(item) else { return nil }
-            lines.append(line)
-        }
+        var lines = items.compactMap(Self.line)
+        guard lines.count == items.count else { return nil }
         let bounds = value["missing"]?.array?.compactMap(\.integer) ?? [0, 0]
         guard bounds.count == 2, bounds[0] <= bounds[1] else { return nil }
         var surplus: Int64 = 0

@@ -4,7 +4,7 @@ internal import Documents
 internal import Platform
 internal import Vocabulary
 
-/// The packed format: one JSON line that describes the log and each stretch, and then all the text.
+/// The packed format: one JSON line that describes the log and each segment, and then all the text.
 extension LogPage {
     package static let packedType = "application/vnd.rota.log-page"
 

@@ -5,43 +5,14 @@ internal import Vocabulary
 /// One row of the `log` table, in any database.
 struct LogRow: Equatable, Sendable {
     let number: Int64
-    let limit: Int
+    let limit: Int64
     let end: Int64
-    let missing: Range<Int64>
+    let headEnd: Int64
+    let tailStart: Int64
     let isHeadFull: Bool
     let isClosed: Bool
 
-    init(
-        number: Int64,
-        limit: Int64,
-        end: Int64,
-        headEnd: Int64,
-        tailStart: Int64,
-        isHeadFull: Bool,
-        isClosed: Bool
-    ) {
-        self.number = number
-        self.limit = Int(clamping: limit)
-        self.end = end
-        missing = headEnd..<max(headEnd, tailStart)
-        self.isHeadFull = isHeadFull
-        self.isClosed = isClosed
-    }
-
-    /// Returns a buffer for appending to the log; `tailChunks` are the offsets of the tail's
-    /// chunks.
-    func buffer(tailChunks: [Int64]) -> LogBuffer {
-        LogBuffer(
-            number: number,
-            layout: LogLayout(
-                limit: limit,
-                end: end,
-                missing: missing,
-                isHeadFull: isHeadFull,
-                tailChunks: isHeadFull ? tailChunks : []
-            )
-        )
-    }
+    var missing: Range<Int64> { headEnd..<max(headEnd, tailStart) }
 
     func page(from offset: Int64, limit: Int) -> LogPageBuilder {
         LogPageBuilder(

@@ -10,7 +10,6 @@ package enum ProgressLine: Equatable, Sendable {
     /// `::set name=value`.
     case result(name: String, value: String)
 
-    package static let nameLimit = ResultName.byteLimit
     /// The maximum length in bytes of a result's value or a progress description.
     package static let textLimit = 1_024
     package static let resultLimit = 64

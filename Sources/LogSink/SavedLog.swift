@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// A part of a run's log as a backup holds it.
 ///
-/// Lines that were printed together stay one stretch of bytes, so short lines cost nothing extra.
+/// Lines that were printed together stay one segment of bytes, so short lines cost nothing extra.
 package struct SavedLog: Sendable {
     package let run: RunID
     package let job: UID
@@ -21,7 +21,7 @@ package struct SavedLog: Sendable {
         self.part = part
     }
 
-    /// The part as a document; a stretch is its offset, stream, time, and text in Base64.
+    /// The part as a document; a segment is its offset, stream, time, and text in Base64.
     package var value: Value {
         var segments: [Value] = []
         for (start, batch) in part.pieces {

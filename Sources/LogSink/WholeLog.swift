@@ -36,7 +36,7 @@ package struct WholeLog: Equatable, Sendable {
 }
 
 extension WholeLog {
-    /// The document sent to a neighbour: run, job, bytes and seconds to keep, and the stretches.
+    /// The document sent to a neighbour: run, job, bytes and seconds to keep, and the segments.
     package var value: Value {
         var rest = lines.text[...]
         let segments = lines.segments.map { segment -> Value in

@@ -23,7 +23,7 @@ final class PostgresLogClient {
         self.pool = pool
     }
 
-    /// A pool for the links of one process, which holds no connection while nothing is logged.
+    /// A pool for the clients of one process, which holds no connection while nothing is logged.
     static func pool(for url: SchemaAddress) -> ConnectionPool {
         ConnectionPool(limit: url.connections ?? 1, keeping: 0, idleTimeout: .seconds(3))
     }
@@ -89,7 +89,8 @@ final class PostgresLogClient {
                 within: Self.connectTimeout,
                 until: deadline
             )
-            try PostgresLogSchema(on: opened, named: url.schema, until: deadline).prepare()
+            try PostgresLogSchema(connection: opened, schema: url.schema, deadline: deadline)
+                .prepare()
             return opened
         } catch {
             throw LogError(error, at: url)

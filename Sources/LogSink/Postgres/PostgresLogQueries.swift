@@ -170,15 +170,13 @@ enum PostgresLogQueries {
 
     /// Decodes the end offsets of the logs that are still open.
     static func ends(_ response: Rows) -> [RunID: Int64] {
-        var ends: [RunID: Int64] = [:]
-        let open = response.map { row -> (String, Int64)? in
+        let open = response.map { row -> (RunID, Int64)? in
             guard row.flag(2) == false, let run = row.text(0), let end = row.integer(1) else {
                 return nil
             }
-            return (run, end)
+            return (RunID(run), end)
         }
-        for (run, end) in open.compactMap({ $0 }) { ends[RunID(run)] = end }
-        return ends
+        return Dictionary(open.compactMap { $0 }) { $1 }
     }
 
     static func remember(_ tenants: [UID: String]) -> Step {

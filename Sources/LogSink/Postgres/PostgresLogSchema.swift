@@ -9,15 +9,9 @@ struct PostgresLogSchema {
     /// Rota's own error code for a schema with unrelated tables, or tables of a newer release.
     static let foreignSchema = SQLState("ROTA1")
 
-    private let connection: Connection
-    private let schema: String
-    private let deadline: Connection.Deadline
-
-    init(on connection: Connection, named schema: String, until deadline: Connection.Deadline) {
-        self.connection = connection
-        self.schema = schema
-        self.deadline = deadline
-    }
+    let connection: Connection
+    let schema: String
+    let deadline: Connection.Deadline
 
     /// Migrates the schema to this release, and configures the connection to use it.
     ///

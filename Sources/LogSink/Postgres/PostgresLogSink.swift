@@ -171,7 +171,7 @@ package actor PostgresLogSink: LogSink {
             open[run] = uncertain
         } else if open[run]?.layout.storedEnd != row.end {
             let starts = responses[1].map { $0.integer(0) ?? 0 }
-            var buffer = row.buffer(tailChunks: starts)
+            var buffer = LogBuffer(row, tailChunks: starts)
             if let known = open[run] { buffer.layout.appendUnstored(of: known.layout) }
             open[run] = buffer
         }

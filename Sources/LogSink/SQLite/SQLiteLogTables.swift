@@ -92,7 +92,7 @@ struct SQLiteLogTables {
             "SELECT start FROM chunk WHERE log = ? AND start >= ? ORDER BY start",
             [.integer(row.number), .integer(row.missing.upperBound)]
         ) { $0.integer(0) }
-        return row.buffer(tailChunks: starts)
+        return LogBuffer(row, tailChunks: starts)
     }
 
     /// Reads a page of the log that `row` describes.
