@@ -159,8 +159,7 @@ package final class FeedCursor: Sendable {
         base: Revision,
         after key: ObjectKey?
     ) async throws(FeedError) -> [FeedItem]? {
-        let (records, position) = try await reading(at: base) {
-            () async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) in
+        let (records, position) = try await reading(at: base) { () async throws(ReplicaError) in
             try await feed.replica.snapshot(after: key, limit: feed.settings.pageLimit)
         }
         // The replica was reset in the meantime, so the listing cannot continue.
@@ -280,12 +279,12 @@ package final class FeedCursor: Sendable {
         do throws(ReplicaError) {
             return try await work()
         } catch {
-            guard case .compacted(let floor) = error else {
+            guard case .compacted(let horizon) = error else {
                 throw .unavailable(error.description)
             }
             let head = await feed.replica.position().revision
             guard revision.isOfOtherEpoch(than: head) else {
-                throw .compacted(horizon: floor, head: head)
+                throw .compacted(horizon: horizon, head: head)
             }
             throw .reset(head: head)
         }

@@ -24,7 +24,7 @@ package struct InstallProgress: Equatable, Sendable {
     package private(set) var goal = Revision.zero
     /// The position up to which changes have been replayed.
     package private(set) var reached = Position.start
-    /// The highest tombstone floor of any chunk.
+    /// The highest tombstone horizon of any chunk.
     package private(set) var tombstoneHorizon = Revision.zero
     package private(set) var count = 0
 
@@ -32,7 +32,7 @@ package struct InstallProgress: Equatable, Sendable {
 
     package var next: Step {
         guard isListed, let base else { return .chunk(after: lastKey, base: base) }
-        let reached = max(base, reached)
+        let reached = base.revision < reached.revision ? reached : base
         return reached.revision >= goal ? .finished(reached) : .changes(after: reached.revision)
     }
 
@@ -62,12 +62,6 @@ package struct InstallProgress: Equatable, Sendable {
     package mutating func recordReplay(to position: Position) {
         reached = position
     }
-
-    private func max(_ lhs: Position, _ rhs: Position) -> Position {
-        lhs.revision < rhs.revision ? rhs : lhs
-    }
-
-    private func max(_ lhs: Revision, _ rhs: Revision) -> Revision { lhs < rhs ? rhs : lhs }
 }
 
 /// A snapshot being installed while the current replica keeps serving.

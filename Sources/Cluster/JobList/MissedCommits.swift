@@ -16,7 +16,6 @@ package struct MissedCommits {
     package init(
         from current: Revision,
         to head: Revision,
-
         threshold: Int = Self.snapshotThreshold
     ) {
         self.current = current

@@ -115,11 +115,7 @@ extension Replica {
         try await reading { connection in
             var found: [UID: Result<JobDefinition, FieldErrors>] = [:]
             for uid in uids where found[uid] == nil {
-                let records = try connection.records(
-                    where: "uid=? AND deleted=0",
-                    [.text(uid.text)]
-                )
-                guard let record = records.first else { continue }
+                guard let record = try connection.record(uid: uid) else { continue }
                 found[uid] = Result { () throws(FieldErrors) in
                     let job = try JobDocument.decodeBody(record.body)
                     var definition = JobDefinition(
@@ -135,11 +131,8 @@ extension Replica {
                     !definition.links.chainRoots.isEmpty
                 else { continue }
                 for first in Set(definition.links.chainRoots.values) {
-                    let firsts = try connection.records(
-                        where: "uid=? AND deleted=0",
-                        [.text(first.text)]
-                    )
-                    definition.upstreamCreatedAt[first] = firsts.first?.createdAt
+                    definition.upstreamCreatedAt[first] = try connection.record(uid: first)?
+                        .createdAt
                 }
                 found[uid] = .success(definition)
             }

@@ -21,7 +21,7 @@ extension Replica {
 
     /// The object whose uid is `uid`; `nil` if there is none or it is deleted.
     package nonisolated func record(uid: UID) async throws(ReplicaError) -> ObjectRecord? {
-        try await reading { try $0.records(where: "uid=? AND deleted=0", [.text(uid.text)]).first }
+        try await reading { try $0.record(uid: uid) }
     }
 
     /// Returns live objects of one kind in key order after `key`; the result is empty at the end.
@@ -185,7 +185,7 @@ extension Replica {
     /// Returns the latest state of each object changed after `revision`, including tombstones, in
     /// order of change; about `limit` records, never splitting a revision.
     ///
-    /// - Throws: ``ReplicaError/compacted(horizon:)`` below the tombstone floor, where a deletion
+    /// - Throws: ``ReplicaError/compacted(horizon:)`` below the tombstone horizon, where a deletion
     ///   might be missing.
     nonisolated func latest(
         after revision: Revision,

@@ -32,7 +32,7 @@ extension Replica {
             needed: neededAfter,
             newest: try newestLogged()
         )
-        guard let oldest = try oldestLogged(), rule.isWorthDropping(oldest, in: meta) else {
+        guard let oldest = try oldestLogged(), rule.isSurplus(oldest, in: meta, slack: 10) else {
             return
         }
         let limit = max(Self.dropLimit, 2 * count)
@@ -63,7 +63,7 @@ extension Replica {
 
     private func newestLogged() throws(ReplicaError) -> Instant {
         if let known = file.newestAt { return known }
-        let newest = try logged(from: file.meta.nextLogged - 1, limit: 1).first?.at ?? .epoch
+        let newest = try logEntry(from: file.meta.nextLogged - 1)?.at ?? .epoch
         file.newestAt = newest
         return newest
     }
@@ -71,12 +71,12 @@ extension Replica {
     /// Returns the oldest log entry, which is cached because only compaction changes it.
     private func oldestLogged() throws(ReplicaError) -> LogEntry? {
         if let known = file.oldest, known.number == file.meta.firstLogged { return known }
-        file.oldest = try logged(from: file.meta.firstLogged, limit: 1).first
+        file.oldest = try logEntry(from: file.meta.firstLogged)
         return file.oldest
     }
 
-    private func logged(from number: Int64, limit: Int) throws(ReplicaError) -> [LogEntry] {
-        try attempt { try $0.connection.logged(from: number, limit: limit) }
+    private func logEntry(from number: Int64) throws(ReplicaError) -> LogEntry? {
+        try attempt { try $0.connection.logged(from: number, limit: 1).first }
     }
 }
 
@@ -97,17 +97,8 @@ struct RetentionRule {
     let needed: Revision?
     let newest: Instant
 
-    /// Whether compaction should begin, which allows the log to exceed its size limits by a tenth.
-    func isWorthDropping(_ oldest: LogEntry, in meta: ReplicaMeta) -> Bool {
-        isSurplus(oldest, in: meta, slack: 10)
-    }
-
-    func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta) -> Bool {
-        isSurplus(entry, in: meta, slack: .max)
-    }
-
     /// Whether `entry` may be dropped, with the count and byte limits each raised by 1/`slack`.
-    private func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, slack: Int64) -> Bool {
+    func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, slack: Int64 = .max) -> Bool {
         let count = meta.nextLogged - entry.number
         let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
         let age = entry.at.duration(to: newest)

@@ -1,8 +1,6 @@
 // Maintains the per-job columns and outlines that the scheduler's index is built from.
 
-internal import Manifests
 internal import SQLite
-internal import Sealing
 internal import Vocabulary
 
 /// Caches outline numbers and reference counts in memory during a bulk load.
@@ -23,7 +21,7 @@ struct OutlineCounts {
             return known.number
         }
         if numbers.count >= Self.limit { try write(to: connection) }
-        let number = try connection.addOutline(outline.bytes, digest)
+        let number = try connection.addOutline(outline)
         numbers[digest] = (number, 1)
         return number
     }
@@ -72,16 +70,15 @@ extension Connection {
     /// `isNew` means that the row did not exist before.
     func updateEntry(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws(SQLiteError) {
         guard record.key.kind == .job else { return }
-        let old = isNew ? nil : try outline(of: number)
+        let old = isNew ? nil : try self.outline(of: number)
         guard !record.isDeleted else {
             try run("DELETE FROM entry WHERE number=?", [.integer(number)])
             if let old { try releaseOutline(old) }
             return
         }
-        var outline: Int64?
-        if let bytes = OutlineCodec.bytes(of: record.body[...], in: record.key.tenant) {
-            outline = try acquireOutline(bytes)
-        }
+        let outline = try EncodedOutline(of: record.body[...], in: record.key.tenant).map(
+            acquireOutline
+        )
         try write(
             EntryRow(
                 number: number,
@@ -148,11 +145,11 @@ extension Connection {
         }
     }
 
-    fileprivate func addOutline(_ bytes: [UInt8], _ digest: Digest) throws(SQLiteError) -> Int64 {
+    fileprivate func addOutline(_ outline: EncodedOutline) throws(SQLiteError) -> Int64 {
         let sql = "INSERT INTO outline(digest, users, body) VALUES (?, 1, ?)"
         try prepare(sql).run {
-            $0.put(blob: digest.bytes[...])
-            $0.put(blob: bytes[...])
+            $0.put(blob: outline.digest.bytes[...])
+            $0.put(blob: outline.bytes[...])
         }
         return lastInsertedRow
     }
@@ -165,14 +162,13 @@ extension Connection {
         } ?? nil
     }
 
-    private func acquireOutline(_ bytes: [UInt8]) throws(SQLiteError) -> Int64 {
-        let digest = Hashing.digest(bytes)
+    private func acquireOutline(_ outline: EncodedOutline) throws(SQLiteError) -> Int64 {
         let known = try prepare("SELECT number FROM outline WHERE digest=?").first {
-            $0.put(blob: digest.bytes[...])
+            $0.put(blob: outline.digest.bytes[...])
         } row: {
             $0.integer(0)
         }
-        guard let known else { return try addOutline(bytes, digest) }
+        guard let known else { return try addOutline(outline) }
         try run("UPDATE outline SET users=users+1 WHERE number=?", [.integer(known)])
         return known
     }

@@ -157,6 +157,11 @@ extension Connection {
         return try query(sql, values) { $0.record }.unwrapped(of: "object")
     }
 
+    /// Returns the object with `uid`, unless it is deleted.
+    func record(uid: UID) throws(SQLiteError) -> ObjectRecord? {
+        try records(where: "uid=? AND deleted=0", [.text(uid.text)]).first
+    }
+
     /// Batches with numbers in `numbers`; `previous` is the position before the first.
     func batches(
         _ numbers: Range<Int64>,

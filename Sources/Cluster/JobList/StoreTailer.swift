@@ -121,8 +121,11 @@ package actor StoreTailer {
             while true {
                 switch plan.next {
                 case .changes(let revision):
-                    let batches = try await changes(after: revision)
-                    plan.recordPage(try await batches.mapAsync { try await list.apply($0) })
+                    guard let batches = try await changes(after: revision) else {
+                        plan.recordPage(nil)
+                        continue
+                    }
+                    plan.recordPage((batches, try await list.apply(batches)))
                 case .snapshot: plan.installed(try await install())
                 case .done(let report): return report
                 }
@@ -213,14 +216,5 @@ package actor StoreTailer {
         var rows: [(key: ObjectKey, record: ObjectRecord?)] = []
         for key in keys { rows.append((key, try await store.object(key))) }
         return rows
-    }
-}
-
-extension Optional {
-    fileprivate func mapAsync<Result>(
-        _ work: (Wrapped) async throws -> Result
-    ) async throws -> (Wrapped, Result)? {
-        guard let value = self else { return nil }
-        return (value, try await work(value))
     }
 }
