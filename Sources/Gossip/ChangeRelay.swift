@@ -98,16 +98,15 @@ struct ChangeRelay: Equatable, Sendable {
     var isApplying: Bool { applyingThrough != nil }
 
     var nextDue: MonotonicInstant? {
-        var deadlines: [MonotonicInstant] = []
+        var next = tailDue
         switch repair {
-        case .waiting(let until, _), .requesting(_, _, let until): deadlines.append(until)
+        case .waiting(let until, _), .requesting(_, _, let until): next.lower(to: until)
         case .idle, .fetching, .installing, .applying: break
         }
-        if let tailDue { deadlines.append(tailDue) }
-        if let pushDue { deadlines.append(pushDue) }
-        if let announceDue { deadlines.append(announceDue) }
-        if let storeDue { deadlines.append(storeDue) }
-        return deadlines.min()
+        next.lower(to: pushDue)
+        next.lower(to: announceDue)
+        next.lower(to: storeDue)
+        return next
     }
 
     /// Whether the next changes must come from the store.
@@ -221,12 +220,8 @@ struct ChangeRelay: Equatable, Sendable {
     /// Drops the queued pushes and announces the head instead, when there is too much to push.
     mutating func switchToAnnouncing(_ tuning: GossipTuning) {
         dropOutgoing()
-        widenWindow(tuning)
-        mustAnnounce = true
-    }
-
-    private mutating func widenWindow(_ tuning: GossipTuning) {
         window = min(tuning.longestAnnounceWindow, window * 2)
+        mustAnnounce = true
     }
 
     private mutating func dropOutgoing() {

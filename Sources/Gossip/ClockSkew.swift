@@ -5,7 +5,7 @@ internal import Vocabulary
 /// How far the others' clocks are ahead of ours, and whether ours jumped.
 ///
 /// - SeeAlso: RFC 5905, section 8, for the offset; our clocks count whole milliseconds.
-struct ClockSkew: Equatable, Sendable {
+struct ClockSkew: Sendable {
     /// The number of probe responses whose median is a member's clock offset.
     static let samplesPerMember = 5
     private static let sampleLimit = 15
@@ -15,11 +15,6 @@ struct ClockSkew: Equatable, Sendable {
 
     private var samples: [Duration] = []
     private var lastReading: (monotonic: MonotonicInstant, wall: Instant)?
-
-    static func == (lhs: Self, rhs: Self) -> Bool {
-        lhs.samples == rhs.samples && lhs.lastReading?.wall == rhs.lastReading?.wall
-            && lhs.lastReading?.monotonic == rhs.lastReading?.monotonic
-    }
 
     var median: Duration? {
         samples.count < Self.minSamples ? nil : Self.median(of: samples)

@@ -50,8 +50,7 @@ extension GossipMachine {
     mutating func handleApplied(_ outcome: ReplicaApplyResult, at now: MonotonicInstant) {
         changes.applyingThrough = nil
         switch outcome {
-        case .applied(let position): recordProgress(position)
-        case .gap(let position): recordProgress(position)
+        case .applied(let position), .gap(let position): recordProgress(position)
         case .diverged(let position):
             let theirs = changes.applicable().last?.position ?? position
             recordProgress(position)
@@ -143,7 +142,7 @@ extension GossipMachine {
         changes.repair = .idle
         outbox.append(.report(.quarantined(revision)))
         let soon = now + jitter(below: tuning.storeJitter)
-        changes.storeDue = min(changes.storeDue ?? soon, soon)
+        changes.storeDue.lower(to: soon)
     }
 
     /// Schedules a store query after `delay` plus jitter, unless one is already scheduled.
@@ -285,8 +284,8 @@ extension GossipMachine {
         case (.probe(let probe), .pong(let responder)):
             recordContact(responder, from: prober.probe?.address ?? me.address, at: now)
             receiveAck(probe, from: responder, at: nil, now: now)
-        case (.verifyNewcomer(let guest), .pong(let responder)):
-            handleNewcomerReply(guest, responder, onStream: true, at: now)
+        case (.verifyNewcomer(let probe), .pong(let responder)):
+            handleNewcomerReply(probe, responder, onStream: true, at: now)
         case (.pull(let source), .batches(let batches)):
             acceptFetched(batches, from: source, at: now)
         case (.pull(let source), .compacted):

@@ -228,12 +228,12 @@ extension GossipMachine {
         deadlines.reap = nil
         prober.due = nil
         // A newcomer that we are still probing may already have admitted us.
-        let guests = newcomers.pending.map(\.statement.member.address)
+        let unverified = newcomers.pending.map(\.statement.member.address)
         newcomers = NewcomerProbes()
-        let isAlone = roster.presentCount == 0 && guests.isEmpty
+        let isAlone = roster.presentCount == 0 && unverified.isEmpty
         deadlines.leave = isAlone ? now : now + tuning.leaveTimeout
-        orders.requiredLeaveAcks = min(Self.leaveQuorum, roster.presentCount + guests.count)
-        announceLeave(to: guests)
+        orders.requiredLeaveAcks = min(Self.leaveQuorum, roster.presentCount + unverified.count)
+        announceLeave(to: unverified)
         announceLeave(at: now)
         broadcasts.add(me.name, by: me.name, isUrgent: true)
     }

@@ -33,12 +33,12 @@ extension GossipMachine {
                 guard let correction = merge(statement, at: now) else { continue }
                 if corrections.count < Self.correctionLimit { corrections.append(correction) }
             case .batch(let batch): receive(batch, from: address, at: now)
-            case .have(let haver):
-                recordContact(haver, from: address, at: now, isAnnouncement: true)
+            case .have(let peer):
+                recordContact(peer, from: address, at: now, isAnnouncement: true)
             case .want(let revision): queueChangeRequest(after: revision, from: address)
             case .requestedBatch(let batch): receive(requested: batch, from: address, at: now)
-            case .endOfBatches(let giver):
-                recordContact(giver, from: address, at: now, isAnnouncement: true)
+            case .endOfBatches(let peer):
+                recordContact(peer, from: address, at: now, isAnnouncement: true)
                 receiveEnd(from: address, at: now)
             case .signal(let number, let signal, let origin):
                 receive(signal, number: number, by: origin, from: address)
@@ -84,7 +84,7 @@ extension GossipMachine {
         {
             return compareIfDifferent(sender, at: record.member.address, now)
         }
-        if let greeting = deadlines.unknownSenderSync, greeting > now { return }
+        if let earliest = deadlines.unknownSenderSync, earliest > now { return }
         deadlines.unknownSenderSync = now + tuning.probeInterval
         pushPull(with: address, at: now)
     }
@@ -179,7 +179,7 @@ extension GossipMachine {
     }
 
     private mutating func reportNameConflict(about address: PeerAddress, at now: MonotonicInstant) {
-        if let complaint = deadlines.nameConflictReport, complaint > now { return }
+        if let earliest = deadlines.nameConflictReport, earliest > now { return }
         deadlines.nameConflictReport = now + tuning.redialInterval
         outbox.append(.report(.nameTaken(by: address)))
     }

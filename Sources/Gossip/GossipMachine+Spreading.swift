@@ -19,7 +19,7 @@ extension GossipMachine {
         let needsAnnouncement = changes.applyingThrough.map { position.revision > $0 } ?? true
         move(to: position)
         // Delay the announcement, since the batch's source may be about to publish it.
-        if needsAnnouncement { scheduleAnnouncement(by: now + tuning.announceDelay) }
+        if needsAnnouncement { changes.announceDue.lower(to: now + tuning.announceDelay) }
         applyNext()
     }
 
@@ -35,7 +35,7 @@ extension GossipMachine {
         guard size <= tuning.payloadLimit, changes.outgoingBytes + size <= tuning.pushLimit else {
             // Peers that lack the batch will fetch it, along with all earlier ones.
             changes.switchToAnnouncing(tuning)
-            return scheduleAnnouncement(by: changes.nextSendTime(after: now))
+            return changes.announceDue.lower(to: changes.nextSendTime(after: now))
         }
         changes.push(.init(frame: .batch(batch), size: size, source: source), at: now)
         changes.pushedThrough = max(changes.pushedThrough, batch.position.revision)
@@ -64,11 +64,6 @@ extension GossipMachine {
     }
 
     // Announcing.
-
-    /// Schedules an announcement of the head no later than `due`.
-    mutating func scheduleAnnouncement(by due: MonotonicInstant) {
-        changes.announceDue = min(changes.announceDue ?? due, due)
-    }
 
     mutating func announceIfDue(at now: MonotonicInstant) {
         guard let due = changes.announceDue, due <= now else { return }

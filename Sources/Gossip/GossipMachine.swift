@@ -176,16 +176,11 @@ package struct GossipMachine: Sendable {
 
         var next: MonotonicInstant? {
             var next = joins.first
-            func consider(_ due: MonotonicInstant?) {
-                guard let due else { return }
-                if let known = next, known <= due { return }
-                next = due
-            }
-            consider(pushPull)
-            consider(redial)
-            consider(reap)
-            consider(leave)
-            consider(leaveResend)
+            next.lower(to: pushPull)
+            next.lower(to: redial)
+            next.lower(to: reap)
+            next.lower(to: leave)
+            next.lower(to: leaveResend)
             return next
         }
     }
@@ -206,11 +201,8 @@ package struct GossipMachine: Sendable {
         self.me = me
         self.me.position = position
         self.tuning = tuning
-        var addresses: [PeerAddress] = []
-        for contact in contacts where contact != me.address && !addresses.contains(contact) {
-            addresses.append(contact)
-        }
-        self.contacts = addresses
+        var seen: Set = [me.address]
+        self.contacts = contacts.filter { seen.insert($0).inserted }
         generator = SeededGenerator(seed: seed)
         roster = Roster(tuning: tuning)
         changes = ChangeRelay(applied: position)
@@ -346,17 +338,12 @@ package struct GossipMachine: Sendable {
 
     private mutating func scheduleWake(at now: MonotonicInstant) {
         var first = deadlines.next
-        func consider(_ due: MonotonicInstant?) {
-            guard let due else { return }
-            if let known = first, known <= due { return }
-            first = due
-        }
-        consider(prober.nextDue(tuning))
-        consider(roster.nextDeadline)
-        consider(changes.nextDue)
-        consider(orders.nextDue(tuning))
-        if !broadcasts.isEmpty { consider(deadlines.gossip) }
-        consider(newcomers.nextDue)
+        first.lower(to: prober.nextDue(tuning))
+        first.lower(to: roster.nextDeadline)
+        first.lower(to: changes.nextDue)
+        first.lower(to: orders.nextDue(tuning))
+        if !broadcasts.isEmpty { first.lower(to: deadlines.gossip) }
+        first.lower(to: newcomers.nextDue)
         guard let next = first?.roundedUp else { return }
         if let wakeDue, wakeDue > now, wakeDue <= next { return }
         wakeDue = next
@@ -483,5 +470,12 @@ package struct GossipMachine: Sendable {
     /// The number of times each membership update is transmitted.
     private var transmitLimit: Int {
         RoughLogarithm.naturalCeiling(roster.presentCount + 2) + 4
+    }
+}
+
+extension MonotonicInstant? {
+    /// Moves this deadline to `due` if that is earlier; `nil` means never.
+    mutating func lower(to due: MonotonicInstant?) {
+        if let due { self = min(self ?? due, due) }
     }
 }

@@ -71,9 +71,8 @@ struct Prober: Sendable {
 
     func nextDue(_ tuning: GossipTuning) -> MonotonicInstant? {
         var next = due
-        for other in [indirectProbeDue(tuning), relays.lazy.compactMap(\.nackDue).min()] {
-            if let other { next = next.map { min($0, other) } ?? other }
-        }
+        next.lower(to: indirectProbeDue(tuning))
+        next.lower(to: relays.lazy.compactMap(\.nackDue).min())
         return next
     }
 
@@ -120,12 +119,12 @@ struct Prober: Sendable {
 
     /// Whether a silent member with a reachable host may be suspected; if not, schedules a recheck.
     mutating func maySuspect(
-        _ name: NodeName,
-        silentSince sent: MonotonicInstant,
+        _ probe: Probe,
         at now: MonotonicInstant,
-        _ grace: Duration
+        after grace: Duration
     ) -> Bool {
-        let since = silentSince[name] ?? sent
+        let name = probe.target
+        let since = silentSince[name] ?? probe.sent
         guard since.duration(to: now) < grace else { return true }
         if silentSince[name] == nil, rechecks.count < Self.relayLimit {
             rechecks.append((name, now + grace))
@@ -185,16 +184,8 @@ extension GossipMachine {
             prober.degradeHealth(by: 1, at: now)
         }
         guard prober.healthScore < Prober.unhealthyScore else { return }
-        if silent.isConnected {
-            guard
-                prober.maySuspect(
-                    silent.target,
-                    silentSince: silent.sent,
-                    at: now,
-                    tuning.suspendedGrace
-                )
-            else { return }
-        }
+        let grace = tuning.suspendedGrace
+        if silent.isConnected, !prober.maySuspect(silent, at: now, after: grace) { return }
         if roster[silent.target]?.member.state == .alive,
             !budget.spend(at: now, members: roster.presentCount)
         {

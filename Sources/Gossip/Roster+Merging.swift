@@ -46,11 +46,11 @@ extension Roster {
         guard let slot = index(of: name) else { return false }
         switch records[slot].member.state {
         case .alive:
-            let doubt = suspicion(by: me, at: now)
+            let suspicion = suspicion(by: me, at: now)
             update(slot) { record in
                 record.member.version.state = .suspect
                 record.since = now
-                record.suspicion = doubt
+                record.suspicion = suspicion
             }
             return true
         case .suspect: return confirm(slot, by: me, at: now) == .confirmed

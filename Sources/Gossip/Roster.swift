@@ -17,10 +17,9 @@ struct Roster: Equatable, Sendable {
         /// The member's contribution to the roster digest.
         fileprivate(set) var rosterHash: UInt64 = 0
 
-        init(_ member: Member, since: MonotonicInstant, suspicion: Suspicion? = nil) {
+        init(_ member: Member, since: MonotonicInstant) {
             self.member = member
             self.since = since
-            self.suspicion = suspicion
         }
     }
 
@@ -64,8 +63,7 @@ struct Roster: Equatable, Sendable {
 
     /// Whether a present member advertises `address`.
     func isPresent(at address: PeerAddress) -> Bool {
-        guard let name = namesByAddress[address], let slot = slotsByName[name] else { return false }
-        let member = records[slot].member
+        guard let member = member(at: address) else { return false }
         return member.isPresent && member.address == address
     }
 
@@ -85,15 +83,9 @@ struct Roster: Equatable, Sendable {
     ///
     /// - Complexity: O(members).
     func successor(of name: NodeName) -> Member? {
-        var next: Int?
-        for slot in presentSlots {
-            guard let known = next else {
-                next = slot
-                continue
-            }
+        let next = presentSlots.min { slot, known in
             let (one, other) = (records[slot].member.name, records[known].member.name)
-            let isNearer = (one > name) == (other > name) ? one < other : one > name
-            if isNearer { next = slot }
+            return (one > name) == (other > name) ? one < other : one > name
         }
         return next.map { records[$0].member }
     }
@@ -154,7 +146,7 @@ struct Roster: Equatable, Sendable {
 
     // Keeping the lists in step with the records.
 
-    /// Changes one record; every change of a member's standing or address goes through here.
+    /// Changes one record; every change of a member's version or address goes through here.
     mutating func update(_ slot: Int, _ change: (inout Record) -> Void) {
         let before = records[slot]
         change(&records[slot])
