@@ -159,7 +159,8 @@ extension ByteWriter {
 
     mutating func roster(_ value: RosterSnapshot) {
         entry { $0.sender(value.sender) }
-        put(each: value.statements) { writer, statement in writer.entry { $0.statement(statement) }
+        put(each: value.statements) { writer, statement in
+            writer.entry { $0.statement(statement) }
         }
     }
 

@@ -175,7 +175,8 @@ package actor Replica: ReplicatedList {
     ) {
         loop.call {
             self.assumeIsolated { replica in
-                let result = Result { () throws(ReplicaError) in try replica.applyFromPeer(batches)
+                let result = Result { () throws(ReplicaError) in
+                    try replica.applyFromPeer(batches)
                 }
                 report(result, replica.file.meta.position)
             }
