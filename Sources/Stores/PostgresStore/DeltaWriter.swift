@@ -26,23 +26,10 @@ struct DeltaWriter {
     private let delta: StoreDelta
     private let counter: WriteCounter
     private let types: RowTypes
-    private(set) var steps: [Step] = []
+    /// The statements, in the order in which to send them.
+    private(set) var steps: [Step]
 
-    private init(
-        _ delta: StoreDelta,
-        from slice: Slice,
-        counter: WriteCounter,
-        types: RowTypes
-    ) {
-        self.delta = delta
-        self.types = types
-        before = slice.model
-        turns = slice.turns
-        self.counter = counter
-        steps = slice.guards
-    }
-
-    /// Returns the statements for everything in the delta, without BEGIN and COMMIT.
+    /// Builds the statements for everything in the delta, without BEGIN and COMMIT.
     ///
     /// - Parameters:
     ///   - delta: The changes that a call made to `slice`.
@@ -50,29 +37,32 @@ struct DeltaWriter {
     ///   - counter: The row in which the write is counted.
     ///   - items: A claim's items, relative to which its recorded outcome is encoded.
     ///   - types: The server's OIDs for the row types.
-    /// - Returns: The statements, in the order in which to send them.
-    static func steps(
-        for delta: StoreDelta,
+    init(
+        _ delta: StoreDelta,
         from slice: Slice,
         counter: WriteCounter,
         items: [ClaimItem],
         types: RowTypes
-    ) -> [Step] {
-        var writer = Self(delta, from: slice, counter: counter, types: types)
-        writer.putObjects()
-        writer.putCursors()
-        writer.putRuns()
-        writer.putRestoredRuns()
-        writer.putRunDetails()
-        writer.putTriggers()
-        writer.putSkips()
-        writer.steps += delta.timerSteps(from: slice.model)
-        writer.putLedger()
-        writer.putEvents(at: slice.now)
-        writer.putRequests(items, at: slice.now)
-        writer.putSessions()
-        writer.putMeta()
-        return writer.steps
+    ) {
+        self.delta = delta
+        self.types = types
+        self.counter = counter
+        before = slice.model
+        turns = slice.turns
+        steps = slice.guards
+        putObjects()
+        putCursors()
+        putRuns()
+        putRestoredRuns()
+        putRunDetails()
+        putTriggers()
+        putSkips()
+        steps += delta.timerSteps(from: slice.model)
+        putLedger()
+        putEvents(at: slice.now)
+        putRequests(items, at: slice.now)
+        putSessions()
+        putMeta()
     }
 
     private mutating func add(_ sql: String, _ parameters: [Parameter]) {
@@ -329,11 +319,16 @@ struct DeltaWriter {
         }
     }
 
-    private var writes: Int64 { delta.counters.after.writes - delta.counters.before.writes }
     private var triggers: Int64 {
         delta.counters.after.triggerPulse - delta.counters.before.triggerPulse
     }
-    private var kills: Int64 { delta.counters.after.killPulse - delta.counters.before.killPulse }
+
+    /// The increments of the columns `writes`, `triggers` and `kills`.
+    private var counts: [Parameter] {
+        let (old, new) = (delta.counters.before, delta.counters.after)
+        let kills = new.killPulse - old.killPulse
+        return [.integer(new.writes - old.writes), .integer(triggers), .integer(kills)]
+    }
 
     private static let openSession = """
         WITH opened AS (INSERT INTO session(id, node, boot_id, pid, address, term_ms)
@@ -359,7 +354,7 @@ struct DeltaWriter {
         for entry in delta.sessions.put {
             let session = entry.value
             guard !entry.isNew else {
-                putNew(session.view)
+                add(Self.openSession, session.view.parameters)
                 continue
             }
             if !session.view.isLive {
@@ -375,24 +370,7 @@ struct DeltaWriter {
         case .liveSession(let id): (sql, session) = (Self.countInLiveSession, id)
         case .store, .nobody: return
         }
-        add(
-            sql,
-            [
-                .integer(session), .integer(beats), .integer(writes), .integer(triggers),
-                .integer(kills),
-            ]
-        )
-    }
-
-    private mutating func putNew(_ view: SessionView) {
-        add(
-            Self.openSession,
-            [
-                .integer(view.id), .text(view.node.name.text), .text(view.node.bootID),
-                .integer(Int64(view.node.processID)), .text(view.node.address),
-                .integer(view.term.milliseconds),
-            ]
-        )
+        add(sql, [.integer(session), .integer(beats)] + counts)
     }
 
     private static let countInStore = """
@@ -405,7 +383,6 @@ struct DeltaWriter {
 
     private mutating func putMeta() {
         guard counter == .store || counter == .nobody && triggers > 0 else { return }
-        let counts: [Parameter] = [.integer(writes), .integer(triggers), .integer(kills)]
         guard delta.head.isChanged else {
             add(Self.countInStore, counts)
             return

@@ -3,7 +3,7 @@
 internal import LockLease
 internal import Synchronization
 
-/// Lanes that are made when calls of several tenants are under way at once.
+/// Lanes that are created when calls of several tenants run at once.
 ///
 /// A tenant's calls share a lane, since they would wait for each other anyway. Tenants share one
 /// only beyond `limit`.

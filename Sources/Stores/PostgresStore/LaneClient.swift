@@ -15,12 +15,14 @@ enum QueryFailure: Error {
     case unavailable(StoreError)
     case store(StoreError)
 
+    /// Classifies an error from a round trip, from decoding rows, or from the store's rules.
+    init(_ error: any Error) {
+        self = error as? Self ?? .store(error as? StoreError ?? .unavailable("\(error)"))
+    }
+
     /// Whether there is nothing to roll back.
     var needsNoRollback: Bool {
-        switch self {
-        case .unavailable: true
-        case .conflict, .blocked, .store: false
-        }
+        if case .unavailable = self { true } else { false }
     }
 }
 
@@ -34,6 +36,8 @@ final class LaneClient {
     private var borrowed: ConnectionPool.Entry?
     /// The generation of `shared` in which the current call began.
     private(set) var generation = 0
+    /// The deadline for all round trips of the current call.
+    private var callDeadline = ContinuousClock.now
     /// Statements to insert right after the BEGIN that starts the next round trip.
     var afterBegin: [Step] = []
 
@@ -50,7 +54,7 @@ final class LaneClient {
 
     /// The deadline of a call that begins now.
     func deadline(_ limit: Duration? = nil) -> Connection.Deadline {
-        ContinuousClock.now.advanced(by: limit ?? settings.callTimeout)
+        .now + (limit ?? settings.callTimeout)
     }
 
     // MARK: Round trips
@@ -58,41 +62,28 @@ final class LaneClient {
     /// Begins a call, whose round trips all go to the same server or fail.
     func prepare(until deadline: Connection.Deadline) throws(QueryFailure) {
         generation = shared.generation
+        callDeadline = deadline
         do throws(StoreError) { try shared.check(generation) } catch { throw .unavailable(error) }
         guard shared.server == nil else { return }
-        _ = try connection(until: deadline)
+        _ = try connection()
         release()
     }
 
     /// Sends `steps` in one round trip; none of them may commit a change.
-    func roundTrip(
-        _ steps: [Step],
-        until deadline: Connection.Deadline
-    ) throws(QueryFailure) -> [Rows] {
+    func roundTrip(_ steps: [Step]) throws(QueryFailure) -> [Rows] {
         let afterBegin = exchange(&afterBegin, with: [])
-        let connection = try connection(until: deadline)
+        let connection = try connection()
         defer { release() }
         do throws(PostgresError) {
-            guard !afterBegin.isEmpty else { return try connection.run(steps, until: deadline) }
+            guard !afterBegin.isEmpty else { return try connection.run(steps, until: callDeadline) }
             var results = try connection.run(
                 Array(steps.prefix(1)) + afterBegin + steps.dropFirst(),
-                until: deadline
+                until: callDeadline
             )
             results.removeSubrange(1...afterBegin.count)
             return results
         } catch {
             throw failure(error, isCommitSent: false)
-        }
-    }
-
-    /// Runs `work` to decode rows, and wraps its error as a ``QueryFailure``.
-    func decoding<Result>(
-        _ work: () throws(StoreError) -> Result
-    ) throws(QueryFailure) -> Result {
-        do throws(StoreError) {
-            return try work()
-        } catch {
-            throw .store(error)
         }
     }
 
@@ -108,17 +99,16 @@ final class LaneClient {
     ///
     /// From here on a lost response is ``StoreError/unknown(_:)``. So is a commit that did not wait
     /// for its standbys according to the server, even though libpq reports success.
-    func commit(
-        _ steps: [Step],
-        until deadline: Connection.Deadline
-    ) throws(QueryFailure) -> [Rows] {
-        let connection = try connection(until: deadline)
+    func commit(_ steps: [Step]) throws(QueryFailure) -> [Rows] {
+        let connection = try connection()
         defer { release() }
         _ = connection.takeNotices()
         let results: [Rows]
         do throws(PostgresError) {
             let end = connection.isInTransaction ? [Step.commit] : []
-            results = Array(try connection.run(steps + end, until: deadline).prefix(steps.count))
+            results = Array(
+                try connection.run(steps + end, until: callDeadline).prefix(steps.count)
+            )
         } catch {
             throw failure(error, isCommitSent: true)
         }
@@ -152,9 +142,8 @@ final class LaneClient {
         let isOne = steps.count == 1
         let all = isOne ? steps : [.beginReading] + steps + [.commit]
         do throws(QueryFailure) {
-            let deadline = deadline()
-            try prepare(until: deadline)
-            let rows = try roundTrip(all, until: deadline)
+            try prepare(until: deadline())
+            let rows = try roundTrip(all)
             return isOne ? rows : Array(rows.dropFirst().dropLast())
         } catch {
             if !isOne { rollBack() }
@@ -164,20 +153,30 @@ final class LaneClient {
 
     /// Does `steps` in one transaction of their own.
     func write(_ steps: [Step], within limit: Duration? = nil) throws(QueryFailure) -> [Rows] {
-        let deadline = deadline(limit)
-        try prepare(until: deadline)
-        return try commit(steps, until: deadline)
+        try prepare(until: deadline(limit))
+        return try commit(steps)
+    }
+
+    /// Commits the statements that `begin` returns, in the transaction that it has opened.
+    func transaction(within limit: Duration? = nil, _ begin: () throws -> [Step]) throws(StoreError)
+    {
+        do {
+            try prepare(until: deadline(limit))
+            _ = try commit(begin())
+        } catch {
+            rollBack()
+            throw storeError(QueryFailure(error))
+        }
     }
 
     /// Subscribes `listener` to notifications on `channel`, unless a pooler would lose them.
     func listen(to channel: String, with listener: any NotificationListener) throws(QueryFailure) {
-        let deadline = deadline()
-        try prepare(until: deadline)
+        try prepare(until: deadline())
         guard shared.server?.isPooled == false, !shared.pool.isListening else { return }
-        let connection = try connection(until: deadline)
+        let connection = try connection()
         defer { release() }
         do throws(PostgresError) {
-            _ = try connection.run([.once("LISTEN \(channel)")], until: deadline)
+            _ = try connection.run([.once("LISTEN \(channel)")], until: callDeadline)
         } catch { throw failure(error, isCommitSent: false) }
         if let borrowed { shared.pool.attach(listener, to: borrowed) }
     }
@@ -201,11 +200,10 @@ final class LaneClient {
     }
 
     /// Returns the connection of the open transaction, or borrows one from the pool.
-    private func connection(until deadline: Connection.Deadline) throws(QueryFailure) -> Connection
-    {
+    private func connection() throws(QueryFailure) -> Connection {
         if let borrowed { return borrowed.connection }
         do throws(StoreError) {
-            let connection = try borrow(until: deadline)
+            let connection = try borrow(until: callDeadline)
             try shared.check(generation)
             return connection
         } catch {
@@ -244,6 +242,11 @@ final class LaneClient {
 
     // MARK: Failures
 
+    /// Runs `work`, and converts its failure.
+    func withStoreErrors<Value>(_ work: () throws -> Value) throws(StoreError) -> Value {
+        do { return try work() } catch { throw storeError(QueryFailure(error)) }
+    }
+
     func storeError(_ failure: QueryFailure) -> StoreError {
         switch failure {
         case .conflict(let error):
@@ -279,13 +282,9 @@ final class LaneClient {
             AND xact_start < clock_timestamp() - $1 * interval '1 ms' AND state IS NOT NULL
             AND backend_type = 'client backend' ORDER BY xact_start LIMIT 1
             """
-        guard
-            let row = ifAvailable({
-                try roundTrip(
-                    [Step(sql, [.integer(settings.lockTimeout.milliseconds)])],
-                    until: deadline()
-                ).first?.first
-            }),
+        let query = Step(sql, [.integer(settings.lockTimeout.milliseconds)])
+        callDeadline = deadline()
+        guard let row = ifAvailable({ try roundTrip([query]).first?.first }),
             let process = row.integer(0), let name = row.text(1), let host = row.text(2),
             let state = row.text(3), let age = row.integer(4)
         else { return nil }

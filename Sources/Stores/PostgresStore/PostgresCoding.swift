@@ -35,6 +35,10 @@ struct RowReader {
         return Revision(epoch: epoch, sequence: UInt64(clamping: integer()))
     }
 
+    mutating func position() -> Position { Position(revision: revision(), digest: digest()) }
+    mutating func jobName() -> ObjectKey { ObjectKey(tenant: text(), kind: .job, name: text()) }
+    mutating func cause() -> Cause? { Cause(word: text(), detail: text()) }
+
     /// Returns `value`, or marks the row as invalid and returns `other` if it is `nil`.
     private mutating func require<Value>(_ value: Value?, or other: Value) -> Value {
         if value == nil { isValid = false }
@@ -48,6 +52,11 @@ struct RowReader {
 }
 
 extension Rows {
+    /// The time in the first column, which must be the store's clock.
+    var clock: Instant { Instant(unixMilliseconds: first?.integer(0) ?? 0) }
+
+    func runs() throws(StoreError) -> [StoredRun] { try all("a run") { StoredRun(&$0) } }
+
     /// Decodes every row as `Value`, and throws if any is invalid.
     func all<Value>(
         _ what: String,
@@ -62,17 +71,23 @@ extension Rows {
         }
     }
 
-    /// The first row as `Value`, if there is one.
+    /// Decodes the result of a query of the `meta` table, which must have a row.
+    func meta<Value>(
+        of url: SchemaAddress,
+        _ read: (inout RowReader) -> Value?
+    ) throws(StoreError) -> Value {
+        guard let value = try first("the store", read) else {
+            throw .corrupt("\(url.address): the store's metadata row is missing")
+        }
+        return value
+    }
+
+    /// Decodes the result of a query for at most one row.
     func first<Value>(
         _ what: String,
         _ read: (inout RowReader) -> Value?
     ) throws(StoreError) -> Value? {
-        guard let row = first else { return nil }
-        var reader = RowReader(row)
-        guard let value = read(&reader), reader.isValid else {
-            throw .corrupt("cannot decode the row of \(what)")
-        }
-        return value
+        try all(what, read).first
     }
 }
 
@@ -98,8 +113,7 @@ extension ObjectRecord {
 extension JobCursor {
     init?(_ columns: inout RowReader) {
         let uid = UID(columns.text())
-        let tenant = columns.text()
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text())
+        let name = columns.jobName()
         let revision = columns.revision()
         let isEnabled = columns.flag()
         let word = columns.text()
@@ -118,21 +132,16 @@ extension JobCursor {
             nodeLoss: losses.map { .retry(limit: $0) } ?? .lost,
             keep: keep
         )
-        let digest = columns.digest()
-        let at = columns.instant()
-        let fence = FencingToken(columns.integer())
-        let open = Int(columns.integer())
-        let deletedAt = columns.optionalInteger().map(Instant.init(unixMilliseconds:))
         self.init(
             uid: uid,
             name: name,
             revision: revision,
             gate: gate,
-            digest: digest,
-            at: at,
-            fence: fence,
-            open: open,
-            deletedAt: deletedAt
+            digest: columns.digest(),
+            at: columns.instant(),
+            fence: FencingToken(columns.integer()),
+            open: Int(columns.integer()),
+            deletedAt: columns.optionalInteger().map(Instant.init(unixMilliseconds:))
         )
     }
 }
@@ -141,10 +150,8 @@ extension PendingTrigger {
     init?(_ columns: inout RowReader) {
         let id = TriggerID(columns.integer())
         guard let key = RunKey(&columns) else { return nil }
-        let tenant = columns.text()
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text())
-        let word = columns.text()
-        guard let cause = Cause(word: word, detail: columns.text()) else { return nil }
+        let name = columns.jobName()
+        guard let cause = columns.cause() else { return nil }
         let lineage = Lineage(&columns)
         let trigger = Trigger(
             id: id,
@@ -161,10 +168,8 @@ extension StoredRun {
     init?(_ columns: inout RowReader) {
         let id = RunID(columns.text())
         guard let key = RunKey(&columns) else { return nil }
-        let tenant = columns.text()
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text())
-        let word = columns.text()
-        guard let cause = Cause(word: word, detail: columns.text()) else { return nil }
+        let name = columns.jobName()
+        guard let cause = columns.cause() else { return nil }
         let lineage = Lineage(&columns)
         let fence = FencingToken(columns.integer())
         let revision = columns.revision()

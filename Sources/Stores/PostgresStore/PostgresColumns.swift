@@ -9,7 +9,11 @@ extension Parameter {
     static func text(_ uid: UID) -> Self { .text(uid.text) }
     static func integer(_ session: SessionID) -> Self { .integer(session.rawValue) }
 
-    static func digest(_ digest: Digest) -> Self { .bytes(digest.packed) }
+    static func digest(_ digest: Digest) -> Self {
+        var packed = PackedBytes()
+        packed.put(digest)
+        return .bytes(packed.bytes)
+    }
     static func epoch(_ revision: Revision) -> Self { .integer(Int64(revision.epoch)) }
     static func sequence(_ revision: Revision) -> Self {
         .integer(Int64(clamping: revision.sequence))
@@ -19,11 +23,17 @@ extension Parameter {
     static func texts(_ ids: some Sequence<RunID>) -> Self { .texts(ids.map(\.text)) }
 }
 
-extension Digest {
-    var packed: [UInt8] {
-        var bytes = PackedBytes()
-        bytes.put(self)
-        return bytes.bytes
+extension ObjectKey {
+    var parameters: [Parameter] { [.text(tenant), .text(kind.rawValue), .text(name)] }
+}
+
+extension SessionView {
+    /// The values of `id, node, boot_id, pid, address, term_ms`.
+    var parameters: [Parameter] {
+        [
+            .integer(id), .text(node.name.text), .text(node.bootID),
+            .integer(Int64(node.processID)), .text(node.address), .integer(term.milliseconds),
+        ]
     }
 }
 

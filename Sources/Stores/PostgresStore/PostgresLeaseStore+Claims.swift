@@ -32,29 +32,22 @@ extension PostgresLeaseStore {
         ) { model, now throws(StoreError) in
             try model.claim(session, id: id, items: items, at: now)
         }
-        if let slice = try cachedSlice(session, items, deadline) {
-            let outcomes = try write(call, until: deadline, cached: slice) {
-                $0.allSatisfy(\.isWon)
-            }
-            if let outcomes { return outcomes }
+        if let slice = try cachedSlice(session, items, until: deadline),
+            let outcomes = try write(call, cached: slice, isWon: { $0.allSatisfy(\.isWon) })
+        {
+            return outcomes
         }
-        return try write(call, until: deadline) { lockMode throws(QueryFailure) in
-            try loadClaim(session, id, items, lockMode, deadline)
-        }
+        return try write(call, until: deadline) { try loadClaim(session, id, items, $0) }
     }
 
     /// Returns the slice needed to decide `items` from the cache, if it is all there.
     private func cachedSlice(
         _ session: SessionID,
         _ items: [ClaimItem],
-        _ deadline: Connection.Deadline
+        until deadline: Connection.Deadline
     ) throws(StoreError) -> Slice? {
         guard !items.isEmpty, !client.shared.isUnconfirmed else { return nil }
-        do throws(QueryFailure) {
-            try client.prepare(until: deadline)
-        } catch {
-            throw client.storeError(error)
-        }
+        try client.withStoreErrors { try client.prepare(until: deadline) }
         cache.enterGeneration(client.generation)
         return cache.slice(for: session, items, settings)
     }
@@ -71,77 +64,53 @@ extension PostgresLeaseStore {
         _ session: SessionID,
         _ id: RequestID,
         _ items: [ClaimItem],
-        _ lockMode: SliceLockMode,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
-        var steps: [Step] = []
+        _ lockMode: SliceLockMode
+    ) throws -> Slice {
+        var reads: [SliceRead] = []
         if lockMode == .locking {
-            steps.append(Step.begin)
+            reads.append(.begin)
             if items.contains(where: { !$0.calendars.isEmpty }) {
-                steps.append(Step(SliceQuery.lockListShared, [lockSpace]))
+                reads.append(.plain(sharedListLock))
             }
         }
-        let first = steps.count
+        let first = reads.count
         // Read the recorded outcome after the cursors: if an earlier attempt of this request has
         // moved them, its outcome is then visible too.
-        steps.append(
-            Step(
-                SliceQuery.cursors(where: "uid=ANY($1)", lockMode),
-                [.texts(Set(items.map(\.job)))]
-            )
-        )
-        steps.append(Step(Self.claimantQuery, [.integer(session), .text(id.text), clock]))
+        reads.append(.jobs(where: "uid=ANY($1)", [.texts(Set(items.map(\.job)))], lockMode))
+        let claimant = Step(Self.claimantQuery, [.integer(session), .text(id.text), clock])
+        reads.append(SliceRead(step: claimant) { try $0.addClaimant($1) })
         let triggers = items.compactMap(\.trigger).map(\.rawValue)
-        if !triggers.isEmpty {
-            steps.append(Step(SliceQuery.triggers(where: "id=ANY($1)"), [.integers(triggers)]))
-        }
-        steps.append(Step(Self.limitedTenants, [.texts(items.map(\.job))]))
-        let results = try client.roundTrip(steps, until: deadline)
-        var slice = try client.decoding { () throws(StoreError) in
-            var slice = Slice(settings: settings)
-            try slice.addJobs(results[first])
-            try slice.addClaimant(results[first + 1])
-            if !triggers.isEmpty { try slice.addTriggers(results[first + 2]) }
-            return slice
-        }
+        if !triggers.isEmpty { reads.append(.triggers(where: "id=ANY($1)", [.integers(triggers)])) }
+        reads.append(.plain(Step(Self.limitedTenants, [.texts(items.map(\.job))])))
+        var slice = Slice(settings: settings)
+        let results = try extend(&slice, with: reads)
         if let view = slice.model.sessions[session]?.view { cache.remember(view) }
         let packed = results[first + 1].first?.bytes(1)
         let isInPlace = items.allSatisfy { slice.model.isStillClaimable($0) }
         if packed != nil || !isInPlace {
-            try recoverOutcomes(packed, session, id, items, &slice, deadline)
+            try recoverOutcomes(packed, session, id, items, &slice)
         }
         if !slice.isRepeated {
-            try addQuotas(results[steps.count - 1], lockMode, &slice, deadline)
-            try loadOverlapState(items, &slice, deadline)
-            try addCalendars(items, &slice, deadline)
+            try addQuotas(results[reads.count - 1], lockMode, &slice)
+            try loadOverlapState(items, &slice)
+            try addCalendars(items, &slice)
         }
         return slice
     }
 
     /// Locks and loads the tenants' quotas, forcing a retry with locks if this attempt holds none.
-    private func addQuotas(
-        _ tenants: Rows,
-        _ lockMode: SliceLockMode,
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
-        let limited = try client.decoding { () throws(StoreError) in
-            try tenants.all("a tenant") { $0.text() }
-        }
-        cache.limitedTenants = cache.limitedTenants.subtracting(slice.model.tenants).union(
-            limited
-        )
+    private func addQuotas(_ tenants: Rows, _ lockMode: SliceLockMode, _ slice: inout Slice) throws
+    {
+        let limited = try tenants.all("a tenant") { $0.text() }
+        cache.limitedTenants.subtract(slice.model.tenants)
+        cache.limitedTenants.formUnion(limited)
         guard !limited.isEmpty else { return }
-        guard lockMode == .locking else { throw .conflict(.concurrentCommit) }
-        try lockQuotas(of: limited, &slice, deadline)
+        guard lockMode == .locking else { throw QueryFailure.conflict(.concurrentCommit) }
+        try lockQuotas(of: limited, &slice)
     }
 
     /// Loads the waiting triggers and open runs that the jobs' overlap policies depend on.
-    private func loadOverlapState(
-        _ items: [ClaimItem],
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+    private func loadOverlapState(_ items: [ClaimItem], _ slice: inout Slice) throws {
         var (waiting, running): ([UID], [UID]) = ([], [])
         for case let job? in Set(items.map(\.job)).map({ slice.model.jobs[$0]?.cursor }) {
             switch job.gate.overlap {
@@ -154,28 +123,18 @@ extension PostgresLeaseStore {
         }
         guard !waiting.isEmpty else { return }
         let isBlocking = "uid=ANY($1) AND cause IN ('queued', 'replacement')"
-        let results = try client.roundTrip(
-            [
-                Step(SliceQuery.triggers(where: isBlocking), [.texts(waiting)]),
-                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(running)]),
-            ],
-            until: deadline
-        )
-        try client.decoding { () throws(StoreError) in
-            try slice.addTriggers(results[0])
-            try slice.addRuns(results[1])
-        }
+        let reads: [SliceRead] = [
+            .triggers(where: isBlocking, [.texts(waiting)]),
+            .openRuns(where: "uid=ANY($1)", [.texts(running)]),
+        ]
+        try extend(&slice, with: reads)
     }
 
     /// Loads the calendars that the scheduled times were computed from, without their bodies.
     ///
     /// They are rechecked under the job list lock, so that no completed edit of a calendar is
     /// missed.
-    private func addCalendars(
-        _ items: [ClaimItem],
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+    private func addCalendars(_ items: [ClaimItem], _ slice: inout Slice) throws {
         var keys: Set<ObjectKey> = []
         for item in items {
             guard let job = slice.model.jobs[item.job]?.cursor else { continue }
@@ -193,14 +152,11 @@ extension PostgresLeaseStore {
             WHERE kind='calendar'
             """
         let keyed = keys.sorted()
-        let results = try client.roundTrip(
-            [Step(sql, [.texts(keyed.map(\.tenant)), .texts(keyed.map(\.name))])],
-            until: deadline
-        )
-        try client.decoding { () throws(StoreError) in try slice.addObjects(results[0]) }
+        let names: [Parameter] = [.texts(keyed.map(\.tenant)), .texts(keyed.map(\.name))]
+        try extend(&slice, with: [.objects(sql, names)])
         let found = keyed.compactMap { slice.model.objects[$0] }
         slice.guards = [
-            Step(SliceQuery.lockListShared, [lockSpace]),
+            sharedListLock,
             Step(
                 Self.checkCalendars,
                 [
@@ -227,39 +183,23 @@ extension PostgresLeaseStore {
         _ session: SessionID,
         _ id: RequestID,
         _ items: [ClaimItem],
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+        _ slice: inout Slice
+    ) throws {
         let ids = Parameter.texts(items.flatMap(\.runIDs))
-        let results = try client.roundTrip(
-            [
-                Step(SliceQuery.openRuns(where: "id=ANY($1)"), [ids]),
-                Step(SliceQuery.closedRuns, [ids]),
-            ],
-            until: deadline
-        )
-        let runs = try client.decoding { () throws(StoreError) in
-            var runs: [RunID: RunRecord] = [:]
-            for rows in results {
-                for run in try rows.all("a run", { StoredRun(&$0) }) {
-                    runs[run.record.id] = run.record
-                }
-            }
-            return runs
-        }
+        let runs = try loadSlice([
+            .openRuns(where: "id=ANY($1)", [ids]), .closedRuns(where: "id=ANY($1)", [ids]),
+        ]).model.runs.mapValues(\.record)
         let outcomes: [ClaimOutcome]?
         if let packed {
             var reader = PackedReader(packed)
             outcomes = reader.outcomes(of: items, runs: runs)
             guard outcomes != nil else {
-                throw .store(.unavailable("request ID \(id) was already used with different items"))
+                throw StoreError.unavailable(
+                    "request ID \(id) was already used with different items"
+                )
             }
         } else {
-            outcomes = items.outcomes(
-                of: runs,
-                by: session,
-                try digests(of: runs, slice.model, deadline)
-            )
+            outcomes = items.outcomes(of: runs, by: session, try digests(of: runs, slice.model))
         }
         guard let outcomes else { return }
         slice.model.requests[id] = .claim(outcomes)
@@ -267,11 +207,8 @@ extension PostgresLeaseStore {
     }
 
     /// Returns the digest of the definition that each run was claimed with, despite later edits.
-    private func digests(
-        of runs: [RunID: RunRecord],
-        _ model: StoreModel,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> [RunID: Digest] {
+    private func digests(of runs: [RunID: RunRecord], _ model: StoreModel) throws -> [RunID: Digest]
+    {
         var digests = runs.compactMapValues { model.digest(of: $0) }
         let older = runs.values.filter { digests[$0.id] == nil }
         guard !older.isEmpty else { return digests }
@@ -280,22 +217,13 @@ extension PostgresLeaseStore {
             JOIN unnest($1::text[], $2::int8[], $3::text[]) AS v(id, sequence, uid)
             USING (sequence, uid) ORDER BY v.id, ordinal DESC
             """
-        let rows = try client.roundTrip(
-            [
-                Step(
-                    sql,
-                    [
-                        .texts(older.map(\.id)),
-                        .integers(older.map { Int64(clamping: $0.revision.sequence) }),
-                        .texts(older.map(\.key.job)),
-                    ]
-                )
-            ],
-            until: deadline
-        )
-        let found = try client.decoding { () throws(StoreError) in
-            try rows[0].all("a change") { (RunID($0.text()), $0.digest()) }
-        }
+        let values: [Parameter] = [
+            .texts(older.map(\.id)),
+            .integers(older.map { Int64(clamping: $0.revision.sequence) }),
+            .texts(older.map(\.key.job)),
+        ]
+        let rows = try client.roundTrip([Step(sql, values)])
+        let found = try rows[0].all("a change") { (RunID($0.text()), $0.digest()) }
         for (run, digest) in found { digests[run] = digest }
         return digests
     }
@@ -313,7 +241,7 @@ extension PostgresLeaseStore {
 extension Slice {
     /// The clock and the session, if there is one, from the claimant's row.
     fileprivate mutating func addClaimant(_ rows: Rows) throws(StoreError) {
-        setClock(rows)
+        now = rows.clock
         guard rows.first?.integer(2) != nil else { return }
         let view = try rows.first("a session") { columns -> SessionView? in
             _ = columns.integer()

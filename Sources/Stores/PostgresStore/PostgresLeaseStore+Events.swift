@@ -88,12 +88,8 @@ extension PostgresLeaseStore {
     }
 
     private func position(of sql: String) throws(StoreError) -> EventPosition {
-        let found = try client.read(sql).first("the store") { columns in
+        try client.read(sql).meta(of: client.url) { columns in
             EventPosition(epoch: UInt32(clamping: columns.integer()), commit: columns.integer())
         }
-        guard let found else {
-            throw .corrupt("\(client.url.address): the store's metadata row is missing")
-        }
-        return found
     }
 }

@@ -20,56 +20,34 @@ extension PostgresLeaseStore {
         _ completions: [Completion],
         inFlowsOf tenants: Set<String>
     ) throws(StoreError) -> [FinishOutcome] {
-        let deadline = client.deadline()
         let call = WriteCall(counter: .session(session), initial: .optimistic, tenants: tenants) {
-            model,
-            now throws(StoreError) in
-            model.finish(session, completions: completions, at: now)
+            $0.finish(session, completions: completions, at: $1)
         }
-        return try write(call, until: deadline) { lockMode throws(QueryFailure) in
-            try loadFinish(completions.map(\.run), lockMode, deadline)
+        return try write(call, until: client.deadline()) {
+            try loadFinish(completions.map(\.run), $0)
         }
     }
 
-    private func loadFinish(
-        _ runs: [RunID],
-        _ lockMode: SliceLockMode,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
+    private func loadFinish(_ runs: [RunID], _ lockMode: SliceLockMode) throws -> Slice {
         let ids = Parameter.texts(runs)
         let jobCondition = "uid IN (SELECT uid FROM open_run WHERE id=ANY($1))"
-        let begin = lockMode == .locking ? [Step.begin] : []
-        let results = try client.roundTrip(
-            begin + [
-                Step(SliceQuery.cursors(where: jobCondition, lockMode), [ids]),
-                Step(SliceQuery.openRuns(where: "id=ANY($1)"), [ids]),
-                Step(SliceQuery.anyTriggers(where: jobCondition), [ids]),
-                Step("SELECT \(SliceQuery.clock(1))", [clock]),
-            ],
-            until: deadline
-        ).dropFirst(begin.count)
-        var slice = Slice(settings: settings)
-        try add(Array(results), to: &slice)
+        let reads: [SliceRead] = [
+            .jobs(where: jobCondition, [ids], lockMode),
+            .openRuns(where: "id=ANY($1)", [ids]),
+            .anyTriggers(where: jobCondition, [ids]),
+            clockRead,
+        ]
+        var slice = try loadSlice(lockMode == .locking ? [.begin] + reads : reads)
+        try requireJobsOfOpenRuns(in: slice)
         let others = runs.filter { slice.model.runs[$0] == nil }
         guard !others.isEmpty else { return slice }
-        let closed = try client.roundTrip(
-            [Step(SliceQuery.closedRuns, [.texts(others)])],
-            until: deadline
-        )
-        try client.decoding { () throws(StoreError) in try slice.addRuns(closed[0]) }
+        let closed = try extend(&slice, with: [.closedRuns(where: "id=ANY($1)", [.texts(others)])])
         // The result for these runs depends on the earlier commit that closed them.
         slice.isRepeated = closed[0].count > 0
         return slice
     }
 
-    /// Adds jobs, their open runs, their waiting triggers, and the clock to `slice`.
-    private func add(_ results: [Rows], to slice: inout Slice) throws(QueryFailure) {
-        try client.decoding { () throws(StoreError) in
-            try slice.addJobs(results[0])
-            try slice.addRuns(results[1])
-            try slice.addTriggers(results[2])
-            slice.setClock(results[3])
-        }
+    private func requireJobsOfOpenRuns(in slice: Slice) throws(QueryFailure) {
         // A missing job means that a claim committed between the statements. A retry will load it.
         for id in slice.model.openRuns {
             guard let job = slice.model.runs[id]?.record.key.job else { continue }
@@ -89,28 +67,20 @@ extension PostgresLeaseStore {
 
     /// Ends the session, closes one batch of its runs, and returns how many it closed.
     private func close(_ session: SessionID, isOurs: Bool) throws(StoreError) -> Int {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .session(session)) { model, now throws(StoreError) in
-            let before = model.openRuns.count
-            try model.closeSession(session, at: now)
-            return before - model.openRuns.count
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
+        try transact(counter: .session(session)) {
             let some: [Parameter] = [.integer(session), .integer(Self.closeBatchSize)]
-            let jobs = try jobs(ofOpenRuns: Self.oldestRuns, some, deadline)
-            let lock = SliceQuery.sessions(where: "id=$1") + " FOR NO KEY UPDATE"
-            let results = try client.roundTrip(
-                [
-                    Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [jobs]),
-                    Step(lock, [.integer(session)]),
-                    Step(SliceQuery.openRuns(where: Self.oldestRuns), some),
-                    Step(SliceQuery.anyTriggers(where: "uid=ANY($1)"), [jobs]),
-                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
-                ],
-                until: deadline
-            )
+            let jobs = try jobsOfOldestRuns(some)
+            let reads: [SliceRead] = [
+                .jobs(where: "uid=ANY($1)", [jobs], .locking),
+                .lockedSession(session),
+                .openRuns(where: Self.oldestRuns, some),
+                .anyTriggers(where: "uid=ANY($1)", [jobs]),
+                clockRead,
+            ]
+            let results = try client.roundTrip(reads.map(\.step))
             var slice = Slice(settings: settings)
-            try client.decoding { () throws(StoreError) in try slice.addSessions(results[1]) }
+            // Add the session first; the other rows matter only if its runs are ours to close.
+            try reads[1].add(&slice, results[1])
             // An expired session's open runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isOurs else {
                 slice.isRepeated = slice.model.sessions[session] != nil
@@ -119,8 +89,13 @@ extension PostgresLeaseStore {
             if let view = slice.model.sessions[session]?.view {
                 slice.model.sessions[session]?.view = view.revived
             }
-            try add([results[0], results[2], results[3], results[4]], to: &slice)
+            for index in [0, 2, 3, 4] { try reads[index].add(&slice, results[index]) }
+            try requireJobsOfOpenRuns(in: slice)
             return slice
+        } decide: { model, now throws(StoreError) in
+            let before = model.openRuns.count
+            try model.closeSession(session, at: now)
+            return before - model.openRuns.count
         }
     }
 
@@ -134,43 +109,27 @@ extension PostgresLeaseStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .liveSession(session)) { model, now throws(StoreError) in
-            try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
+        try transact(counter: .liveSession(session)) {
             let some: [Parameter] = [.integer(dead), .integer(Int64(max(0, limit) + spared.count))]
-            let jobs = try jobs(ofOpenRuns: Self.oldestRuns, some, deadline)
-            let isOldest = "uid=ANY($3) AND \(Self.oldestRuns)"
-            let both = [dead, session].map(\.rawValue)
-            let results = try client.roundTrip(
-                [
-                    Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [jobs]),
-                    Step(SliceQuery.openRuns(where: isOldest), some + [jobs]),
-                    Step(SliceQuery.anyTriggers(where: "uid=ANY($1)"), [jobs]),
-                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
-                    Step(SliceQuery.sessions(where: "id=ANY($1)"), [.integers(both)]),
-                ],
-                until: deadline
-            )
-            var slice = Slice(settings: settings)
-            try add(results, to: &slice)
-            try client.decoding { () throws(StoreError) in try slice.addSessions(results[4]) }
+            let jobs = try jobsOfOldestRuns(some)
+            let slice = try loadSlice([
+                .jobs(where: "uid=ANY($1)", [jobs], .locking),
+                .openRuns(where: "uid=ANY($3) AND \(Self.oldestRuns)", some + [jobs]),
+                .anyTriggers(where: "uid=ANY($1)", [jobs]),
+                clockRead,
+                .sessions(where: "id=ANY($1)", [.integers([dead.rawValue, session.rawValue])]),
+            ])
+            try requireJobsOfOpenRuns(in: slice)
             return slice
+        } decide: { model, now throws(StoreError) in
+            try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
         }
     }
 
     /// Begins a transaction, and finds the jobs of some open runs before anything is locked.
-    private func jobs(
-        ofOpenRuns condition: String,
-        _ values: [Parameter],
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Parameter {
-        let sql = "SELECT DISTINCT uid FROM open_run WHERE \(condition)"
-        let results = try client.roundTrip([Step.begin, Step(sql, values)], until: deadline)
-        let uids = try client.decoding { () throws(StoreError) in
-            try results[1].all("a run") { $0.text() }
-        }
+    private func jobsOfOldestRuns(_ values: [Parameter]) throws -> Parameter {
+        let sql = "SELECT DISTINCT uid FROM open_run WHERE \(Self.oldestRuns)"
+        let uids = try client.roundTrip([.begin, Step(sql, values)])[1].all("a run") { $0.text() }
         return .texts(uids)
     }
 }

@@ -24,58 +24,33 @@ extension PostgresLeaseStore {
         ]
     }
 
-    private static let pastRuns = """
-        SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=$1 AND instant=$2
-        """
-
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, now in
+        try transact(posting: writes) {
+            try loadSlice([.begin, clockRead])
+        } decide: { model, now in
             model.steer(order, at: now)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            var slice = Slice(settings: settings)
-            slice.setClock(
-                try client.roundTrip(
-                    [Step.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
-                    until: deadline
-                )[1]
-            )
-            return slice
         }
     }
 
     /// Loads `facts` in one round trip, under ``flowLocks(of:)``; each job's `turn` detects
     /// concurrent edits.
-    func load(
-        _ facts: Set<StoreFact>,
-        into slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
-        let results = try client.roundTrip(
-            [
-                Step(Self.ledgerQuery, [.texts(facts.ledgerKeys)]),
-                Step(
-                    SliceQuery.cursors(where: "uid=ANY($1)", .optimistic),
-                    [.texts(facts.jobs(besides: slice.model))]
-                ),
-                Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
-                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.jobsWithWork)]),
-            ]
-                + facts.historyKeys.map {
-                    Step(Self.pastRuns, [.text($0.job), .instant($0.scheduledTime)])
-                },
-            until: deadline
-        )
-        try client.decoding { () throws(StoreError) in
-            slice.model.ledger.merge(try results[0].ledger()) { $1 }
-            try slice.addJobs(results[1])
-            try slice.addTriggers(results[2])
-            for rows in results[3...] { try slice.addRuns(rows) }
+    func load(_ facts: Set<StoreFact>, into slice: inout Slice) throws {
+        let reads: [SliceRead] = [
+            .ledger(facts.ledgerKeys),
+            .jobs(where: "uid=ANY($1)", [.texts(facts.jobs(besides: slice.model))], .optimistic),
+            .triggers(where: "uid=ANY($1)", [.texts(facts.jobsWithWork)]),
+            .openRuns(where: "uid=ANY($1)", [.texts(facts.jobsWithWork)]),
+        ]
+        let pastRuns: [SliceRead] = facts.historyKeys.map {
+            .closedRuns(
+                where: "uid=$1 AND instant=$2",
+                [.text($0.job), .instant($0.scheduledTime)]
+            )
         }
+        try extend(&slice, with: reads + pastRuns)
         slice.model.facts?.add(facts)
     }
 }

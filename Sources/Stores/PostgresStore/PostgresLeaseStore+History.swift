@@ -24,41 +24,28 @@ extension PostgresLeaseStore {
             SELECT store_id, head_epoch, sequence, digest, \(Self.total("writes")),
             \(SliceQuery.clock(1)) FROM meta
             """
-        let identity = try client.read(sql, [clock]).first("the store") { columns in
-            let id = columns.text()
-            let revision = columns.revision()
-            return StoreIdentity(
-                id: id,
+        let identity = try client.read(sql, [clock]).meta(of: client.url) { columns in
+            StoreIdentity(
+                id: columns.text(),
                 schema: Migration.newest,
-                head: Position(revision: revision, digest: columns.digest()),
+                head: columns.position(),
                 writes: columns.integer(),
                 clock: columns.instant()
             )
-        }
-        guard let identity else {
-            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         client.shared.record(writes: identity.writes)
         return identity
     }
 
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
-        let deadline = client.deadline(settings.sweepTimeout)
-        do throws(QueryFailure) {
-            try client.prepare(until: deadline)
+        try client.transaction(within: settings.sweepTimeout) {
             // Lock the tables too, to block calls that do not take the job list lock.
-            let rows = try client.roundTrip(
-                [
-                    Step.begin,
-                    Step(SliceQuery.lockList, [lockSpace]),
-                    Step("LOCK TABLE cursor, session, tally, open_run, pending IN EXCLUSIVE MODE"),
-                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
-                ],
-                until: deadline
+            let lock = Step(
+                "LOCK TABLE cursor, session, tally, open_run, pending IN EXCLUSIVE MODE"
             )
-            let now = Instant(unixMilliseconds: rows[3].first?.integer(0) ?? 0)
+            let now = try client.roundTrip([.begin, listLock, lock, clockRead.step])[3].clock
             let beginning = Step(Self.beginEpoch, [.integer(Int64(past))])
-            let begun = try client.roundTrip([beginning], until: deadline)
+            let begun = try client.roundTrip([beginning])
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
             let record = HistoryAcceptance(ofEpoch: epoch, at: now).bytes
@@ -66,10 +53,7 @@ extension PostgresLeaseStore {
                 DeltaWriter.putLedger,
                 [.texts([HistoryAcceptance.key]), .blobs([record])]
             )
-            _ = try client.commit(Self.acceptance(at: now, numbers) + [putRecord], until: deadline)
-        } catch {
-            client.rollBack()
-            throw client.storeError(error)
+            return Self.acceptance(at: now, numbers) + [putRecord]
         }
         pulses.hint()
         return try identity()

@@ -25,62 +25,36 @@ extension PostgresLeaseStore {
     }
 
     package func post(_ writes: [LedgerWrite]) throws(StoreError) {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, _ in model.countWrite() }
-        try write(call, until: deadline) { _ throws(QueryFailure) in
-            _ = try client.roundTrip([Step.begin], until: deadline)
-            return Slice(settings: settings)
+        try transact(posting: writes) {
+            try loadSlice([.begin])
+        } decide: { model, _ in
+            model.countWrite()
         }
     }
 
     /// Locks the whole ledger, since a missing key has no row to lock, and loads the keys of
     /// `writes`.
-    func lockLedger(
-        for writes: [LedgerWrite],
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
-        let results = try client.roundTrip(
-            [
-                Step("SELECT pg_advisory_xact_lock($1::int4, -2)", [lockSpace]),
-                Step(Self.ledgerQuery, [.texts(writes.loadedKeys)]),
-                Step("SELECT \(SliceQuery.clock(1))", [clock]),
-            ],
-            until: deadline
-        )
-        let ledgerQuery = try client.decoding { () throws(StoreError) in try results[1].ledger() }
-        slice.model.ledger.merge(ledgerQuery) { $1 }
-        slice.setClock(results[2])
+    func lockLedger(for writes: [LedgerWrite], _ slice: inout Slice) throws {
+        let lock = Step("SELECT pg_advisory_xact_lock($1::int4, -2)", [lockSpace])
+        try extend(&slice, with: [.plain(lock), .ledger(writes.loadedKeys), clockRead])
     }
 
     /// Locks the quotas of `tenants` to serialize their claims, and reads their usage.
     ///
     /// Runs may end concurrently, which only frees more capacity.
-    func lockQuotas(
-        of tenants: [String],
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+    func lockQuotas(of tenants: [String], _ slice: inout Slice) throws {
         let running = """
             SELECT wanted, (SELECT count(*) FROM open_run WHERE tenant=wanted)
             FROM unnest($1::text[]) AS wanted
             """
-        let results = try client.roundTrip(
-            [
-                Step(
-                    Self.ledgerQuery + " ORDER BY key FOR UPDATE",
-                    [.texts(tenants.map(RunQuota.key))]
-                ),
-                Step(Self.ledgerQuery, [.texts(tenants.flatMap(RunQuota.useKeys))]),
-                Step(running, [.texts(tenants)]),
-            ],
-            until: deadline
-        )
-        try client.decoding { () throws(StoreError) in
-            for rows in results[...1] { slice.model.ledger.merge(try rows.ledger()) { $1 } }
-            for (tenant, count) in try results[2].all("a count", { ($0.text(), $0.integer()) }) {
-                slice.model.runningByTenant[tenant] = Int(count)
-            }
+        let reads: [SliceRead] = [
+            .ledger(tenants.map(RunQuota.key), locking: true),
+            .ledger(tenants.flatMap(RunQuota.useKeys)),
+            .plain(Step(running, [.texts(tenants)])),
+        ]
+        let results = try extend(&slice, with: reads)
+        for (tenant, count) in try results[2].all("a count", { ($0.text(), $0.integer()) }) {
+            slice.model.runningByTenant[tenant] = Int(count)
         }
     }
 }

@@ -11,12 +11,10 @@ extension PostgresLeaseStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
+        try transact(posting: writes) {
+            try loadCommit(edits, id)
+        } decide: { model, now throws(StoreError) in
             try model.commit(edits, id: id, author: author, at: now)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            try loadCommit(edits, id, deadline)
         }
     }
 
@@ -33,46 +31,29 @@ extension PostgresLeaseStore {
     private static let isNamed = "uid=ANY(ARRAY(SELECT o.uid FROM \(named) WHERE k='job'))"
     private static let objects = "SELECT \(ObjectRecord.postgresColumns.names()) FROM \(named)"
 
-    private func loadCommit(
-        _ edits: [ObjectEdit],
-        _ id: RequestID,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
+    private func loadCommit(_ edits: [ObjectEdit], _ id: RequestID) throws -> Slice {
         let named = Set(edits.flatMap(\.keys)).sorted()
         let keys: [Parameter] = [
             .texts(named.map(\.tenant)), .texts(named.map(\.kind.rawValue)),
             .texts(named.map(\.name)),
         ]
-        let results = try client.roundTrip(
-            [
-                Step.begin,
-                Step(SliceQuery.lockList, [lockSpace]),
-                Step(Self.state, [.text(id.text), clock]),
-                Step(Self.objects, keys),
-                Step(SliceQuery.cursors(where: Self.isNamed, .locking), keys),
-                Step(SliceQuery.triggers(where: Self.isNamed), keys),
-            ],
-            until: deadline
-        )
-        var slice = try client.decoding { () throws(StoreError) in
-            guard var slice = try results[2].first("the store", { self.slice(&$0) }) else {
-                throw .corrupt("\(client.url.address): the store's metadata row is missing")
-            }
-            try slice.addObjects(results[3])
-            try slice.addJobs(results[4])
-            try slice.addTriggers(results[5])
-            return slice
-        }
+        let reads: [SliceRead] = [
+            .begin,
+            .plain(listLock),
+            SliceRead(step: Step(Self.state, [.text(id.text), clock])) { slice, rows in
+                slice = try rows.meta(of: self.client.url) { self.slice(&$0) }
+            },
+            .objects(Self.objects, keys),
+            .jobs(where: Self.isNamed, keys, .locking),
+            .triggers(where: Self.isNamed, keys),
+        ]
+        var slice = Slice(settings: settings)
+        let results = try extend(&slice, with: reads)
         guard let packed = results[2].first?.bytes(1) else { return slice }
         var reader = PackedReader(packed)
         let sequence = reader.number() ?? -1
-        let rows = try client.roundTrip(
-            Self.batches(after: sequence - 1, limit: 1),
-            until: deadline
-        )
-        slice.model.batches = try client.decoding { () throws(StoreError) in
-            try Self.batches(rows[0], rows[1])
-        }
+        let rows = try client.roundTrip(Self.batches(after: sequence - 1, limit: 1))
+        slice.model.batches = try Self.batches(rows[0], rows[1])
         slice.model.requests[id] = .commit(UInt64(clamping: sequence))
         slice.isRepeated = true
         return slice
@@ -83,8 +64,7 @@ extension PostgresLeaseStore {
         var slice = Slice(settings: settings)
         slice.now = columns.instant()
         _ = columns.optionalBytes()
-        let revision = columns.revision()
-        slice.model.head = Position(revision: revision, digest: columns.digest())
+        slice.model.head = columns.position()
         slice.model.epoch = UInt32(clamping: columns.integer())
         slice.model.compactedThrough = UInt64(clamping: columns.integer())
         slice.model.counters.minimumFence = FencingToken(columns.integer())
@@ -92,12 +72,7 @@ extension PostgresLeaseStore {
     }
 
     package func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
-        let sql = """
-            SELECT \(ObjectRecord.postgresColumns.names()) FROM object
-            WHERE tenant=$1 AND kind=$2 AND name=$3
-            """
-        return try client.read(sql, [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)])
-            .first("\(key)") { ObjectRecord(&$0) }
+        try client.read(SliceQuery.object, key.parameters).first("\(key)") { ObjectRecord(&$0) }
     }
 
     package func changes(
@@ -148,14 +123,9 @@ extension PostgresLeaseStore {
             by: \.revision
         )
         return try batches.all("a commit") { columns in
-            let before = columns.revision()
-            let previous = Position(revision: before, digest: columns.digest())
-            let revision = columns.revision()
-            return ChangeBatch(
-                previous: previous,
-                position: Position(revision: revision, digest: columns.digest()),
-                records: changed[revision] ?? []
-            )
+            let (previous, position) = (columns.position(), columns.position())
+            let records = changed[position.revision] ?? []
+            return ChangeBatch(previous: previous, position: position, records: records)
         }
     }
 
@@ -177,10 +147,7 @@ extension PostgresLeaseStore {
             ),
             Step("SELECT head_epoch, sequence, digest FROM meta"),
         ])
-        let position = try results[1].first("the store") { columns in
-            let revision = columns.revision()
-            return Position(revision: revision, digest: columns.digest())
-        }
+        let position = try results[1].first("the store") { $0.position() }
         return (try results[0].all("an object") { ObjectRecord(&$0) }, position ?? .start)
     }
 

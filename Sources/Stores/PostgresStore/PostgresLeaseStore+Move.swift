@@ -34,27 +34,16 @@ extension PostgresLeaseStore: MoveTarget {
     }
 
     package func insert(moved items: [MovedItem], for ticket: MoveTicket) throws(StoreError) {
-        let deadline = client.deadline()
         let jobs = Set(items.compactMap(\.neededJob)).sorted()
-        let call = WriteCall<Void>(counter: .store) { model, _ throws(StoreError) in
+        try transact {
+            try begin(ifStoreIs: ticket.text)
+            var slice = try loadSlice([
+                clockRead, .jobs(where: "uid=ANY($1)", [.texts(jobs)], .locking),
+            ])
+            if case .events(let batch) = items.first { slice.now = batch.at }
+            return slice
+        } decide: { model, _ throws(StoreError) in
             try model.insert(moved: items)
-        }
-        try write(call, until: deadline) { _ throws(QueryFailure) in
-            try begin(ifStoreIs: ticket.text, until: deadline)
-            let results = try client.roundTrip(
-                [
-                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
-                    Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [.texts(jobs)]),
-                ],
-                until: deadline
-            )
-            return try client.decoding { () throws(StoreError) in
-                var slice = Slice(settings: settings)
-                slice.setClock(results[0])
-                if case .events(let batch) = items.first { slice.now = batch.at }
-                try slice.addJobs(results[1])
-                return slice
-            }
         }
     }
 
@@ -90,40 +79,27 @@ extension PostgresLeaseStore: MoveTarget {
         """
 
     private static func insertion(of session: StoreModel.Session) -> Step {
-        let view = session.view
-        return Step(
+        Step(
             """
             WITH moved AS (
                 INSERT INTO session(id, node, boot_id, pid, address, term_ms, ended_at, live)
                 VALUES($1, $2, $3, $4, $5, $6, $7::int8, $7::int8 IS NULL) RETURNING id, live)
             INSERT INTO tally(session, live) SELECT id, live FROM moved
             """,
-            [
-                .integer(view.id), .text(view.node.name.text), .text(view.node.bootID),
-                .integer(Int64(view.node.processID)), .text(view.node.address),
-                .integer(view.term.milliseconds), .instant(session.endedAt),
-            ]
+            session.view.parameters + [.instant(session.endedAt)]
         )
     }
 
-    private func begin(
-        ifStoreIs id: String,
-        until deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+    private func begin(ifStoreIs id: String) throws(QueryFailure) {
         let lock = Step("SELECT store_id FROM meta FOR UPDATE")
-        let results = try client.roundTrip([Step.begin, lock], until: deadline)
+        let results = try client.roundTrip([Step.begin, lock])
         guard results[1].first?.text(0) == id else { throw .store(.overtakenMove) }
     }
 
     private func commit(_ steps: [Step], ifStoreIs id: String) throws(StoreError) {
-        let deadline = client.deadline()
-        do throws(QueryFailure) {
-            try client.prepare(until: deadline)
-            try begin(ifStoreIs: id, until: deadline)
-            _ = try client.commit(steps, until: deadline)
-        } catch {
-            client.rollBack()
-            throw client.storeError(error)
+        try client.transaction {
+            try begin(ifStoreIs: id)
+            return steps
         }
     }
 }

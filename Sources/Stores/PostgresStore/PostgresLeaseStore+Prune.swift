@@ -6,8 +6,7 @@ internal import Vocabulary
 
 extension PostgresLeaseStore {
     package func prune(_ retention: StoreRetention) throws(StoreError) -> Int {
-        let reading = try client.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
-        let now = Instant(unixMilliseconds: reading ?? 0)
+        let now = try client.read([clockRead.step])[0].clock
         func ago(_ age: Duration) -> Instant { now - age }
         var failure: (any Error)?
         // A step that keeps failing must not stop the others from pruning.
@@ -149,7 +148,7 @@ extension PostgresLeaseStore {
             before: oldest
         )
         return try sweep([
-            Step(SliceQuery.lockListShared, [lockSpace]),
+            sharedListLock,
             Step(SliceQuery.cursors(where: "deleted_at<$1 AND open=0", .locking), values),
             Step(
                 """

@@ -45,9 +45,7 @@ extension PostgresLeaseStore {
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run
             ORDER BY id DESC LIMIT $1
             """
-        return try client.read([.planByValues, .once(sql, values)])[1].all("a run") {
-            StoredRun(&$0)?.record
-        }
+        return try client.read([.planByValues, .once(sql, values)])[1].runs().map(\.record)
     }
 
     /// One table and condition per state, so that an index can return each state's runs in id
@@ -80,8 +78,7 @@ extension PostgresLeaseStore {
             Step(Self.newestClosed, [.texts(jobs), .integer(count)]),
             Step(SliceQuery.sessions(where: "session.live")),
         ])
-        var found: [RunRecord] = []
-        for rows in results[...1] { found += try rows.all("a run") { StoredRun(&$0)?.record } }
+        let found = try (results[0].runs() + results[1].runs()).map(\.record)
         return RecentRuns(found, sessions: try results[2].all("a session") { SessionView(&$0) })
     }
 

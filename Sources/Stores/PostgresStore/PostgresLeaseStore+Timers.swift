@@ -26,7 +26,7 @@ extension PostgresLeaseStore {
 
     package func timerSummary() throws(StoreError) -> TimerSummary {
         let rows = try client.read(TimerStatements.summary, [clock])
-        var summary = TimerSummary(at: Instant(unixMilliseconds: rows.first?.integer(0) ?? 0))
+        var summary = TimerSummary(at: rows.clock)
         _ = rows.map { row in
             guard let job = row.text(1), let state = row.integer(2).flatMap(TimerState.init) else {
                 return
@@ -48,7 +48,6 @@ extension PostgresLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
-        let deadline = client.deadline()
         let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
         var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
             try model.execute(order, at: now)
@@ -58,53 +57,38 @@ extension PostgresLeaseStore {
         case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            try load(for: order, deadline)
-        }
+        return try write(call, until: client.deadline()) { _ in try load(for: order) }
     }
 
     /// Loads the slice for `order` in one round trip, plus one for a claim under a quota.
-    private func load(
-        for order: TimerOrder,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
+    private func load(for order: TimerOrder) throws -> Slice {
         let jobs = Parameter.texts([order.job])
-        var steps = [
-            Step.begin,
-            Step(SliceQuery.lockListShared, [lockSpace]),
-            Step(SliceQuery.cursors(where: "uid=ANY($1)", .optimistic), [jobs]),
-            Step(Self.ledgerQuery, [.texts([HistoryAcceptance.key])]),
-            Step(Self.limitedTenants, [jobs]),
-            TimerStatements.lock(for: order, clock: clock),
-            Step("SELECT \(SliceQuery.clock(1))", [clock]),
+        var reads: [SliceRead] = [
+            .begin,
+            .plain(sharedListLock),
+            .jobs(where: "uid=ANY($1)", [jobs], .optimistic),
+            .ledger([HistoryAcceptance.key]),
+            .plain(Step(Self.limitedTenants, [jobs])),
+            SliceRead(step: TimerStatements.lock(for: order, clock: clock)) { slice, rows in
+                for timer in try rows.timers() { slice.model.add(timer) }
+            },
+            clockRead,
         ]
         if let claim = order.claim {
-            steps += [
-                Step(SliceQuery.sessions(where: "id=$1"), [.integer(claim.session)]),
-                Step("SELECT nextval('timer_fence')"),
-            ]
-            steps += TimerStatements.probes(of: claim, order.job, clock: clock)
-        }
-        let results = try client.roundTrip(steps, until: deadline)
-        var slice = Slice(settings: settings)
-        let limited = try client.decoding { () throws(StoreError) in
-            try slice.addJobs(results[2])
-            slice.model.ledger = try results[3].ledger()
-            for timer in try results[5].timers() { slice.model.add(timer) }
-            slice.setClock(results[6])
-            if order.claim != nil {
-                try slice.addSessions(results[7])
-                slice.model.timerFacts.number = results[8].first?.integer(0)
-                for rows in results[9...] {
-                    slice.model.timerFacts.ahead += try rows.timerPositions()
-                }
+            let fence = SliceRead(step: Step("SELECT nextval('timer_fence')")) {
+                $0.model.timerFacts.number = $1.first?.integer(0)
             }
-            return try results[4].all("a tenant") { $0.text() }
+            reads += [.sessions(where: "id=$1", [.integer(claim.session)]), fence]
+            reads += TimerStatements.probes(of: claim, order.job, clock: clock).map { probe in
+                SliceRead(step: probe) { $0.model.timerFacts.ahead += try $1.timerPositions() }
+            }
         }
+        var slice = Slice(settings: settings)
+        let limited = try extend(&slice, with: reads)[4].all("a tenant") { $0.text() }
         let job = slice.model.jobs[order.job]?.cursor
         limitedTimers[order.job] =
             limited.isEmpty && job?.isInPool != true ? nil : job?.name.tenant
-        if order.claim != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice, deadline) }
+        if order.claim != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice) }
         return slice
     }
 }

@@ -12,70 +12,55 @@ extension PostgresLeaseStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
+        try transact(posting: writes) {
+            try loadTrigger(job, id, author)
+        } decide: { model, now throws(StoreError) in
             try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            try loadTrigger(job, id, author, deadline)
         }
     }
 
-    private static let named = "(SELECT uid FROM object WHERE tenant=$1 AND kind=$2 AND name=$3)"
-
-    private func loadTrigger(
-        _ job: ObjectKey,
-        _ id: RequestID,
-        _ author: String,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
-        let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
+    private func loadTrigger(_ job: ObjectKey, _ id: RequestID, _ author: String) throws -> Slice {
         // Past runs cannot collide. The margin of some seconds allows for the clock being read
         // twice.
-        let closed = """
-            SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=\(Self.named)
-            AND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)
-            """
-        let results = try client.roundTrip(
-            [
-                Step.begin,
-                Step(SliceQuery.lockListShared, [lockSpace]),
-                Step(
-                    """
-                    SELECT \(SliceQuery.clock(2)), (SELECT outcome FROM request WHERE id=$1)
-                    """,
-                    [.text(id.text), clock]
-                ),
-                Step(
-                    """
-                    SELECT \(ObjectRecord.postgresColumns.names()) FROM object
-                    WHERE tenant=$1 AND kind=$2 AND name=$3
-                    """,
-                    key
-                ),
-                Step(SliceQuery.cursors(where: "uid=\(Self.named)", .locking), key),
-                Step(SliceQuery.openRuns(where: "uid=\(Self.named)"), key),
-                Step(closed, key + [clock]),
-                Step(SliceQuery.triggers(where: "uid=\(Self.named)"), key),
-            ],
-            until: deadline
-        )
-        return try client.decoding { () throws(StoreError) in
-            var slice = Slice(settings: settings)
-            slice.setClock(results[2])
-            try slice.addObjects(results[3])
-            try slice.addJobs(results[4])
-            for rows in results[5...6] { try slice.addRuns(rows) }
-            try slice.addTriggers(results[7])
-            guard let packed = results[2].first?.bytes(1) else { return slice }
-            var reader = PackedReader(packed)
-            guard let kept = reader.trigger(author: author) else {
-                throw .unavailable("request ID \(id) was already used for a different request")
-            }
-            slice.model.requests[id] = .trigger(kept)
-            slice.isRepeated = true
-            return slice
+        let isRecent =
+            "\(SliceQuery.isOfJob)\nAND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)"
+        let reads: [SliceRead] = [
+            .openRuns(where: SliceQuery.isOfJob, job.parameters),
+            .closedRuns(where: isRecent, job.parameters + [clock]),
+            .triggers(where: SliceQuery.isOfJob, job.parameters),
+        ]
+        return try loadRequest(id, for: job, with: reads) { recorded in
+            recorded.trigger(author: author).map { .trigger($0) }
         }
+    }
+
+    /// Locks `job` for a request to start it; `unpack` decodes the outcome of an earlier attempt.
+    func loadRequest(
+        _ id: RequestID,
+        for job: ObjectKey,
+        with reads: [SliceRead],
+        unpack: (inout PackedReader) -> StoreModel.RequestOutcome?
+    ) throws -> Slice {
+        let request = "SELECT \(SliceQuery.clock(2)), (SELECT outcome FROM request WHERE id=$1)"
+        let first: [SliceRead] = [
+            .begin,
+            .plain(sharedListLock),
+            SliceRead(step: Step(request, [.text(id.text), clock])) { $0.now = $1.clock },
+            .objects(SliceQuery.object, job.parameters),
+            .jobs(where: SliceQuery.isOfJob, job.parameters, .locking),
+        ]
+        var slice = Slice(settings: settings)
+        let results = try extend(&slice, with: first + reads)
+        guard let packed = results[2].first?.bytes(1) else { return slice }
+        var reader = PackedReader(packed)
+        guard let outcome = unpack(&reader) else {
+            throw StoreError.unavailable(
+                "request ID \(id) was already used for a different request"
+            )
+        }
+        slice.model.requests[id] = outcome
+        slice.isRepeated = true
+        return slice
     }
 
     /// The store's clock as it was when the transaction began, and so the same in every statement.
@@ -116,7 +101,7 @@ extension PostgresLeaseStore {
         return TriggerOutlook(
             due: try results[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
             next: results[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
-            clock: Instant(unixMilliseconds: results[1].first?.integer(0) ?? 0),
+            clock: results[1].clock,
             waiting: Dictionary(counts, uniquingKeysWith: +)
         )
     }
@@ -144,30 +129,15 @@ extension PostgresLeaseStore {
         of job: UID,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
+        try transact(posting: writes) {
+            try loadSlice([
+                .begin,
+                clockRead,
+                .jobs(where: "uid=$1", [.text(job)], .locking),
+                .triggers(where: "uid=$1 AND id=$2", [.text(job), .integer(trigger.rawValue)]),
+            ])
+        } decide: { model, now in
             model.cancel(trigger, of: job, at: now)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            let results = try client.roundTrip(
-                [
-                    Step.begin,
-                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
-                    Step(SliceQuery.cursors(where: "uid=$1", .locking), [.text(job)]),
-                    Step(
-                        SliceQuery.triggers(where: "uid=$1 AND id=$2"),
-                        [.text(job), .integer(trigger.rawValue)]
-                    ),
-                ],
-                until: deadline
-            )
-            return try client.decoding { () throws(StoreError) in
-                var slice = Slice(settings: settings)
-                slice.setClock(results[1])
-                try slice.addJobs(results[2])
-                try slice.addTriggers(results[3])
-                return slice
-            }
         }
     }
 
@@ -175,42 +145,28 @@ extension PostgresLeaseStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> RunRecord? {
-        let deadline = client.deadline()
-        let call = WriteCall(counter: .store, writes: writes) { model, _ throws(StoreError) in
+        try transact(posting: writes) {
+            try loadKill(order.run)
+        } decide: { model, _ in
             model.kill(order)
-        }
-        return try write(call, until: deadline) { _ throws(QueryFailure) in
-            try loadKill(order.run, deadline)
         }
     }
 
-    private func loadKill(
-        _ run: RunID,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Slice {
+    private func loadKill(_ run: RunID) throws -> Slice {
         let job = """
             (SELECT uid FROM open_run WHERE id=$1 UNION ALL SELECT uid FROM closed_run WHERE id=$1)
             """
         let values: [Parameter] = [.text(run.text)]
         let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual')"
-        let results = try client.roundTrip(
-            [
-                Step.begin,
-                Step(SliceQuery.cursors(where: "uid IN \(job)", .locking), values),
-                Step(SliceQuery.openRuns(where: "id=$1"), values),
-                Step(SliceQuery.closedRuns, [.texts([run.text])]),
-                Step(SliceQuery.triggers(where: isNext), values),
-            ],
-            until: deadline
-        )
-        return try client.decoding { () throws(StoreError) in
-            var slice = Slice(settings: settings)
-            try slice.addJobs(results[1])
-            for rows in results[2...3] { try slice.addRuns(rows) }
-            try slice.addTriggers(results[4])
-            // If the kill is already recorded, the result depends on an earlier commit.
-            slice.isRepeated = slice.model.runs[run]?.record.kill != nil
-            return slice
-        }
+        var slice = try loadSlice([
+            .begin,
+            .jobs(where: "uid IN \(job)", values, .locking),
+            .openRuns(where: "id=$1", values),
+            .closedRuns(where: "id=ANY($1)", [.texts([run.text])]),
+            .triggers(where: isNext, values),
+        ])
+        // If the kill is already recorded, the result depends on an earlier commit.
+        slice.isRepeated = slice.model.runs[run]?.record.kill != nil
+        return slice
     }
 }

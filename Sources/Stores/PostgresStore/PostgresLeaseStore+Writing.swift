@@ -26,11 +26,31 @@ private struct Decision<Output> {
     let delta: StoreDelta
     let after: StoreModel
 
+    init(_ call: WriteCall<Output>, _ slice: Slice) throws(StoreError) {
+        var model = slice.model
+        result = try model.posting(call.writes, at: slice.now) { model throws(StoreError) in
+            try call.decide(&model, slice.now)
+        }
+        delta = StoreDelta(from: slice.model, to: model)
+        after = model
+    }
+
     var missing: Set<StoreFact> { after.facts?.missing ?? [] }
     var isInFlow: Bool { !missing.isEmpty || after.facts?.loaded.isEmpty == false }
 }
 
 extension PostgresLeaseStore {
+    /// Runs a call that locks what it reads; `load` starts with BEGIN.
+    func transact<Answer>(
+        counter: WriteCounter = .store,
+        posting writes: [LedgerWrite] = [],
+        load: () throws -> Slice,
+        decide: @escaping (inout StoreModel, Instant) throws(StoreError) -> Answer
+    ) throws(StoreError) -> Answer {
+        let call = WriteCall(counter: counter, writes: writes, decide: decide)
+        return try write(call, until: client.deadline()) { _ in try load() }
+    }
+
     /// Runs a call that may change the store.
     ///
     /// A transaction that conflicts with another is retried after a short random delay. A call that
@@ -42,34 +62,35 @@ extension PostgresLeaseStore {
     func write<Answer>(
         _ call: WriteCall<Answer>,
         until deadline: Connection.Deadline,
-        load: (SliceLockMode) throws(QueryFailure) -> Slice
+        load: (SliceLockMode) throws -> Slice
     ) throws(StoreError) -> Answer {
         var locked = call.tenants
         var lockMode = locked.isEmpty ? call.initial : .locking
         var attempt = 0
         while true {
-            do throws(QueryFailure) {
+            do {
                 try client.prepare(until: deadline)
                 client.afterBegin = flowLocks(of: locked)
                 var slice = try load(lockMode)
-                if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice, deadline) }
-                var decision = try Self.decide(call, slice)
+                if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice) }
+                var decision = try Decision(call, slice)
                 while !decision.missing.isEmpty, slice.model.tenants.isSubset(of: locked) {
-                    try self.load(decision.missing, into: &slice, deadline)
-                    decision = try Self.decide(call, slice)
+                    try self.load(decision.missing, into: &slice)
+                    decision = try Decision(call, slice)
                 }
                 if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
-                    return try settle(decision, call, slice, lockMode, deadline)
+                    return try settle(decision, call, slice, lockMode)
                 }
                 // Retry, taking these tenants' flow locks before any other lock.
                 client.rollBack()
                 locked.formUnion(slice.model.tenants)
                 lockMode = .locking
             } catch {
-                if !error.needsNoRollback { client.rollBack() }
-                guard case .conflict = error, attempt < Self.attemptLimit,
+                let failure = QueryFailure(error)
+                if !failure.needsNoRollback { client.rollBack() }
+                guard case .conflict = failure, attempt < Self.attemptLimit,
                     ContinuousClock.now < deadline
-                else { throw client.storeError(error) }
+                else { throw client.storeError(failure) }
                 if lockMode == .locking { client.pause(Int64.random(in: 1...(2 << attempt))) }
                 attempt += 1
                 lockMode = .locking
@@ -82,22 +103,22 @@ extension PostgresLeaseStore {
     /// Runs a call on cached job state in one round trip, or returns `nil` with nothing changed.
     ///
     /// Only a result that satisfies `isWon` is accepted, since no other result is verified by the
-    /// server.
+    /// server. The caller must have called ``LaneClient/prepare(until:)``.
     func write<Answer>(
         _ call: WriteCall<Answer>,
-        until deadline: Connection.Deadline,
         cached slice: Slice,
         isWon: (Answer) -> Bool
     ) throws(StoreError) -> Answer? {
-        do throws(QueryFailure) {
-            let decision = try Self.decide(call, slice)
+        do {
+            let decision = try Decision(call, slice)
             guard isWon(decision.result), decision.delta.needsNoIDs else { return nil }
-            try commit(decision, call, slice, deadline)
+            try commit(decision, call, slice)
             return decision.result
         } catch {
             client.rollBack()
             cache.forget(slice)
-            guard case .conflict = error else { throw client.storeError(error) }
+            let failure = QueryFailure(error)
+            guard case .conflict = failure else { throw client.storeError(failure) }
             return nil
         }
     }
@@ -106,19 +127,18 @@ extension PostgresLeaseStore {
         _ initial: Decision<Answer>,
         _ call: WriteCall<Answer>,
         _ loaded: Slice,
-        _ lockMode: SliceLockMode,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) -> Answer {
+        _ lockMode: SliceLockMode
+    ) throws -> Answer {
         var (slice, decision) = (loaded, initial)
         if !decision.delta.needsNoIDs {
             // Deciding again gives the same result, but with ids allocated by the store.
-            try allocateIDs(decision.delta.newIDs, &slice, deadline)
-            decision = try Self.decide(call, slice)
+            try allocateIDs(decision.delta.newIDs, &slice)
+            decision = try Decision(call, slice)
         }
         if !decision.delta.isEmpty {
-            try commit(decision, call, slice, deadline)
+            try commit(decision, call, slice)
         } else if slice.isRepeated || client.shared.isUnconfirmed {
-            _ = try client.commit([Self.touch], until: deadline)
+            _ = try client.commit([Self.touch])
         } else if lockMode == .locking {
             client.rollBack()
         }
@@ -127,41 +147,24 @@ extension PostgresLeaseStore {
 
     private static let touch = Step("UPDATE meta SET touched=touched+1")
 
-    private static func decide<Answer>(
-        _ call: WriteCall<Answer>,
-        _ slice: Slice
-    ) throws(QueryFailure) -> Decision<Answer> {
-        var after = slice.model
-        do throws(StoreError) {
-            let result = try after.posting(call.writes, at: slice.now) { model throws(StoreError) in
-                try call.decide(&model, slice.now)
-            }
-            let delta = StoreDelta(from: slice.model, to: after)
-            return Decision(result: result, delta: delta, after: after)
-        } catch {
-            throw .store(error)
-        }
-    }
-
     private func commit<Answer>(
         _ decision: Decision<Answer>,
         _ call: WriteCall<Answer>,
-        _ slice: Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
-        var steps = DeltaWriter.steps(
-            for: decision.delta,
+        _ slice: Slice
+    ) throws {
+        var steps = DeltaWriter(
+            decision.delta,
             from: slice,
             counter: call.counter,
             items: call.items,
             types: client.types
-        )
+        ).steps
         if cache.isSweepDue(requests: decision.delta.requests.count) {
             let oldest = slice.now - settings.requestRetention
             steps.insert(Self.deleteRequests(before: oldest, limit: 1_000), at: 0)
         }
         cache.forget(slice)
-        let results = try client.commit(steps, until: deadline)
+        let results = try client.commit(steps)
         if decision.delta.batches.isEmpty {
             cache.remember(decision.delta.cursors.put.map(\.value), slice)
         }
@@ -176,11 +179,8 @@ extension PostgresLeaseStore {
     ///
     /// A sequence is used because a row would stay locked until the commit. The advisory lock keeps
     /// the ids consecutive, and the rollback releases it without undoing the sequence.
-    private func allocateIDs(
-        _ new: (triggers: Int64, sessions: Int64),
-        _ slice: inout Slice,
-        _ deadline: Connection.Deadline
-    ) throws(QueryFailure) {
+    private func allocateIDs(_ new: (triggers: Int64, sessions: Int64), _ slice: inout Slice) throws
+    {
         if new.triggers > 0 {
             let allocate = [
                 Step("SELECT pg_advisory_xact_lock($1::int4, -1)", [lockSpace]),
@@ -195,12 +195,12 @@ extension PostgresLeaseStore {
                     Step("ROLLBACK TO ids"), Step("RELEASE ids"),
                 ]
                 : [.begin] + allocate + [.rollback]
-            let rows = try client.roundTrip(steps, until: deadline)
+            let rows = try client.roundTrip(steps)
             slice.model.counters.triggers = (rows[2].first?.integer(0) ?? 0) - new.triggers
         }
         if new.sessions > 0 {
             let next = Step("SELECT nextval('session_id')")
-            let rows = try client.roundTrip([next], until: deadline)
+            let rows = try client.roundTrip([next])
             slice.model.counters.sessions = (rows[0].first?.integer(0) ?? 0) - new.sessions
         }
     }

@@ -81,16 +81,11 @@ package actor PostgresLeaseStore: LeaseStore {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Closes the connections, as the end of the process would; the next call opens them again.
-    package func disconnect() async {
-        shared.pool.closeAll()
-    }
-
     /// The time that overrides the server's clock, or NULL if there is no override.
     var clock: Parameter { .instant(settings.clock?()) }
     var lockSpace: Parameter { .integer(client.lockSpace) }
 
-    // MARK: What has a thread of its own
+    // MARK: Calls on other threads
 
     /// Runs `call` here or, if it involves flows of `tenants`, on a lane where waiting for their
     /// locks delays no plain job.

@@ -38,27 +38,18 @@ actor PostgresRenewalLane {
     )
 
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
-        let results: [Rows]
-        do throws(QueryFailure) {
-            let id: [Parameter] = [.integer(session)]
-            let steps = [Step(Self.incrementBeat, id), Step(Self.killOrders, id), Step(Self.state)]
-            results = try client.write(steps)
-        } catch {
-            throw client.storeError(error)
-        }
+        let id: [Parameter] = [.integer(session)]
+        let steps = [Step(Self.incrementBeat, id), Step(Self.killOrders, id), Step(Self.state)]
+        let results = try client.withStoreErrors { try client.write(steps) }
         guard let beat = results[0].first?.integer(0) else { throw .sessionLost }
-        let killOrders = try results[1].all("a run") { StoredRun(&$0) }.compactMap(\.record.kill)
-        let renewal = try results[2].first("the store") { columns in
-            let revision = columns.revision()
-            return Renewal(
+        let killOrders = try results[1].runs().compactMap(\.record.kill)
+        let renewal = try results[2].meta(of: client.url) { columns in
+            Renewal(
                 beat: Beat(beat),
-                head: Position(revision: revision, digest: columns.digest()),
+                head: columns.position(),
                 writes: columns.integer(),
                 kills: killOrders
             )
-        }
-        guard let renewal else {
-            throw .corrupt("\(client.url.address): the store's metadata row is missing")
         }
         client.shared.record(writes: renewal.writes)
         return renewal

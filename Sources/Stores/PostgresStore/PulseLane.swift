@@ -47,18 +47,9 @@ actor PulseLane {
             SELECT head_epoch, sequence, digest, \(PostgresLeaseStore.total("triggers")),
             \(PostgresLeaseStore.total("kills")) FROM meta
             """
-        let pulse = try client.read(sql).first("the store") { columns in
-            let revision = columns.revision()
-            return StorePulse(
-                head: Position(revision: revision, digest: columns.digest()),
-                triggers: columns.integer(),
-                kills: columns.integer()
-            )
+        return try client.read(sql).meta(of: client.url) {
+            StorePulse(head: $0.position(), triggers: $0.integer(), kills: $0.integer())
         }
-        guard let pulse else {
-            throw .corrupt("\(client.url.address): the store's metadata row is missing")
-        }
-        return pulse
     }
 
     func pulse(
@@ -67,9 +58,9 @@ actor PulseLane {
     ) async throws(StoreError) -> StorePulse {
         let end = SystemClock.monotonic + limit
         while true {
-            do throws(QueryFailure) {
+            try client.withStoreErrors {
                 try client.listen(to: channel, with: Listener(loop: loop, lane: self))
-            } catch { throw client.storeError(error) }
+            }
             let found = try pulse()
             let left = SystemClock.monotonic.duration(to: end)
             guard found == seen, left > .zero, !Task.isCancelled else { return found }
@@ -120,7 +111,7 @@ actor PulseLane {
         func notify() { loop.call { lane?.assumeIsolated { $0.wakeAll() } } }
     }
 
-    // MARK: Telling
+    // MARK: Notifying
 
     /// Schedules a notification that makes other processes check for changes.
     nonisolated func hint() {

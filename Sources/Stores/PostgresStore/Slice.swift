@@ -49,27 +49,6 @@ struct Slice {
             turns[cursor.uid] = turn
         }
     }
-
-    mutating func addRuns(_ rows: Rows) throws(StoreError) {
-        for run in try rows.all("a run", { StoredRun(&$0) }) { model.add(run) }
-    }
-
-    mutating func addTriggers(_ rows: Rows) throws(StoreError) {
-        for waiting in try rows.all("a trigger", { PendingTrigger(&$0) }) { model.add(waiting) }
-    }
-
-    mutating func addObjects(_ rows: Rows) throws(StoreError) {
-        for object in try rows.all("an object", { ObjectRecord(&$0) }) { model.add(object) }
-    }
-
-    mutating func addSessions(_ rows: Rows) throws(StoreError) {
-        for view in try rows.all("a session", { SessionView(&$0) }) { model.add(view) }
-    }
-
-    /// Sets `now` from the first column, which must be ``SliceQuery/clock(_:)``.
-    mutating func setClock(_ rows: Rows) {
-        now = Instant(unixMilliseconds: rows.first?.integer(0) ?? 0)
-    }
 }
 
 /// The statements that read slices.
@@ -81,10 +60,6 @@ enum SliceQuery {
     static func clock(_ number: Int) -> String {
         "coalesce($\(number), floor(extract(epoch FROM clock_timestamp()) * 1000)::int8)"
     }
-
-    /// SQL that takes the job list lock in shared mode, which excludes edits.
-    static let lockListShared = "SELECT pg_advisory_xact_lock_shared($1::int4, 0)"
-    static let lockList = "SELECT pg_advisory_xact_lock($1::int4, 0)"
 
     /// SQL for job cursors, which must be read before the rows that they guard.
     static func cursors(where condition: String, _ lockMode: SliceLockMode) -> String {
@@ -100,20 +75,20 @@ enum SliceQuery {
         "SELECT \(StoredRun.postgresColumns.names()) FROM open_run WHERE \(condition)"
     }
 
-    static let closedRuns = """
-        SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE id=ANY($1)
+    static func closedRuns(where condition: String) -> String {
+        "SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE \(condition)"
+    }
+
+    /// SQL for the object with the key in the first three parameters.
+    static let object = """
+        SELECT \(ObjectRecord.postgresColumns.names()) FROM object
+        WHERE tenant=$1 AND kind=$2 AND name=$3
         """
+    /// The condition for rows of the job with the key in the first three parameters.
+    static let isOfJob = "uid=(SELECT uid FROM object WHERE tenant=$1 AND kind=$2 AND name=$3)"
 
     static func triggers(where condition: String) -> String {
         "SELECT \(PendingTrigger.postgresColumns.names()) FROM pending WHERE \(condition)"
-    }
-
-    /// SQL for one trigger per job, which is enough to know that any is waiting.
-    static func anyTriggers(where condition: String) -> String {
-        """
-        SELECT DISTINCT ON (uid) \(PendingTrigger.postgresColumns.names()) FROM pending
-        WHERE \(condition) ORDER BY uid
-        """
     }
 
     /// SQL for sessions, whose open run count is 0 unless `openRuns` gives an expression for it.

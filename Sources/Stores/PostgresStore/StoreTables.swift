@@ -76,11 +76,7 @@ struct StoreTables {
 
     /// The newest migration that was done; 0: none.
     private func version() throws(StoreError) -> Int {
-        let sql = "SELECT to_regclass($1) IS NOT NULL"
-        let isThere = try server.query(Step.once(sql, [.text("\(schema).migration")])).first?.flag(
-            0
-        )
-        guard isThere == true else { return 0 }
+        guard try hasTable("migration") else { return 0 }
         let newest = try server.query(
             Step.once("SELECT max(number)::int8 FROM \(schema).migration")
         )
@@ -90,9 +86,12 @@ struct StoreTables {
     /// Whether the schema has ``Migration/additions``, which older releases omit but tolerate.
     private func hasAdditions() throws(StoreError) -> Bool {
         // They are created in one transaction, so checking the newest is enough.
-        let sql = "SELECT to_regclass($1) IS NOT NULL"
-        return try server.query(Step.once(sql, [.text("\(schema).timer_count")])).first?.flag(0)
-            == true
+        try hasTable("timer_count")
+    }
+
+    private func hasTable(_ name: String) throws(StoreError) -> Bool {
+        let query = Step.once("SELECT to_regclass($1) IS NOT NULL", [.text("\(schema).\(name)")])
+        return try server.query(query).first?.flag(0) == true
     }
 
     private func requireNoForeignTables() throws(StoreError) {
