@@ -46,6 +46,19 @@ struct ColumnReader: ~Copyable {
         let epoch = UInt32(clamping: integer(row))
         return Revision(epoch: epoch, sequence: UInt64(clamping: integer(row)))
     }
+
+    mutating func position(_ row: borrowing Row) -> Position? {
+        let revision = revision(row)
+        return digest(row).map { Position(revision: revision, digest: $0) }
+    }
+}
+
+extension Row {
+    /// Decodes the columns `job, key, body`.
+    func timer() -> TimerRecord? {
+        let (id, body) = (TimerID(TimerKey(text(1)), of: UID(text(0))), blob(2))
+        return ifValid { try TimerRecord(id, body) }
+    }
 }
 
 extension SQLValue {
@@ -109,8 +122,7 @@ extension JobCursor {
     init?(row: borrowing Row) {
         var columns = ColumnReader()
         let uid = UID(columns.text(row))
-        let tenant = columns.text(row)
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text(row))
+        let name = ObjectKey(tenant: columns.text(row), kind: .job, name: columns.text(row))
         let revision = columns.revision(row)
         let isEnabled = columns.integer(row) != 0
         let word = columns.text(row)
@@ -169,8 +181,8 @@ extension JobCursor {
 extension SessionView {
     static let columns = "id, node, boot_id, pid, address, beat, term_ms, live"
 
-    /// Decodes a session, without `isGone` and `openRuns`, which its row does not contain.
-    init(row: borrowing Row) {
+    /// Decodes a session, whose row does not contain `isGone` and `openRuns`.
+    init(row: borrowing Row, isGone: Bool = false, openRuns: Int = 0) {
         self.init(
             id: SessionID(row.integer(0)),
             node: NodeIdentity(
@@ -182,8 +194,8 @@ extension SessionView {
             beat: Beat(row.integer(5)),
             term: .milliseconds(row.integer(6)),
             isLive: row.integer(7) != 0,
-            isGone: false,
-            openRuns: 0
+            isGone: isGone,
+            openRuns: openRuns
         )
     }
 }
@@ -198,8 +210,7 @@ extension PendingTrigger {
         var columns = ColumnReader()
         let id = TriggerID(columns.integer(row))
         guard let key = RunKey(&columns, row) else { return nil }
-        let tenant = columns.text(row)
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text(row))
+        let name = ObjectKey(tenant: columns.text(row), kind: .job, name: columns.text(row))
         let word = columns.text(row)
         guard let cause = Cause(word: word, detail: columns.text(row)) else { return nil }
         let lineage = Lineage(&columns, row)
@@ -261,8 +272,7 @@ extension StoredRun {
         var columns = ColumnReader()
         let id = RunID(columns.text(row))
         guard let key = RunKey(&columns, row) else { return nil }
-        let tenant = columns.text(row)
-        let name = ObjectKey(tenant: tenant, kind: .job, name: columns.text(row))
+        let name = ObjectKey(tenant: columns.text(row), kind: .job, name: columns.text(row))
         let word = columns.text(row)
         guard let cause = Cause(word: word, detail: columns.text(row)) else { return nil }
         let lineage = Lineage(&columns, row)

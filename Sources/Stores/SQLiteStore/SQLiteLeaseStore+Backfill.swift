@@ -12,23 +12,14 @@ extension SQLiteLeaseStore {
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                if var kept = try file.recordedOutcome(id) {
-                    guard let verdicts = kept.backfill(of: order) else {
-                        throw .unavailable(
-                            "request ID \(id) was already used for a different request"
-                        )
-                    }
-                    model.requests[id] = .backfill(verdicts)
-                } else {
-                    try file.load(order, into: &model)
-                }
-            } call: { model throws(StoreError) in
-                try model.backfill(order, id: id, author: author, at: now)
+        return try transact(posting: writes) { file, model, _ throws(StoreError) in
+            if let verdicts = try file.recordedOutcome(id, unpack: { $0.backfill(of: order) }) {
+                model.requests[id] = .backfill(verdicts)
+            } else {
+                try file.load(order, into: &model)
             }
+        } call: { model, now throws(StoreError) in
+            try model.backfill(order, id: id, author: author, at: now)
         }
     }
 }
@@ -45,13 +36,14 @@ extension StoreFile {
         let values: [SQLValue] = [.text(job.uid.text), .instant(first), .instant(last)]
         try loadRuns(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
         try loadTriggers(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
-        let skips = try rows(
+        let skips = try decodeAll(
+            "a skip",
             """
             SELECT since, through, count, reason FROM skip
             WHERE uid=? AND through>=? AND since<? ORDER BY through
             """,
             values
         ) { SkipRange(row: $0) }
-        for skip in try all(skips, what: "a skip") { model.add(skip, of: job.uid) }
+        for skip in skips { model.add(skip, of: job.uid) }
     }
 }

@@ -10,29 +10,24 @@ extension SQLiteLeaseStore {
         id: RequestID,
         items: [ClaimItem]
     ) throws(StoreError) -> [ClaimOutcome] {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, items: items) { model throws(StoreError) in
-                try file.load(session: session, into: &model)
-                guard model.isLive(session) == true else { return }
-                try file.load(items, into: &model)
-                try file.loadQuotas(into: &model)
-                // A won item no longer matches the store's state, so only a mismatch can mean a
-                // retry.
-                guard items.contains(where: { !model.isStillClaimable($0) }) else { return }
-                if let kept = try file.outcomes(of: id, by: session, items, model) {
-                    model.requests[id] = .claim(kept)
-                }
-            } call: { model throws(StoreError) in
-                try model.claim(session, id: id, items: items, at: now)
+        try transact(items: items) { file, model, _ throws(StoreError) in
+            try file.load(session: session, into: &model)
+            guard model.isLive(session) == true else { return }
+            try file.load(items, into: &model)
+            try file.loadQuotas(into: &model)
+            // A won item no longer matches the store's state, so only a mismatch can mean a
+            // retry.
+            guard items.contains(where: { !model.isStillClaimable($0) }) else { return }
+            if let kept = try file.outcomes(of: id, by: session, items, model) {
+                model.requests[id] = .claim(kept)
             }
+        } call: { model, now throws(StoreError) in
+            try model.claim(session, id: id, items: items, at: now)
         }
     }
 
     package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
-        let file = try file()
-        return try file.read { () throws(StoreError) in
+        try read { file throws(StoreError) in
             var cursors: [UID: Instant] = [:]
             for job in jobs {
                 cursors[job] = try file.first(

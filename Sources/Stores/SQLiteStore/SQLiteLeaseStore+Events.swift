@@ -16,8 +16,7 @@ extension SQLiteLeaseStore {
         after position: EventPosition,
         limit: Int
     ) throws(StoreError) -> [RunEventBatch]? {
-        let file = try file()
-        return try file.read { () throws(StoreError) in
+        try read { file throws(StoreError) in
             let isKept = try file.first(
                 "SELECT epoch=? AND (SELECT min(number) FROM event)<=? FROM meta",
                 [.integer(Int64(position.epoch)), .integer(position.commit)]
@@ -30,7 +29,8 @@ extension SQLiteLeaseStore {
 
 extension StoreFile {
     func events(after position: EventPosition, limit: Int) throws(StoreError) -> [RunEventBatch] {
-        let found = try rows(
+        try decodeAll(
+            "an event",
             "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
             [.integer(position.commit), .integer(limit)]
         ) { row -> RunEventBatch? in
@@ -41,7 +41,6 @@ extension StoreFile {
                 events: events
             )
         }
-        return try all(found, what: "an event")
     }
 
     func put(_ events: [RunEvent], at now: Instant) throws(StoreError) {

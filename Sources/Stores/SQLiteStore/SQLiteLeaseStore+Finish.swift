@@ -8,18 +8,14 @@ extension SQLiteLeaseStore {
         _ session: SessionID,
         completions: [Completion]
     ) throws(StoreError) -> [FinishOutcome] {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
-                var runs: [StoredRun] = []
-                for completion in completions {
-                    if let run = try file.storedRun(completion.run) { runs.append(run) }
-                }
-                try file.loadEnding(runs, into: &model)
-            } call: { model in
-                model.finish(session, completions: completions, at: now)
+        try transact { file, model, _ throws(StoreError) in
+            var runs: [StoredRun] = []
+            for completion in completions {
+                if let run = try file.storedRun(completion.run) { runs.append(run) }
             }
+            try file.loadEnding(runs, into: &model)
+        } call: { model, now in
+            model.finish(session, completions: completions, at: now)
         }
     }
 }

@@ -9,16 +9,7 @@ extension SQLiteLeaseStore {
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> FlowOutcome {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(
-                at: now,
-                posting: writes,
-                load: { _ in },
-                call: { $0.steer(order, at: now) }
-            )
-        }
+        try transact(posting: writes, call: { model, now in model.steer(order, at: now) })
     }
 }
 

@@ -6,7 +6,14 @@ internal import Vocabulary
 
 extension SQLiteLeaseStore {
     package func identify() throws(StoreError) -> StoreIdentity {
-        try identity(of: file().meta())
+        let meta = try file().meta()
+        return StoreIdentity(
+            id: meta.storeID,
+            schema: Int(StoreSchema.version),
+            head: meta.head,
+            writes: meta.writes,
+            clock: settings.clock()
+        )
     }
 
     package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
@@ -26,13 +33,8 @@ extension SQLiteLeaseStore {
                 "UPDATE run SET state=?, reason=?, finished_at=? WHERE state='open'",
                 [.text(RunState.lost.rawValue), .text(StoreHistory.reason.text), .instant(now)]
             )
-            try file.run(
-                "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
-                [
-                    .text(HistoryAcceptance.key),
-                    .blob(HistoryAcceptance(ofEpoch: epoch, at: now).bytes),
-                ]
-            )
+            let acceptance = HistoryAcceptance(ofEpoch: epoch, at: now)
+            try file.putLedger(HistoryAcceptance.key, acceptance.bytes)
             try file.dropTriggers(at: now)
             try file.moveCursors(to: now)
             file.bumpTriggerPulse()
@@ -42,28 +44,14 @@ extension SQLiteLeaseStore {
     }
 
     package func restore(past: [RunEvent]) throws(StoreError) {
-        let file = try file()
-        try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            try file.decide(at: now) { model throws(StoreError) in
-                for job in past.jobs { try file.load(job: job, into: &model) }
-                for id in past.runIDs {
-                    if let run = try file.storedRun(id) { model.add(run) }
-                }
-            } call: { model in
-                model.restore(past: past, at: now)
+        try transact { file, model, _ throws(StoreError) in
+            for job in past.jobs { try file.load(job: job, into: &model) }
+            for id in past.runIDs {
+                if let run = try file.storedRun(id) { model.add(run) }
             }
+        } call: { model, now in
+            model.restore(past: past, at: now)
         }
-    }
-
-    private func identity(of meta: StoreMeta) -> StoreIdentity {
-        StoreIdentity(
-            id: meta.storeID,
-            schema: Int(StoreSchema.version),
-            head: meta.head,
-            writes: meta.writes,
-            clock: settings.clock()
-        )
     }
 }
 

@@ -5,8 +5,7 @@ internal import SQLite
 
 extension SQLiteLeaseStore {
     package func ledger(keys: [String]) throws(StoreError) -> [String: [UInt8]] {
-        let file = try file()
-        return try file.read { () throws(StoreError) in
+        try read { file throws(StoreError) in
             var values: [String: [UInt8]] = [:]
             for key in keys { values[key] = try file.ledger(key) }
             return values
@@ -21,15 +20,7 @@ extension SQLiteLeaseStore {
     }
 
     package func post(_ writes: [LedgerWrite]) throws(StoreError) {
-        let file = try file()
-        try file.write { () throws(StoreError) in
-            try file.decide(
-                at: settings.clock(),
-                posting: writes,
-                load: { _ in },
-                call: { $0.countWrite() }
-            )
-        }
+        try transact(posting: writes, call: { model, _ in model.countWrite() })
     }
 }
 
@@ -40,12 +31,11 @@ extension StoreFile {
 
     func put(_ changes: Changes<String, [UInt8]>) throws(StoreError) {
         for key in changes.removed { try run("DELETE FROM ledger WHERE key=?", [.text(key)]) }
-        for entry in changes.put {
-            try run(
-                "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
-                [.text(entry.key), .blob(entry.value)]
-            )
-        }
+        for entry in changes.put { try putLedger(entry.key, entry.value) }
+    }
+
+    func putLedger(_ key: String, _ value: [UInt8]) throws(StoreError) {
+        try run("INSERT OR REPLACE INTO ledger VALUES(?, ?)", [.text(key), .blob(value)])
     }
 
     /// Reads the quotas of the slice's tenants, and how much of them is used.

@@ -11,20 +11,16 @@ extension SQLiteLeaseStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                try file.loadMeta(into: &model)
-                if var kept = try file.recordedOutcome(id), let sequence = kept.number() {
-                    model.requests[id] = .commit(UInt64(clamping: sequence))
-                    model.batches = try file.batches(where: "sequence=?", [.integer(sequence)])
-                } else {
-                    try file.load(edits, into: &model)
-                }
-            } call: { model throws(StoreError) in
-                try model.commit(edits, id: id, author: author, at: now)
+        try transact(posting: writes) { file, model, _ throws(StoreError) in
+            try file.loadMeta(into: &model)
+            if var kept = try file.recordedOutcome(id), let sequence = kept.number() {
+                model.requests[id] = .commit(UInt64(clamping: sequence))
+                model.batches = try file.batches(where: "sequence=?", [.integer(sequence)])
+            } else {
+                try file.load(edits, into: &model)
             }
+        } call: { model, now throws(StoreError) in
+            try model.commit(edits, id: id, author: author, at: now)
         }
     }
 
@@ -36,8 +32,7 @@ extension SQLiteLeaseStore {
         after revision: Revision,
         limit: Int
     ) throws(StoreError) -> [ChangeBatch] {
-        let file = try file()
-        return try file.read { () throws(StoreError) in
+        try read { file throws(StoreError) in
             let meta = try file.meta()
             let isSameHistory = revision == .zero || revision.epoch == meta.epoch
             guard isSameHistory, revision.sequence >= meta.prunedThrough.sequence else {
@@ -54,8 +49,7 @@ extension SQLiteLeaseStore {
         after key: ObjectKey?,
         limit: Int
     ) throws(StoreError) -> (records: [ObjectRecord], position: Position) {
-        let file = try file()
-        return try file.read { () throws(StoreError) in
+        try read { file throws(StoreError) in
             let records = try file.rows(
                 """
                 SELECT \(StoreSchema.objectColumns) FROM object
@@ -102,19 +96,13 @@ extension StoreFile {
             SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
             FROM batch WHERE \(condition)
             """
-        let found = try rows(sql, values) { row -> ChangeBatch? in
+        var batches = try decodeAll("a commit", sql, values) { row -> ChangeBatch? in
             var columns = ColumnReader()
-            let before = columns.revision(row)
-            guard let beforeDigest = columns.digest(row) else { return nil }
-            let revision = columns.revision(row)
-            guard let digest = columns.digest(row) else { return nil }
-            return ChangeBatch(
-                previous: Position(revision: before, digest: beforeDigest),
-                position: Position(revision: revision, digest: digest),
-                records: []
-            )
+            guard let previous = columns.position(row), let position = columns.position(row) else {
+                return nil
+            }
+            return ChangeBatch(previous: previous, position: position, records: [])
         }
-        var batches = try all(found, what: "a commit")
         for index in batches.indices {
             let records = try rows(
                 "SELECT \(StoreSchema.objectColumns) FROM change WHERE sequence=? ORDER BY ordinal",

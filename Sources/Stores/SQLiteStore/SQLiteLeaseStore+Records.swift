@@ -99,15 +99,14 @@ extension SQLiteLeaseStore {
         through: Instant,
         limit: Int
     ) throws(StoreError) -> [SkipRange] {
-        let file = try file()
-        let found = try file.rows(
+        try file().decodeAll(
+            "a skip",
             """
             SELECT since, through, count, reason FROM skip
             WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
             """,
             [.text(job.text), .instant(from), .instant(through), .integer(bounded(limit))]
         ) { SkipRange(row: $0) }
-        return try file.all(found, what: "a skip")
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
@@ -141,12 +140,12 @@ extension SQLiteLeaseStore {
         var (count, read) = (0, 0)
         var surplus: [String] = []
         for job in runUpkeep.advance(over: slice, active: active).joined() {
-            guard var trim = try file().trim(of: job, at: now) else { continue }
+            guard var pruner = try file().pruner(of: job, at: now) else { continue }
             var last: String?
             repeat {
                 let page = try file().closedRuns(of: job, before: last)
                 for run in page
-                where trim.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
+                where pruner.shouldPrune(finishedAt: run.end, isFailure: run.isFailure) {
                     surplus.append(run.id)
                 }
                 last = page.count < RunPruneSchedule.pageSize ? nil : page.last?.id
@@ -164,7 +163,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func trim(of job: String, at now: Instant) throws(StoreError) -> RunPruner? {
+    fileprivate func pruner(of job: String, at now: Instant) throws(StoreError) -> RunPruner? {
         try first("SELECT keep_runs, keep_ms FROM cursor WHERE uid=?", [.text(job)]) {
             RunPruner(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
         }
@@ -212,11 +211,7 @@ extension StoreFile {
         _ sessions: [SessionID],
         at now: Instant
     ) throws(StoreError) -> Int {
-        var count = 0
-        count += try run(
-            "DELETE FROM skip WHERE at<?",
-            [.instant(now - retention.skips)]
-        )
+        var count = try run("DELETE FROM skip WHERE at<?", [.instant(now - retention.skips)])
         for session in sessions {
             let id: [SQLValue] = [.integer(session.rawValue)]
             // Beats count as writes, so carry them over to the store's total.

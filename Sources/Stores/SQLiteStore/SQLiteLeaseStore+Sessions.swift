@@ -15,7 +15,7 @@ extension SQLiteLeaseStore {
             return try file.write { () throws(StoreError) in
                 let now = settings.clock()
                 let id = try file.decide(at: now) { model throws(StoreError) in
-                    try loadSameNameSessions(of: node, from: file, into: &model)
+                    try loadSameNameSessions(of: node, into: &model)
                 } call: { model throws(StoreError) in
                     try model.openSession(node, term: term, at: now)
                 }
@@ -33,11 +33,10 @@ extension SQLiteLeaseStore {
 
     private func loadSameNameSessions(
         of node: NodeIdentity,
-        from file: StoreFile,
         into model: inout StoreModel
     ) throws(StoreError) {
-        model.counters.sessions = try file.highestID(in: "session")
-        for view in try views(in: file, where: "node=? AND live=1", [.text(node.name.text)]) {
+        model.counters.sessions = try file().highestID(in: "session")
+        for view in try views(where: "node=? AND live=1", [.text(node.name.text)]) {
             model.add(view)
             if view.isGone { model.gone.insert(view.id) }
         }
@@ -47,9 +46,7 @@ extension SQLiteLeaseStore {
         _ session: SessionID,
         of node: NodeName
     ) async throws(StoreError) {
-        let file = try file()
         let live = try views(
-            in: file,
             where: "id=? AND node=? AND live=1",
             [.integer(session.rawValue), .text(node.text)]
         )
@@ -69,12 +66,10 @@ extension SQLiteLeaseStore {
     }
 
     package func sessions() throws(StoreError) -> [SessionView] {
-        let file = try file()
-        return try views(in: file, where: "1", [])
+        try views(where: "1", [])
     }
 
     private func views(
-        in file: StoreFile,
         where condition: String,
         _ values: [SQLValue]
     ) throws(StoreError) -> [SessionView] {
@@ -83,20 +78,12 @@ extension SQLiteLeaseStore {
             (SELECT count(*) FROM run WHERE run.session=session.id AND state='open')
             FROM session WHERE \(condition) ORDER BY id
             """
-        return try file.rows(sql, values) { row in
-            let view = SessionView(row: row)
-            let bootID = view.node.bootID
+        return try file().rows(sql, values) { row in
+            let (id, bootID) = (SessionID(row.integer(0)), row.text(2))
             let isFromOtherBoot =
                 !bootID.isEmpty && !settings.bootID.isEmpty && bootID != settings.bootID
-            return SessionView(
-                id: view.id,
-                node: view.node,
-                beat: view.beat,
-                term: view.term,
-                isLive: view.isLive,
-                isGone: isFromOtherBoot || locks.isGone(view.id),
-                openRuns: Int(row.integer(8))
-            )
+            let isGone = isFromOtherBoot || locks.isGone(id)
+            return SessionView(row: row, isGone: isGone, openRuns: Int(row.integer(8)))
         }
     }
 
@@ -104,29 +91,21 @@ extension SQLiteLeaseStore {
         _ session: SessionID,
         observed: Beat
     ) throws(StoreError) -> Bool {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
-                try file.load(session: session, into: &model)
-            } call: { model in
-                model.expire(session, observed: observed, at: now)
-            }
+        try transact { file, model, _ throws(StoreError) in
+            try file.load(session: session, into: &model)
+        } call: { model, now in
+            model.expire(session, observed: observed, at: now)
         }
     }
 
     package func closeSession(_ session: SessionID) throws(StoreError) {
-        let file = try file()
-        try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            try file.decide(at: now) { model throws(StoreError) in
-                try file.load(session: session, into: &model)
-                // An expired session's open runs are left to the node that takes over.
-                guard model.isLive(session) == true else { return }
-                try file.loadEnding(file.openRuns(of: session, limit: .max), into: &model)
-            } call: { model throws(StoreError) in
-                try model.closeSession(session, at: now)
-            }
+        try transact { file, model, _ throws(StoreError) in
+            try file.load(session: session, into: &model)
+            // An expired session's open runs are left to the node that takes over.
+            guard model.isLive(session) == true else { return }
+            try file.loadEnding(file.openRuns(of: session, limit: .max), into: &model)
+        } call: { model, now throws(StoreError) in
+            try model.closeSession(session, at: now)
         }
         locks.drop(session)
     }
@@ -137,17 +116,13 @@ extension SQLiteLeaseStore {
         limit: Int,
         sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
-                for id in [dead, session] { try file.load(session: id, into: &model) }
-                guard model.isLive(dead) == false else { return }
-                let oldest = try file.openRuns(of: dead, limit: limit + spared.count)
-                try file.loadEnding(oldest, into: &model)
-            } call: { model throws(StoreError) in
-                try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
-            }
+        try transact { file, model, _ throws(StoreError) in
+            for id in [dead, session] { try file.load(session: id, into: &model) }
+            guard model.isLive(dead) == false else { return }
+            let oldest = try file.openRuns(of: dead, limit: limit + spared.count)
+            try file.loadEnding(oldest, into: &model)
+        } call: { model, now throws(StoreError) in
+            try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
         }
     }
 }

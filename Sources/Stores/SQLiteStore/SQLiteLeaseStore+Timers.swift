@@ -9,14 +9,10 @@ extension SQLiteLeaseStore {
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> TimerOutcome {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                try file.load(for: order, at: now, into: &model)
-            } call: { model throws(StoreError) in
-                try model.execute(order, at: now)
-            }
+        try transact(posting: writes) { file, model, now throws(StoreError) in
+            try file.load(for: order, at: now, into: &model)
+        } call: { model, now throws(StoreError) in
+            try model.execute(order, at: now)
         }
     }
 
@@ -139,12 +135,9 @@ extension StoreFile {
 
     private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]
     {
-        let found = try rows("SELECT job, key, body FROM timer \(clause)", values) { row in
-            ifValid {
-                try TimerRecord(TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
-            }
+        try decodeAll("a timer", "SELECT job, key, body FROM timer \(clause)", values) {
+            $0.timer()
         }
-        return try all(found, what: "a timer")
     }
 
     func putTimers(_ delta: StoreDelta, from before: StoreModel) throws(StoreError) {

@@ -12,18 +12,14 @@ extension SQLiteLeaseStore {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                if let kept = try file.recordedTrigger(id, author: author) {
-                    model.requests[id] = .trigger(kept)
-                } else if let job = try file.loadJob(named: job, into: &model) {
-                    try file.loadConflicts(of: job, at: now, into: &model)
-                }
-            } call: { model throws(StoreError) in
-                try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+        try transact(posting: writes) { file, model, now throws(StoreError) in
+            if let kept = try file.recordedOutcome(id, unpack: { $0.trigger(author: author) }) {
+                model.requests[id] = .trigger(kept)
+            } else if let job = try file.loadJob(named: job, into: &model) {
+                try file.loadConflicts(of: job, at: now, into: &model)
             }
+        } call: { model, now throws(StoreError) in
+            try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
         }
     }
 
@@ -65,8 +61,7 @@ extension SQLiteLeaseStore {
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
-        let file = try file()
-        return try file.triggers(
+        try file().triggers(
             where: "uid=? ORDER BY instant, id LIMIT \(settings.rowLimit)",
             [.text(job.text)]
         ).map(\.trigger)
@@ -76,8 +71,7 @@ extension SQLiteLeaseStore {
         in tenant: String?,
         limit: Int
     ) throws(StoreError) -> [Trigger] {
-        let file = try file()
-        return try file.triggers(
+        try file().triggers(
             where: "\(tenant == nil ? "1" : "tenant=?") ORDER BY not_before, id LIMIT ?",
             (tenant.map { [.text($0)] } ?? []) + [.integer(bounded(limit))]
         ).map(\.trigger)
@@ -88,16 +82,12 @@ extension SQLiteLeaseStore {
         of job: UID,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger? {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            let now = settings.clock()
-            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
-                guard let waiting = try file.pending(trigger) else { return }
-                model.add(waiting)
-                try file.load(job: waiting.trigger.key.job, into: &model)
-            } call: { model in
-                model.cancel(trigger, of: job, at: now)
-            }
+        try transact(posting: writes) { file, model, _ throws(StoreError) in
+            guard let waiting = try file.pending(trigger) else { return }
+            model.add(waiting)
+            try file.load(job: waiting.trigger.key.job, into: &model)
+        } call: { model, now in
+            model.cancel(trigger, of: job, at: now)
         }
     }
 
@@ -105,35 +95,21 @@ extension SQLiteLeaseStore {
         _ order: KillOrder,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> RunRecord? {
-        let file = try file()
-        return try file.write { () throws(StoreError) in
-            try file.decide(at: settings.clock(), posting: writes) { model throws(StoreError) in
-                guard let run = try file.storedRun(order.run) else { return }
-                model.add(run)
-                try file.loadTriggers(
-                    where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual')",
-                    [.text(run.record.key.job.text), .instant(run.record.key.scheduledTime)],
-                    into: &model
-                )
-            } call: { model in
-                model.kill(order)
-            }
+        try transact(posting: writes) { file, model, _ throws(StoreError) in
+            guard let run = try file.storedRun(order.run) else { return }
+            model.add(run)
+            try file.loadTriggers(
+                where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual')",
+                [.text(run.record.key.job.text), .instant(run.record.key.scheduledTime)],
+                into: &model
+            )
+        } call: { model, _ in
+            model.kill(order)
         }
     }
 }
 
 extension StoreFile {
-    fileprivate func recordedTrigger(
-        _ id: RequestID,
-        author: String
-    ) throws(StoreError) -> Trigger? {
-        guard var kept = try recordedOutcome(id) else { return nil }
-        guard let trigger = kept.trigger(author: author) else {
-            throw .unavailable("request ID \(id) was already used for a different request")
-        }
-        return trigger
-    }
-
     /// Loads the runs that a manual start would replace or be refused for, and the scheduled times
     /// already taken.
     ///

@@ -66,6 +66,31 @@ package actor SQLiteLeaseStore: LeaseStore {
         return openFile
     }
 
+    /// Runs `work` on a consistent snapshot of the file.
+    func read<Value>(_ work: (StoreFile) throws(StoreError) -> Value) throws(StoreError) -> Value {
+        let file = try file()
+        return try file.read { () throws(StoreError) in try work(file) }
+    }
+
+    /// Loads, decides and writes one call in a transaction; both closures get the store's clock.
+    func transact<Answer>(
+        items: [ClaimItem] = [],
+        posting writes: [LedgerWrite] = [],
+        load: (StoreFile, inout StoreModel, Instant) throws(StoreError) -> Void = { _, _, _ in },
+        call: (inout StoreModel, Instant) throws(StoreError) -> Answer
+    ) throws(StoreError) -> Answer {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, items: items, posting: writes) {
+                model throws(StoreError) in
+                try load(file, &model, now)
+            } call: { model throws(StoreError) in
+                try call(&model, now)
+            }
+        }
+    }
+
     package func pulse() throws(StoreError) -> StorePulse {
         let meta = try file().meta()
         return StorePulse(head: meta.head, triggers: meta.triggers, kills: meta.kills)
@@ -78,7 +103,7 @@ package actor SQLiteLeaseStore: LeaseStore {
         try await poll(after: seen, within: limit) { await loop.sleep(for: $0) }
     }
 
-    // MARK: What has a thread of its own
+    // MARK: Calls on other threads
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await renewals.renew(session)

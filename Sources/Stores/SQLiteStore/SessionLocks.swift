@@ -24,15 +24,13 @@ struct SessionLocks: ~Copyable {
 
     /// Takes the lock of a new session that other processes cannot see yet.
     mutating func acquire(_ session: SessionID) throws(StoreError) {
-        do throws(SystemError) {
+        try withStoreErrors {
             try FileStore.makeFolder(folder, mode: 0o700)
             let lock = try FileLock(path: file(of: session))
             guard try lock.tryLock() else {
                 throw SystemError(code: 11, while: "lock \(file(of: session))")
             }
             held[session] = lock
-        } catch {
-            throw .unavailable("\(error)")
         }
     }
 

@@ -159,12 +159,12 @@ extension StoreFile {
 
     /// Writes the job's cursor position, fencing token and number of open runs.
     private func move(_ job: JobCursor) throws(StoreError) {
-        try withClaimStatements { statements throws(SQLiteError) in try statements.move(job) }
+        try withClaimStatements { try $0.move(job) }
         recordChange()
     }
 
     private func open(_ run: StoredRun) throws(StoreError) {
-        try withClaimStatements { statements throws(SQLiteError) in try statements.open(run) }
+        try withClaimStatements { try $0.open(run) }
         recordChange()
     }
 

@@ -29,14 +29,13 @@ extension StoreFile {
             """
         let found = try first(sql) { row -> StoreMeta? in
             var columns = ColumnReader()
-            let revision = columns.revision(row)
-            guard let digest = columns.digest(row) else { return nil }
+            guard let head = columns.position(row) else { return nil }
             let storeID = columns.text(row)
             let epoch = UInt32(clamping: columns.integer(row))
             return StoreMeta(
                 storeID: storeID,
                 epoch: epoch,
-                head: Position(revision: revision, digest: digest),
+                head: head,
                 writes: columns.integer(row),
                 triggers: columns.integer(row),
                 kills: columns.integer(row),
@@ -62,6 +61,18 @@ extension StoreFile {
         }
     }
 
+    /// Decodes the outcome of an earlier request, and throws if that was of another kind.
+    func recordedOutcome<Outcome>(
+        _ id: RequestID,
+        unpack: (inout PackedReader) -> Outcome?
+    ) throws(StoreError) -> Outcome? {
+        guard var packed = try recordedOutcome(id) else { return nil }
+        guard let outcome = unpack(&packed) else {
+            throw .unavailable("request ID \(id) was already used for a different request")
+        }
+        return outcome
+    }
+
     /// Records a request's outcome, and occasionally deletes expired ones.
     func recordOutcome(
         _ id: RequestID,
@@ -79,7 +90,7 @@ extension StoreFile {
     /// pages.
     private func pruneRequests(at now: Instant) throws(StoreError) {
         let retention = settings.requestRetention
-        let due = now.advanced(by: .zero - retention - retention / 16)
+        let due = now - (retention + retention / 16)
         // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }
         oldestRequest = try first("SELECT at FROM request ORDER BY number LIMIT 1") {
@@ -99,46 +110,29 @@ extension StoreFile {
     // MARK: Rows by key
 
     func cursor(of job: UID) throws(StoreError) -> JobCursor? {
-        let found = try withClaimStatements { statements throws(SQLiteError) in
-            try statements.cursor(of: job)
-        }
-        return try validated(found, what: "job \(job)")
+        guard let found = try withClaimStatements({ try $0.cursor(of: job) }) else { return nil }
+        guard let found else { throw .corrupt("\(path): cannot decode the row of job \(job)") }
+        return found
     }
 
     func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
-        try validated(
-            first(
-                """
-                SELECT \(StoreSchema.objectColumns) FROM object
-                WHERE tenant=? AND kind=? AND name=?
-                """,
-                [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)],
-                row: { ObjectRecord(row: $0) }
-            ),
-            what: "\(key)"
-        )
+        let sql = """
+            SELECT \(StoreSchema.objectColumns) FROM object
+            WHERE tenant=? AND kind=? AND name=?
+            """
+        let values: [SQLValue] = [.text(key.tenant), .text(key.kind.rawValue), .text(key.name)]
+        return try decodeAll("\(key)", sql, values) { ObjectRecord(row: $0) }.first
     }
 
     func storedRun(_ id: RunID) throws(StoreError) -> StoredRun? {
-        try validated(
-            first(
-                "SELECT \(StoredRun.columns) FROM run WHERE id=?",
-                [.text(id.text)],
-                row: { StoredRun(row: $0) }
-            ),
-            what: "run \(id)"
-        )
+        let sql = "SELECT \(StoredRun.columns) FROM run WHERE id=?"
+        return try decodeAll("run \(id)", sql, [.text(id.text)]) { StoredRun(row: $0) }.first
     }
 
     func pending(_ id: TriggerID) throws(StoreError) -> PendingTrigger? {
-        try validated(
-            first(
-                "SELECT \(PendingTrigger.columns) FROM pending WHERE id=?",
-                [.integer(id.rawValue)],
-                row: { PendingTrigger(row: $0) }
-            ),
-            what: "\(id)"
-        )
+        let sql = "SELECT \(PendingTrigger.columns) FROM pending WHERE id=?"
+        return try decodeAll("\(id)", sql, [.integer(id.rawValue)]) { PendingTrigger(row: $0) }
+            .first
     }
 
     /// Returns the runs that match `condition`, and throws if any row is invalid.
@@ -148,12 +142,8 @@ extension StoreFile {
         _ values: [SQLValue]
     ) throws(StoreError) -> [StoredRun] {
         let table = index.map { "run INDEXED BY \($0)" } ?? "run"
-        return try all(
-            rows("SELECT \(StoredRun.columns) FROM \(table) WHERE \(condition)", values) {
-                StoredRun(row: $0)
-            },
-            what: "a run"
-        )
+        let sql = "SELECT \(StoredRun.columns) FROM \(table) WHERE \(condition)"
+        return try decodeAll("a run", sql, values) { StoredRun(row: $0) }
     }
 
     /// Returns the triggers that match `condition`, and throws if any row is invalid.
@@ -161,29 +151,27 @@ extension StoreFile {
         where condition: String,
         _ values: [SQLValue]
     ) throws(StoreError) -> [PendingTrigger] {
-        try all(
-            rows("SELECT \(PendingTrigger.columns) FROM pending WHERE \(condition)", values) {
-                PendingTrigger(row: $0)
-            },
-            what: "a trigger"
-        )
+        let sql = "SELECT \(PendingTrigger.columns) FROM pending WHERE \(condition)"
+        return try decodeAll("a trigger", sql, values) { PendingTrigger(row: $0) }
     }
 
-    /// Returns `nil` for a missing row (outer `nil`), and throws for an invalid one (inner `nil`).
-    private func validated<Result>(
-        _ result: Result??,
-        what: @autoclosure () -> String
-    ) throws(StoreError) -> Result? {
-        guard let found = result else { return nil }
-        guard let found else { throw .corrupt("\(path): cannot decode the row of \(what())") }
-        return found
+    /// Decodes every row of a query, and throws if any is invalid.
+    func decodeAll<Value>(
+        _ what: @autoclosure () -> String,
+        _ sql: String,
+        _ values: [SQLValue],
+        row: (borrowing Row) -> Value?
+    ) throws(StoreError) -> [Value] {
+        let found = try rows(sql, values, row: row)
+        return try all(found, what: what())
     }
 
     /// Unwraps `results`, and throws if any row was invalid.
-    func all<Result>(_ results: [Result?], what: String) throws(StoreError) -> [Result] {
+    func all<Item>(_ results: [Item?], what: @autoclosure () -> String) throws(StoreError) -> [Item]
+    {
         let valid = results.compactMap { $0 }
         guard valid.count == results.count else {
-            throw .corrupt("\(path): cannot decode the row of \(what)")
+            throw .corrupt("\(path): cannot decode the row of \(what())")
         }
         return valid
     }

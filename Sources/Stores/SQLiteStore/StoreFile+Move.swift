@@ -117,9 +117,7 @@ extension MovedKind {
             guard let range = SkipRange(row: row) else { return nil }
             let skip = StoredSkip(range: range, at: Instant(unixMilliseconds: row.integer(4)))
             return .skip(skip, of: UID(row.text(5)))
-        case .timers:
-            let (id, body) = (TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
-            return ifValid { try TimerRecord(id, body) }.map(MovedItem.timer)
+        case .timers: return row.timer().map(MovedItem.timer)
         }
     }
 }

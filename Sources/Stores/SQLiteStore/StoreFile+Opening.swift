@@ -20,11 +20,11 @@ extension StoreFile {
         try checkKind(path, connection)
         PrivateFile.restrict(path)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
-        try file.prepare(settings)
+        try file.prepare()
         try file.exclusively { () throws(StoreError) in
             // Another process may have initialized the file while we waited for the lock.
             try checkKind(path, connection)
-            try file.createIfNew(settings)
+            try file.createIfNew()
             if try file.retirement() == nil {
                 try file.migrate()
             } else if !isForMove {
@@ -45,18 +45,13 @@ extension StoreFile {
     ) throws(StoreError) -> StoreFile {
         let connection = try connect(path, settings: settings)
         let file = try StoreFile(path: path, settings: settings, connection: connection)
-        try file.prepare(settings)
+        try file.prepare()
         return file
     }
 
     private static func checkLocation(_ path: String) throws(StoreError) {
         let folder = path.split(separator: "/").dropLast().joined(separator: "/")
-        let shared: String?
-        do throws(SystemError) {
-            shared = try FileSystemKind.sharedName(of: "/" + folder)
-        } catch {
-            throw .unavailable("\(error)")
-        }
+        let shared = try withStoreErrors { try FileSystemKind.sharedName(of: "/" + folder) }
         guard let shared else { return }
         throw .incompatible(
             """
@@ -134,7 +129,7 @@ extension StoreFile {
         }
     }
 
-    private func prepare(_ settings: SQLiteStoreSettings) throws(StoreError) {
+    private func prepare() throws(StoreError) {
         try disableCheckpoints()
         // FULL, because a commit lost to a power failure would repeat a run after the next boot.
         try execute("PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF; PRAGMA temp_store=MEMORY")
@@ -142,7 +137,7 @@ extension StoreFile {
     }
 
     /// Creates the tables in an empty file; called with the write lock held.
-    private func createIfNew(_ settings: SQLiteStoreSettings) throws(StoreError) {
+    private func createIfNew() throws(StoreError) {
         let mode = try first("PRAGMA journal_mode=WAL") { $0.text(0) }
         guard mode == "wal" else {
             throw .unavailable(

@@ -33,11 +33,7 @@ final class StoreFile {
         self.settings = settings
         self.connection = connection
         checkpointAt = settings.checkpointBytes
-        do throws(SystemError) {
-            writeLock = try FileLock(path: path + ".wlock")
-        } catch {
-            throw .unavailable("\(error)")
-        }
+        writeLock = try withStoreErrors { try FileLock(path: path + ".wlock") }
     }
 
     // MARK: Transactions
@@ -101,11 +97,7 @@ final class StoreFile {
     func recordBeat() { hasRaisedBeat = true }
 
     private func acquireWriteLock() throws(StoreError) {
-        do throws(SystemError) {
-            if try writeLock.lock(within: settings.lockTimeout) { return }
-        } catch {
-            throw .unavailable("\(error)")
-        }
+        if try withStoreErrors({ try writeLock.lock(within: settings.lockTimeout) }) { return }
         guard let holder = writeLock.holder() else {
             throw .unavailable("timed out waiting for another process to unlock \(path)")
         }
@@ -179,20 +171,12 @@ final class StoreFile {
         _ values: [SQLValue] = [],
         row: (borrowing Row) -> Result
     ) throws(StoreError) -> [Result] {
-        do throws(SQLiteError) {
-            return try connection.query(sql, values, row: row)
-        } catch {
-            throw StoreError(error)
-        }
+        try withStoreErrors { try connection.query(sql, values, row: row) }
     }
 
     /// The next row of a statement that is read over many calls.
     func next<Result>(_ sql: String, row: (borrowing Row) -> Result) throws(StoreError) -> Result? {
-        do throws(SQLiteError) {
-            return try connection.next(sql, row: row)
-        } catch {
-            throw StoreError(error)
-        }
+        try withStoreErrors { try connection.next(sql, row: row) }
     }
 
     /// The first row of a statement, if any.
@@ -207,27 +191,21 @@ final class StoreFile {
     /// Runs a statement, and returns how many rows it changed.
     @discardableResult
     func run(_ sql: String, _ values: [SQLValue] = []) throws(StoreError) -> Int {
-        do throws(SQLiteError) {
-            let before = connection.isInTransaction
-            let count = try connection.run(sql, values)
-            if before { changed += count }
-            return count
-        } catch {
-            throw StoreError(error)
-        }
+        let wasInTransaction = connection.isInTransaction
+        let count = try withStoreErrors { try connection.run(sql, values) }
+        if wasInTransaction { changed += count }
+        return count
     }
 
     /// Runs `work` with the claim statements, preparing them on first use.
     func withClaimStatements<Result>(
-        _ work: (ClaimStatements) throws(SQLiteError) -> Result
+        _ work: (ClaimStatements) throws -> Result
     ) throws(StoreError) -> Result {
-        do throws(SQLiteError) {
+        try withStoreErrors {
             if let claimStatements { return try work(claimStatements) }
             let made = try ClaimStatements(connection)
             claimStatements = made
             return try work(made)
-        } catch {
-            throw StoreError(error)
         }
     }
 
@@ -236,23 +214,20 @@ final class StoreFile {
 
     /// Runs a script of several statements.
     func execute(_ script: String) throws(StoreError) {
-        do throws(SQLiteError) {
-            try connection.execute(script)
-        } catch {
-            throw StoreError(error)
-        }
+        try withStoreErrors { try connection.execute(script) }
     }
 
     /// Turns off automatic checkpoints, leaving them to ``write(_:)``.
     func disableCheckpoints() throws(StoreError) {
-        do throws(SQLiteError) {
-            try connection.disableCheckpoints()
-        } catch {
-            throw StoreError(error)
-        }
+        try withStoreErrors { try connection.disableCheckpoints() }
     }
+}
 
-    var lastInsertedRow: Int64 { connection.lastInsertedRow }
+/// Runs `work`, and converts an error from SQLite or the operating system.
+func withStoreErrors<Value>(_ work: () throws -> Value) throws(StoreError) -> Value {
+    do { return try work() } catch {
+        throw (error as? SQLiteError).map { StoreError($0) } ?? .unavailable("\(error)")
+    }
 }
 
 extension StoreError {
