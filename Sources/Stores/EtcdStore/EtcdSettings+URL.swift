@@ -73,15 +73,8 @@ extension EtcdSettings {
             let isAddress = part.hasPrefix("[")
             let host = isAddress ? part.prefix { $0 != "]" } + "]" : part.prefix { $0 != ":" }
             let port = part.dropFirst(host.count)
-            let letters = host.utf8.allSatisfy { byte in
-                switch byte {
-                case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                    UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "."), UInt8(ascii: "-"),
-                    UInt8(ascii: "_"):
-                    true
-                case UInt8(ascii: ":"), UInt8(ascii: "["), UInt8(ascii: "]"): isAddress
-                default: false
-                }
+            let letters = host.utf8.allSatisfy {
+                isNameByte($0) || isAddress && ":[]".utf8.contains($0)
             }
             guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
                 throw invalid("\"\(part)\" is not a valid host:port")
@@ -99,25 +92,20 @@ extension EtcdSettings {
     /// other.
     private static func prefix(_ text: Substring) throws(StoreError) -> String {
         let segments = text.split(separator: "/", omittingEmptySubsequences: false)
-        let isValid = segments.allSatisfy { segment in
-            !segment.isEmpty
-                && segment.utf8.allSatisfy { byte in
-                    switch byte {
-                    case UInt8(ascii: "a")...UInt8(ascii: "z"),
-                        UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "."),
-                        UInt8(ascii: "-"), UInt8(ascii: "_"):
-                        true
-                    default: false
-                    }
-                }
-        }
+        let isValid = segments.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy(isNameByte) }
         guard isValid, text.utf8.count <= 200 else {
             throw invalid(
                 "the hosts must be followed by a key prefix of letters, digits, '.', '-', '_'"
             )
         }
         return String(text)
+    }
+
+    private static func isNameByte(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "a"..."z", "A"..."Z", "0"..."9", ".", "-", "_": true
+        default: false
+        }
     }
 
     private static func file(_ value: String, _ name: String) throws(StoreError) -> String {
@@ -136,14 +124,11 @@ extension EtcdSettings {
         private let query: Substring
 
         init(_ text: String) throws(StoreError) {
-            guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
+            scheme = text.prefix { $0 != ":" }
+            guard text.hasPrefix("etcd://") || text.hasPrefix("etcds://") else {
                 throw invalid("this is not an etcd:// URL")
             }
-            scheme = text[..<colon]
-            guard scheme == "etcd" || scheme == "etcds" else {
-                throw invalid("this is not an etcd:// URL")
-            }
-            let rest = text[colon...].dropFirst(3)
+            let rest = text[scheme.endIndex...].dropFirst(3)
             let queryStart = rest.firstIndex(of: "?")
             query = queryStart.map { rest[rest.index(after: $0)...] } ?? ""
             let location = rest[..<(queryStart ?? rest.endIndex)]

@@ -43,25 +43,11 @@ extension EtcdGateway {
             return nil
         }
         var writer = GatewayWriter()
-        writer.write("{\"create_request\":{\"key\":")
-        writer.write(data: prefix.bytes)
-        writer.write(",\"range_end\":")
-        writer.write(data: prefix.prefixEnd)
-        writer.write(",\"start_revision\":")
-        writer.write(revision)
+        writer.write("{\"create_request\":{\"key\":", data: prefix.bytes)
+        writer.write(",\"range_end\":", data: prefix.prefixEnd)
+        writer.write(",\"start_revision\":", number: revision)
         writer.write("}}")
-        var call = HTTPCall(
-            method: "POST",
-            url: settings.url(of: endpoint, "/v3/watch"),
-            headers: [("Content-Type", "application/json")],
-            body: writer.bytes,
-            timeout: limit,
-            connectTimeout: settings.connectTimeout,
-            identity: settings.identity,
-            proxy: .none
-        )
-        if let token { call.headers.append(("Authorization", token)) }
-        return call
+        return httpCall(endpoint, "/v3/watch", writer.bytes, token, timeout: limit)
     }
 
     /// Waits for the first line with an event or a cancellation; the stream's first line has
@@ -80,13 +66,9 @@ extension EtcdGateway {
                 }
                 continuation.yield(false)
             }
-            var hasChanged = false
-            for await changed in signal {
-                hasChanged = changed
-                break
-            }
-            group.cancelAll()
-            return hasChanged
+            defer { group.cancelAll() }
+            for await hasChanged in signal { return hasChanged }
+            return false
         }
     }
 

@@ -104,10 +104,7 @@ final class EtcdGateway: Sendable {
                 // A restart invalidates all tokens, and some etcd builds then drop the connection
                 // instead of reporting an invalid token.
                 if case .lost(let why) = error, settings.user != nil {
-                    let hadToken = state.withLock { state in
-                        defer { state.token = nil }
-                        return state.token != nil
-                    }
+                    let hadToken = state.withLock { $0.token.take() != nil }
                     if hadToken, effect == .none { failure = .unauthenticated(why) }
                 }
             }
@@ -228,23 +225,34 @@ final class EtcdGateway: Sendable {
         _ body: [UInt8],
         _ token: String?
     ) async throws(GatewayError) -> HTTPClientResponse {
-        var call = HTTPCall(
-            method: "POST",
-            url: settings.url(of: endpoint, path),
-            headers: [("Content-Type", "application/json")],
-            body: body,
-            timeout: callTimeout,
-            connectTimeout: settings.connectTimeout,
-            maximumResponse: 64 << 20,
-            identity: settings.identity,
-            proxy: .none
-        )
-        if let token { call.headers.append(("Authorization", token)) }
+        var call = httpCall(endpoint, path, body, token, timeout: callTimeout)
+        call.maximumResponse = 64 << 20
         do throws(HTTPClientError) {
             return try await client.send(call)
         } catch {
             throw GatewayError(error)
         }
+    }
+
+    func httpCall(
+        _ endpoint: String,
+        _ path: String,
+        _ body: [UInt8],
+        _ token: String?,
+        timeout: Duration
+    ) -> HTTPCall {
+        var call = HTTPCall(
+            method: "POST",
+            url: settings.url(of: endpoint, path),
+            headers: [("Content-Type", "application/json")],
+            body: body,
+            timeout: timeout,
+            connectTimeout: settings.connectTimeout,
+            identity: settings.identity,
+            proxy: .none
+        )
+        if let token { call.headers.append(("Authorization", token)) }
+        return call
     }
 
     // MARK: Signing in

@@ -61,15 +61,11 @@ struct GatewayScanner {
 
     /// Parses a signed 64-bit integer, quoted or not.
     mutating func integer() throws(GatewayParseError) -> Int64 {
-        Int64(bitPattern: try number())
+        Int64(bitPattern: try unsigned())
     }
 
     /// Parses an unsigned 64-bit integer, quoted or not, as used for IDs.
     mutating func unsigned() throws(GatewayParseError) -> UInt64 {
-        try number()
-    }
-
-    private mutating func number() throws(GatewayParseError) -> UInt64 {
         skipSpace()
         let isQuoted = accept(UInt8(ascii: "\""))
         let isNegative = accept(UInt8(ascii: "-"))
@@ -156,7 +152,7 @@ struct GatewayScanner {
         }
     }
 
-    // MARK: Places
+    // MARK: Tokens
 
     private mutating func enter(_ byte: UInt8, _ what: String) throws(GatewayParseError) {
         skipSpace()

@@ -38,8 +38,7 @@ extension EtcdGateway {
     /// Compacts the history of keys before `revision`.
     func compact(at revision: Int64) async throws(GatewayError) {
         var writer = GatewayWriter()
-        writer.write("{\"revision\":")
-        writer.write(revision)
+        writer.write("{\"revision\":", number: revision)
         writer.write("}")
         do throws(GatewayError) {
             try await call("/v3/kv/compaction", writer.bytes, .none) {

@@ -18,6 +18,9 @@ struct EtcdKey: Hashable, Comparable, Sendable {
         lhs.bytes.lexicographicallyPrecedes(rhs.bytes)
     }
 
+    /// The smallest key that sorts after this one.
+    var successor: Self { Self(bytes + [0]) }
+
     /// The first key after all keys with this prefix; if there is none, a zero byte, which to etcd
     /// means no end.
     var prefixEnd: [UInt8] {
@@ -134,15 +137,19 @@ extension EtcdTransaction {
             branch -= 1
         }
         while groups.count > branch {
-            groups = stride(from: 0, to: groups.count, by: branch).map { start in
-                let part = Array(groups[start..<min(start + branch, groups.count)])
-                return .nested(EtcdTransaction(success: part))
-            }
+            groups = groups.chunks(of: branch).map { .nested(EtcdTransaction(success: Array($0))) }
         }
         return groups
     }
 
     private static func depth(of count: Int, branching branch: Int) -> Int {
         count <= branch ? 1 : 1 + depth(of: (count + branch - 1) / branch, branching: branch)
+    }
+}
+
+extension Array {
+    /// Splits the array into consecutive slices of at most `size` elements.
+    func chunks(of size: Int) -> [ArraySlice<Element>] {
+        stride(from: 0, to: count, by: size).map { self[$0..<Swift.min($0 + size, count)] }
     }
 }

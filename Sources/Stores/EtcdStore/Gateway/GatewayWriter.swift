@@ -18,15 +18,17 @@ struct GatewayWriter {
         text.withUTF8Buffer { unsafe bytes.append(contentsOf: $0) }
     }
 
-    /// An int64, as text: that is the form of 64-bit numbers in protobuf's JSON.
-    mutating func write(_ number: Int64) {
+    /// Writes `label` and a quoted number, which is the form of 64-bit numbers in protobuf's JSON.
+    mutating func write(_ label: StaticString, number: Int64) {
+        write(label)
         write("\"")
         bytes.append(contentsOf: String(number).utf8)
         write("\"")
     }
 
-    /// Writes `data` as a quoted Base64 string.
-    mutating func write(data: [UInt8]) {
+    /// Writes `label`, and `data` as a quoted Base64 string.
+    mutating func write(_ label: StaticString, data: [UInt8]) {
+        write(label)
         bytes.append(UInt8(ascii: "\""))
         Base64Codec.append(data, to: &bytes)
         bytes.append(UInt8(ascii: "\""))
@@ -54,10 +56,8 @@ struct GatewayWriter {
     /// `items` with commas in between.
     private mutating func list<Item>(_ items: [Item], _ each: (inout Self, Item) -> Void) {
         write("[")
-        var isFirst = true
-        for item in items {
-            if !isFirst { write(",") }
-            isFirst = false
+        for (index, item) in items.enumerated() {
+            if index > 0 { write(",") }
             each(&self, item)
         }
         write("]")
@@ -80,36 +80,25 @@ extension GatewayWriter {
     private mutating func write(_ condition: KeyCondition) {
         switch condition {
         case .modified(let key, let revision):
-            write("{\"target\":\"MOD\",\"key\":")
-            write(data: key.bytes)
-            write(",\"mod_revision\":")
-            write(revision)
+            write("{\"target\":\"MOD\",\"key\":", data: key.bytes)
+            write(",\"mod_revision\":", number: revision)
         case .changed(let key, let revision):
-            write("{\"target\":\"MOD\",\"result\":\"NOT_EQUAL\",\"key\":")
-            write(data: key.bytes)
-            write(",\"mod_revision\":")
-            write(revision)
+            write("{\"target\":\"MOD\",\"result\":\"NOT_EQUAL\",\"key\":", data: key.bytes)
+            write(",\"mod_revision\":", number: revision)
         case .exists(let key):
-            write("{\"target\":\"VERSION\",\"result\":\"GREATER\",\"version\":\"0\",\"key\":")
-            write(data: key.bytes)
+            write(
+                "{\"target\":\"VERSION\",\"result\":\"GREATER\",\"version\":\"0\",\"key\":",
+                data: key.bytes
+            )
         case .value(let key, let value):
-            write("{\"target\":\"VALUE\",\"key\":")
-            write(data: key.bytes)
-            write(",\"value\":")
-            write(data: value)
+            write("{\"target\":\"VALUE\",\"key\":", data: key.bytes)
+            write(",\"value\":", data: value)
         case .version(let key, let version):
-            write("{\"target\":\"VERSION\",\"key\":")
-            write(data: key.bytes)
-            write(",\"version\":")
-            write(version)
+            write("{\"target\":\"VERSION\",\"key\":", data: key.bytes)
+            write(",\"version\":", number: version)
         case .isEmpty(let range):
             // A condition on a range holds if it holds for every key in it.
-            write("{\"target\":\"CREATE\",\"create_revision\":\"0\",\"key\":")
-            write(data: range.start.bytes)
-            if let end = range.end {
-                write(",\"range_end\":")
-                write(data: end)
-            }
+            write("{\"target\":\"CREATE\",\"create_revision\":\"0\",\"key\":", boundsOf: range)
         }
         write("}")
     }
@@ -117,27 +106,18 @@ extension GatewayWriter {
     private mutating func write(_ operation: KeyOperation) {
         switch operation {
         case .put(let key, let value, let lease):
-            write("{\"request_put\":{\"key\":")
-            write(data: key.bytes)
-            write(",\"value\":")
-            write(data: value)
-            if lease != 0 {
-                write(",\"lease\":")
-                write(lease)
-            }
+            write("{\"request_put\":{\"key\":", data: key.bytes)
+            write(",\"value\":", data: value)
+            if lease != 0 { write(",\"lease\":", number: lease) }
         case .touch(let key):
-            write("{\"request_put\":{\"ignore_value\":true,\"ignore_lease\":true,\"key\":")
-            write(data: key.bytes)
+            write(
+                "{\"request_put\":{\"ignore_value\":true,\"ignore_lease\":true,\"key\":",
+                data: key.bytes
+            )
         case .delete(let key):
-            write("{\"request_delete_range\":{\"key\":")
-            write(data: key.bytes)
+            write("{\"request_delete_range\":{\"key\":", data: key.bytes)
         case .deleteAll(let range):
-            write("{\"request_delete_range\":{\"key\":")
-            write(data: range.start.bytes)
-            if let end = range.end {
-                write(",\"range_end\":")
-                write(data: end)
-            }
+            write("{\"request_delete_range\":{\"key\":", boundsOf: range)
         case .read(let range):
             write("{\"request_range\":")
             write(range)
@@ -152,25 +132,16 @@ extension GatewayWriter {
         write("}}")
     }
 
+    private mutating func write(_ label: StaticString, boundsOf range: KeyRange) {
+        write(label, data: range.start.bytes)
+        if let end = range.end { write(",\"range_end\":", data: end) }
+    }
+
     mutating func write(_ range: KeyRange) {
-        write("{\"key\":")
-        write(data: range.start.bytes)
-        if let end = range.end {
-            write(",\"range_end\":")
-            write(data: end)
-        }
-        if range.limit > 0 {
-            write(",\"limit\":")
-            write(Int64(range.limit))
-        }
-        if range.revision > 0 {
-            write(",\"revision\":")
-            write(range.revision)
-        }
-        if range.writtenSince > 0 {
-            write(",\"min_mod_revision\":")
-            write(range.writtenSince)
-        }
+        write("{\"key\":", boundsOf: range)
+        if range.limit > 0 { write(",\"limit\":", number: Int64(range.limit)) }
+        if range.revision > 0 { write(",\"revision\":", number: range.revision) }
+        if range.writtenSince > 0 { write(",\"min_mod_revision\":", number: range.writtenSince) }
         switch range.content {
         case .values: break
         case .keysOnly: write(",\"keys_only\":true")

@@ -59,11 +59,11 @@ extension EtcdLeaseStore {
     }
 
     private func key(after trigger: Trigger) -> EtcdKey {
-        EtcdKey(keys.waiting(trigger.id, of: trigger.key.job).bytes + [0])
+        keys.waiting(trigger.id, of: trigger.key.job).successor
     }
 
-    private func decode(waiting entry: KeyEntry) throws(StoreError) -> PendingTrigger {
-        try decoding("a trigger") { () throws(UnreadableValue) in
+    func decode(waiting entry: KeyEntry) throws(StoreError) -> PendingTrigger {
+        try decoding("a trigger") {
             try PendingTrigger(TriggerID(try keys.lastNumber(entry.key)), entry.value)
         }
     }

@@ -100,7 +100,7 @@ struct ClaimAttempt {
     /// or its runs have ended and been pruned, and need no second start.
     mutating func recover(_ kept: RequestOutcomeValue, _ slice: EtcdSlice) throws(StoreError) {
         guard case .claim(let remembered) = kept, remembered.count == items.count else {
-            throw .incompatible("request ID \(id) was already used for a different request")
+            throw .reused(id)
         }
         for (index, known) in remembered.enumerated() {
             switch known {

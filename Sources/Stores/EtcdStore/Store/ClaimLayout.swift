@@ -14,6 +14,7 @@ internal import Vocabulary
 enum ClaimLayout {
     case flat
     case guarded
+    /// The beat is written regardless of the jobs' outcomes.
     case beating
 
     private static let guardedJobs = 16
@@ -23,14 +24,6 @@ enum ClaimLayout {
         case 1: self = .flat
         case ...Self.guardedJobs: self = .guarded
         default: self = .beating
-        }
-    }
-
-    /// Whether the beat is written regardless of the jobs' outcomes.
-    var alwaysBeats: Bool {
-        switch self {
-        case .flat, .guarded: false
-        case .beating: true
         }
     }
 
@@ -76,6 +69,10 @@ enum ClaimLayout {
 }
 
 extension StoreError {
+    static func reused(_ id: RequestID) -> Self {
+        .incompatible("request ID \(id) was already used for a different request")
+    }
+
     /// This error for a partly applied call, whose outcome is unknown even if the rest definitely
     /// failed.
     var partlyApplied: Self {

@@ -75,7 +75,9 @@ extension EtcdLeaseStore {
         return try await withTurn("claim \(id)") { turn throws(StoreError) in
             while true {
                 let dedupKeys = requestKeys(attempt.id)
-                guard var slice = try await slice(for: &attempt, dedupKeys, cached: isCached) else {
+                let loaded =
+                    isCached ? cachedSlice(for: attempt) : try await load(for: &attempt, dedupKeys)
+                guard var slice = loaded else {
                     isCached = false
                     continue
                 }
@@ -117,7 +119,7 @@ extension EtcdLeaseStore {
         return try await decide(on: &slice, claim)
     }
 
-    private var quotaRange: KeyRange { .all(under: keys.ledger(RunQuota.prefix), .keysOnly) }
+    var quotaRange: KeyRange { .all(under: keys.ledger(RunQuota.prefix), .keysOnly) }
 
     /// Writes the decided outcomes; items that conflict with another writer stay open.
     private func write(
@@ -129,8 +131,8 @@ extension EtcdLeaseStore {
         in turn: inout Turn
     ) async throws(StoreError) {
         let delta = StoreDelta(from: slice.model, to: model)
-        var jobs = slice.jobWrites(delta, to: model, keys)
-        let calendars = slice.calendars(of: jobs.map(\.job), in: attempt, keys)
+        var jobs = slice.jobWrites(delta, to: model)
+        let calendars = slice.calendars(of: jobs.map(\.job), in: attempt)
         let form = ClaimLayout(jobs.count)
         // An all-or-nothing claim with runs needs no deduplication record, since the runs show its
         // outcome. But an earlier attempt's record must be replaced: it may hold fencing tokens
@@ -141,7 +143,7 @@ extension EtcdLeaseStore {
             && StoreModel.RequestOutcome.claim(decided).isRecoverableFromRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.liveSession(attempt.session))])
         if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
-        transaction.conditions += slice.quotaConditions(keys)
+        transaction.conditions += slice.quotaConditions
         if !slice.isInFlow,
             calendars.all.count + slice.storedJobs.count + Self.jobWidth + 8
                 <= EtcdTransaction.width
@@ -158,7 +160,7 @@ extension EtcdLeaseStore {
             isRecoverable ? [] : [.put(dedupKeys[0], attempt.dedupRecord(with: decided).bytes)]
         // However many rounds it takes, a claim is one renewal.
         if attempt.dedupKey == nil { beat.append(.touch(keys.liveSession(attempt.session))) }
-        if let pulses = slice.pulseWrite(to: model, keys) { beat.append(pulses) }
+        if let pulses = slice.pulseWrite(to: model) { beat.append(pulses) }
         if slice.isInFlow {
             transaction.success = beat
             let sent = try await send(
@@ -179,7 +181,7 @@ extension EtcdLeaseStore {
             let claims = ClaimsValue(replacingEventsOf: &jobs, at: now)
             beat.append(.put(keys.claimEvents, claims.bytes))
         }
-        form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
+        form.fill(&transaction, with: jobs, beat) { slice.isLost($0) }
         let response = try await send(transaction, movingPulsesOf: slice, to: model)
         guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
@@ -187,7 +189,7 @@ extension EtcdLeaseStore {
         }
         let revision = response.header.revision ?? 0
         let lost = cache.remember(jobs, form.steps(of: response, after: beat.count), at: revision)
-        if lost.count < jobs.count || form.alwaysBeats {
+        if lost.count < jobs.count || form == .beating {
             attempt.dedupKey = (dedupKeys[0], revision)
         }
         attempt.settle(decided) { !lost.contains($0.job) }
@@ -196,14 +198,6 @@ extension EtcdLeaseStore {
     // MARK: What a claim reads
 
     /// Returns the state needed to decide the open items; `nil` if the cache lacks some of it.
-    private func slice(
-        for attempt: inout ClaimAttempt,
-        _ dedupKeys: [EtcdKey],
-        cached isCached: Bool
-    ) async throws(StoreError) -> EtcdSlice? {
-        isCached ? cachedSlice(for: attempt) : try await load(for: &attempt, dedupKeys)
-    }
-
     private func cachedSlice(for attempt: ClaimAttempt) -> EtcdSlice? {
         guard let session = cache.sessions[attempt.session] else { return nil }
         var slice = slice()
@@ -214,8 +208,7 @@ extension EtcdLeaseStore {
                 cache.quotas.isEmpty || !cache.quotas.contains(RunQuota.key(gate.name.tenant))
             else { return nil }
             slice.add(stored, of: item.job)
-            for version in item.calendars {
-                let name = ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: version.name)
+            for name in item.calendarNames(in: gate.name.tenant) {
                 let key = keys.object(name)
                 guard let calendar = cache.calendars[key] else { return nil }
                 slice.model.objects[name] = calendar.record
@@ -237,7 +230,7 @@ extension EtcdLeaseStore {
             fixed + dedupKeys.map(KeyRange.one) + [quotaRange] + jobRanges
         )
         var slice = slice()
-        try self.decoding("session \(attempt.session)") { () throws(UnreadableValue) in
+        try decoding("session \(attempt.session)") {
             try slice.add(session: attempt.session, reading.responses[0].entries.first)
         }
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
@@ -286,11 +279,8 @@ extension EtcdLeaseStore {
         _ model: StoreModel
     ) async throws(StoreError) -> Digest? {
         if let known = model.digest(of: run) { return known }
-        let reading = try await read([.one(keys.batch(run.revision.sequence))])
-        guard let entry = reading.responses[0].entries.first else { return nil }
-        let batch = try self.decoding("commit \(run.revision)") { () throws(UnreadableValue) in
-            try ChangeBatch(entry.value)
-        }
+        guard let entry = try await entry(keys.batch(run.revision.sequence)) else { return nil }
+        let batch = try decoding("commit \(run.revision)") { try ChangeBatch(entry.value) }
         return batch.records.last { $0.uid == run.key.job }?.digest
     }
 
@@ -317,11 +307,7 @@ extension EtcdLeaseStore {
                     wanted += try await openRuns(of: item.job, in: slice, at: revision)
                 }
             }
-            for version in item.calendars {
-                calendars.append(
-                    ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: version.name)
-                )
-            }
+            calendars += item.calendarNames(in: gate.name.tenant)
         }
         calendars = Array(Set(calendars)).sorted()
         let ranges = triggers.map(KeyRange.one) + calendars.map { .one(keys.object($0)) }
@@ -332,9 +318,7 @@ extension EtcdLeaseStore {
             }
             for (name, response) in zip(calendars, reading.responses[triggers.count...]) {
                 let key = keys.object(name)
-                try self.decoding("\(name)") { () throws(UnreadableValue) in
-                    try slice.add(object: name, at: key, response)
-                }
+                try add(object: name, response, in: &slice)
                 guard let record = slice.model.objects[name] else { continue }
                 cache.remember(record, at: key, revision: slice.revisions[key] ?? 0)
             }
@@ -345,8 +329,7 @@ extension EtcdLeaseStore {
     package func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant] {
         try await ready()
         var slice = slice()
-        let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try add(jobs, reading.responses, in: &slice)
+        try await load(jobs: jobs, into: &slice)
         return slice.model.jobs.filter { !$1.cursor.isDeleted }.mapValues(\.cursor.at)
     }
 }
@@ -355,16 +338,14 @@ extension EtcdSlice {
     /// Returns the calendars that the open items of `jobs` depend on.
     fileprivate func calendars(
         of jobs: [UID],
-        in attempt: ClaimAttempt,
-        _ keys: StoreKeys
+        in attempt: ClaimAttempt
     ) -> (all: Set<EtcdKey>, byJob: [UID: Set<EtcdKey>]) {
         var all: Set<EtcdKey> = []
         var byJob: [UID: Set<EtcdKey>] = [:]
         let jobs = Set(jobs)
         for item in attempt.openItems where jobs.contains(item.job) {
             guard let tenant = storedJobs[item.job]?.gate?.name.tenant else { continue }
-            for version in item.calendars {
-                let name = ObjectKey(tenant: tenant, kind: .calendar, name: version.name)
+            for name in item.calendarNames(in: tenant) {
                 all.insert(keys.object(name))
                 byJob[item.job, default: []].insert(keys.object(name))
             }
@@ -373,12 +354,16 @@ extension EtcdSlice {
     }
 
     /// The condition that a job's cursor has changed since it was read.
-    fileprivate func isLost(_ uid: UID, _ keys: StoreKeys) -> KeyCondition {
+    fileprivate func isLost(_ uid: UID) -> KeyCondition {
         .changed(keys.cursor(uid), since: storedJobs[uid]?.cursorRevision ?? 0)
     }
 }
 
 extension ClaimItem {
+    fileprivate func calendarNames(in tenant: String) -> [ObjectKey] {
+        calendars.map { ObjectKey(tenant: tenant, kind: .calendar, name: $0.name) }
+    }
+
     /// Whether this item can be decided from its job's cursor and gate keys alone.
     fileprivate func isDecidable(of cursor: CursorValue, _ gate: GateValue) -> Bool {
         switch subject {

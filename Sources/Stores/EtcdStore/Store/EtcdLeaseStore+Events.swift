@@ -7,12 +7,9 @@ internal import Vocabulary
 struct EventsValue: Equatable {
     let at: Instant
     let events: [RunEvent]
+}
 
-    init(at: Instant, events: [RunEvent]) {
-        self.at = at
-        self.events = events
-    }
-
+extension EventsValue {
     var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(at)
@@ -104,32 +101,21 @@ extension EtcdLeaseStore {
 
     /// Extracts the epoch from a read of the job list's head.
     func epoch(_ response: RangeResponse) throws(StoreError) -> UInt32 {
-        var slice = slice()
-        try decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, response)
-        }
-        return slice.head.epoch
+        try slice(head: response).head.epoch
     }
 
     private func events(in state: KeyEntry) async throws(StoreError) -> EventsValue {
         guard state.key == keys.claimEvents else {
-            return try decoding("an event") { () throws(UnreadableValue) in
-                try EventsValue(state.value)
-            }
+            return try decoding("an event") { try EventsValue(state.value) }
         }
-        let claims = try decoding("a claim") { () throws(UnreadableValue) in
-            try ClaimsValue(state.value)
-        }
+        let claims = try decoding("a claim") { try ClaimsValue(state.value) }
         let found = try await read(claims.runs.map { .one(keys.run($0)) }, at: state.modified)
         var events: [RunEvent] = []
         for (id, response) in zip(claims.runs, found.responses) {
             guard let entry = response.entries.first, entry.created == state.modified else {
                 continue
             }
-            let run = try decoding("run \(id)") { () throws(UnreadableValue) in
-                try StoredRun(id, entry.value)
-            }
-            events.append(.claimed(run.record))
+            events.append(.claimed(try decode(run: id, entry).record))
         }
         return EventsValue(at: claims.at, events: events)
     }

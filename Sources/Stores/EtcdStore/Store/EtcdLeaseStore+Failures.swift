@@ -8,7 +8,7 @@ extension EtcdLeaseStore {
         try await ready()
         let failures = try await lastFailures(of: possiblyFailingJobs(in: tenant))
         var slice = slice()
-        try await load(failures.map(\.key.job), everythingOf: false, into: &slice)
+        try await load(jobs: failures.map(\.key.job), into: &slice)
         return failures.filter { slice.storedJobs[$0.key.job]?.isLive(in: tenant) == true }
             .sorted { $0.id > $1.id }
     }
@@ -25,10 +25,9 @@ extension EtcdLeaseStore {
             $0.name.tenant == tenant && RunState.failures.contains($0.state)
         }
         var jobs = Set(recent.map(\.key.job))
-        try await pages(under: keys.failingJobs(in: tenant), at: changes.revision, .keysOnly) {
-            entries throws(StoreError) in
+        try await allPages(under: keys.failingJobs(in: tenant), at: changes.revision, .keysOnly) {
+            entries in
             jobs.formUnion(entries.map { UID(keys.lastPart($0.key)) })
-            return true
         }
         return jobs
     }

@@ -13,16 +13,15 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [FinishOutcome] {
         try await ready()
         var outcomes: [FinishOutcome] = []
-        for start in stride(from: 0, to: completions.count, by: Self.completionsPerWrite) {
-            let end = min(start + Self.completionsPerWrite, completions.count)
+        for batch in completions.chunks(of: Self.completionsPerWrite) {
             do throws(StoreError) {
-                outcomes += try await finish(session, batch: Array(completions[start..<end]))
+                outcomes += try await finish(session, batch: Array(batch))
             } catch {
                 guard case .tooLarge = error, completions.count > 1 else {
-                    throw start == 0 ? error : error.partlyApplied
+                    throw batch.startIndex == 0 ? error : error.partlyApplied
                 }
                 // The writes for one completion are bounded, but those for ninety may be too large.
-                for completion in completions[start..<end] {
+                for completion in batch {
                     outcomes += try await finish(session, batch: [completion])
                 }
             }
@@ -79,10 +78,10 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Set<UID>? {
         let delta = StoreDelta(from: slice.model, to: model)
         if slice.isInFlow, delta.isEmpty, operations.isEmpty { return [] }
-        let jobs = slice.jobWrites(delta, to: model, keys)
+        let jobs = slice.jobWrites(delta, to: model)
         var transaction = EtcdTransaction(
             conditions: conditions + slice.ledgerConditions,
-            success: operations + [slice.pulseWrite(to: model, keys)].compactMap(\.self)
+            success: operations + [slice.pulseWrite(to: model)].compactMap(\.self)
         )
         if slice.isInFlow {
             return try await send(
@@ -129,47 +128,25 @@ extension EtcdLeaseStore {
     private func load(for reports: [Completion]) async throws(StoreError) -> EtcdSlice {
         let fixed: [KeyRange] = [.one(keys.counters)]
         let first = try await read(fixed + reports.map { .one(keys.run($0.run)) })
-        var slice = slice()
-        try add(counters: first.responses[0], in: &slice)
-        slice.revision = first.revision
-        try await load(runs: zip(reports, first.responses[1...]), at: first.revision, into: &slice)
+        var slice = try slice(counters: first.responses[0], at: first.revision)
+        try await loadJobs(ofRuns: reports.map(\.run), first.responses[1...], into: &slice)
         return slice
-    }
-
-    private func load(
-        runs found: some Sequence<(Completion, RangeResponse)>,
-        at revision: Int64,
-        into slice: inout EtcdSlice
-    ) async throws(StoreError) {
-        var entries: [(RunID, KeyEntry)] = []
-        for (report, response) in found {
-            if let entry = response.entries.first { entries.append((report.run, entry)) }
-        }
-        try await loadJobs(ofRuns: entries, at: revision, into: &slice)
     }
 
     /// Adds runs that were already read to `slice`, and loads their jobs.
     private func loadJobs(
-        ofRuns entries: [(RunID, KeyEntry)],
-        at revision: Int64,
+        ofRuns ids: [RunID],
+        _ responses: ArraySlice<RangeResponse>,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        var jobs: Set<UID> = []
-        for (id, entry) in entries {
-            let run = try decoding("run \(id)") { () throws(UnreadableValue) in
-                try StoredRun(id, entry.value)
-            }
-            jobs.insert(run.record.key.job)
+        var runs: [StoredRun] = []
+        for (id, response) in zip(ids, responses) {
+            if let entry = response.entries.first { runs.append(try decode(run: id, entry)) }
         }
-        let order = jobs.sorted()
-        let reading = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
-        try add(order, reading.responses, in: &slice)
-        for (id, entry) in entries {
-            try self.decoding("run \(id)") { () throws(UnreadableValue) in
-                try slice.add(run: id, entry)
-            }
-        }
-        try await load(firstWaitingFor: order, at: revision, into: &slice)
+        let jobs = Set(runs.map(\.record.key.job)).sorted()
+        let revision = try await load(jobs: jobs, at: slice.revision, into: &slice)
+        for run in runs { slice.model.add(run) }
+        try await load(firstWaitingFor: jobs, at: revision, into: &slice)
     }
 
     // MARK: Runs of sessions that ended
@@ -190,7 +167,7 @@ extension EtcdLeaseStore {
                 let living = try await read([
                     .one(keys.liveSession(session)), .one(keys.deadSession(dead)),
                 ])
-                try decoding("session \(session)") { () throws(UnreadableValue) in
+                try decoding("session \(session)") {
                     try slice.add(session: session, living.responses[0].entries.first)
                     if session != dead || slice.sessions[dead] == nil {
                         try slice.add(session: dead, living.responses[1].entries.first)
@@ -247,16 +224,11 @@ extension EtcdLeaseStore {
         var index = KeyRange.all(under: keys.open(by: session), limit: max(1, limit), .keysOnly)
         if limit <= 0 { index.content = .countOnly }
         let first = try await read([.one(keys.counters), index])
-        var slice = slice()
-        try add(counters: first.responses[0], in: &slice)
-        slice.revision = first.revision
+        var slice = try slice(counters: first.responses[0], at: first.revision)
         let ids = first.responses[1].entries.map { RunID(keys.lastPart($0.key)) }
         guard !ids.isEmpty else { return slice }
         let runs = try await read(ids.map { .one(keys.run($0)) }, at: first.revision)
-        let entries = zip(ids, runs.responses).compactMap { id, response in
-            response.entries.first.map { (id, $0) }
-        }
-        try await loadJobs(ofRuns: entries, at: first.revision, into: &slice)
+        try await loadJobs(ofRuns: ids, runs.responses[...], into: &slice)
         return slice
     }
 
@@ -275,9 +247,7 @@ extension EtcdLeaseStore {
                 else {
                     throw .sessionLost
                 }
-                let value = try decoding("session \(session)") { () throws(UnreadableValue) in
-                    try SessionValue(entry.value)
-                }
+                let value = try decoding("session \(session)") { try SessionValue(entry.value) }
                 if let end = value.end {
                     // The open runs of an expired session are left to the node that takes them
                     // over.
@@ -286,11 +256,10 @@ extension EtcdLeaseStore {
                 }
                 var living = value
                 living.end = nil
-                slice.add(session: session, living, beat: Beat(entry.version - 1))
+                slice.add(session: session, living, beat: entry.beat)
                 let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.closeSession(session, at: gateway.clock)
                 }
-                let beat = Beat(entry.version - 1)
                 let failed: Set<UID>?
                 do throws(StoreError) {
                     failed = try await write(
@@ -299,7 +268,8 @@ extension EtcdLeaseStore {
                         .eachJob,
                         if: value.end == nil ? [.exists(keys.liveSession(session))] : [],
                         with: value.end == nil
-                            ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
+                            ? end(session, value, beat: entry.beat, at: gateway.clock, nonce: nonce)
+                            : [],
                         in: &turn
                     )
                 } catch {

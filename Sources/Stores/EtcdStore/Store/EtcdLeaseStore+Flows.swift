@@ -12,17 +12,32 @@ extension EtcdLeaseStore {
         return try await withTurn("updating a chain") { turn throws(StoreError) in
             while true {
                 let first = try await read([.one(keys.counters)])
-                var slice = slice()
-                try add(counters: first.responses[0], in: &slice)
-                slice.revision = first.revision
-                var (model, outcome) = try await decide(on: &slice) {
+                var slice = try slice(counters: first.responses[0], at: first.revision)
+                let (model, outcome) = try await decide(on: &slice) {
                     $0.steer(order, at: gateway.clock)
                 }
-                try await post(writes, &slice, &model)
-                if try await write(slice, model, .whole, in: &turn) == [] { return outcome }
-                try await wait(for: &turn)
+                if try await writeOrWait(slice, model, writes, in: &turn) { return outcome }
             }
         }
+    }
+
+    /// Writes `model` and `writes` atomically; on a conflict, waits for the next round instead.
+    ///
+    /// - Returns: Whether they were written.
+    func writeOrWait(
+        _ slice: EtcdSlice,
+        _ model: StoreModel,
+        _ writes: [LedgerWrite],
+        recording request: (keys: [EtcdKey], outcome: RequestOutcomeValue)? = nil,
+        in turn: inout Turn
+    ) async throws(StoreError) -> Bool {
+        var (slice, model) = (slice, model)
+        try await post(writes, &slice, &model)
+        let isNew = request?.keys.map(slice.unchanged) ?? []
+        let record = request.map { [KeyOperation.put($0.keys[0], $0.outcome.bytes)] } ?? []
+        let failed = try await write(slice, model, .whole, if: isNew, with: record, in: &turn)
+        if failed != [] { try await wait(for: &turn) }
+        return failed == []
     }
 
     /// Repeats `call` until the slice has all the data it needs, and returns the resulting model.
@@ -89,18 +104,13 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunID] {
         var entries = page.entries
         if page.hasMore, let last = entries.last {
-            let rest = EtcdKey(last.key.bytes + [0])
+            let rest = last.key.successor
             try await pages(under: keys.closed(of: job), from: rest, at: revision, size: 1_000) {
                 entries += $0
                 return true
             }
         }
-        var runs: [RunID] = []
-        for entry in entries {
-            let (run, summary) = try closedRun(entry)
-            if times.contains(summary.scheduledTime) { runs.append(run) }
-        }
-        return runs
+        return try entries.map(closedRun).filter { times.contains($1.scheduledTime) }.map(\.0)
     }
 
     /// Sends `transaction` with the changes in `model`, per group or as a whole.
@@ -125,7 +135,7 @@ extension EtcdLeaseStore {
             case .eachJob: facts.groups(changing: changed)
             case .whole: [facts.whole(changing: changed)]
             }
-        let (all, others) = slice.groupWrites(groups, jobs, delta, keys)
+        let (all, others) = slice.groupWrites(groups, jobs, delta)
         var lost: Set<UID> = []
         var writes: [GroupWrite] = []
         for write in all {

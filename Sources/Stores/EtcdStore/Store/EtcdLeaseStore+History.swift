@@ -12,11 +12,7 @@ extension EtcdLeaseStore {
         let response = try await send(
             EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.absent)])
         )
-        var slice = slice()
-        let head = try decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, response.ranges.first ?? RangeResponse())
-            return slice.head.head
-        }
+        let head = try slice(head: response.ranges.first ?? RangeResponse()).head.head
         reachability.markReachable()
         return StoreIdentity(
             id: known.id,
@@ -65,10 +61,7 @@ extension EtcdLeaseStore {
     }
 
     private func adoptIdentity(_ bytes: [UInt8]) throws(StoreError) -> IdentityValue {
-        let found: IdentityValue
-        do throws(UnreadableValue) {
-            found = try IdentityValue(bytes)
-        } catch {
+        guard let found = ifValid({ try IdentityValue(bytes) }) else {
             throw foreignDataError(keys.identity)
         }
         guard found.schema <= IdentityValue.schema else {
@@ -105,19 +98,14 @@ extension EtcdLeaseStore {
         cache.forgetAll()
         let now = gateway.clock
         try await endAllSessions(at: now)
-        let reading = try await read([.one(keys.head)])
-        var slice = slice()
-        try self.decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.responses[0])
-        }
+        let slice = try await readHead()
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
         var jobs: [UID] = []
-        try await pages(under: keys.jobs, at: reading.revision, .keysOnly) {
+        try await allPages(under: keys.jobs, at: slice.revision, .keysOnly) {
             entries throws(StoreError) in
             for entry in entries where entry.key.bytes.last == UInt8(ascii: "c") {
                 jobs.append(try job(of: entry.key))
             }
-            return true
         }
         for uid in jobs { try await accept(uid, of: epoch, at: now) }
         try await beginEpoch(beyond: past)
@@ -126,9 +114,7 @@ extension EtcdLeaseStore {
     }
 
     private func job(of key: EtcdKey) throws(StoreError) -> UID {
-        try decoding("the key \(key)") { () throws(UnreadableValue) in
-            try keys.jobAndRest(key, under: keys.jobs).0
-        }
+        try decoding("the key \(key)") { try keys.jobAndRest(key, under: keys.jobs).0 }
     }
 
     private func endAllSessions(at now: Instant) async throws(StoreError) {
@@ -142,17 +128,11 @@ extension EtcdLeaseStore {
             var transaction = EtcdTransaction()
             if !isMarked { transaction.success.append(.put(keys.accepting, [])) }
             for entry in living {
-                let (id, value) = try self.decoding("a session") { () throws(UnreadableValue) in
+                let (id, value) = try decoding("a session") {
                     (SessionID(try keys.lastNumber(entry.key)), try SessionValue(entry.value))
                 }
                 transaction.conditions.append(.version(entry.key, entry.version))
-                transaction.success += end(
-                    id,
-                    value,
-                    beat: Beat(entry.version - 1),
-                    at: now,
-                    nonce: 0
-                )
+                transaction.success += end(id, value, beat: entry.beat, at: now, nonce: 0)
             }
             _ = try await send(transaction)
         }
@@ -160,39 +140,35 @@ extension EtcdLeaseStore {
 
     /// Moves one job's cursor to `now`, closes its runs and drops its waiting starts.
     private func accept(_ uid: UID, of epoch: UInt32, at now: Instant) async throws(StoreError) {
-        var attempt = 0
-        while true {
+        for attempt in 1... {
             var slice = slice()
             try await load([uid], everythingOf: true, into: &slice)
             // The upcoming epoch determines where fencing tokens continue.
             slice.model.epoch = epoch
-            let before = slice.model
-            var model = before
+            var model = slice.model
             _ = model.acceptHistory(at: now)
-            let delta = StoreDelta(from: before, to: model)
-            guard let write = slice.jobWrites(delta, to: model, keys).first else { return }
+            let delta = StoreDelta(from: slice.model, to: model)
+            guard let write = slice.jobWrites(delta, to: model).first else { return }
             let transaction = EtcdTransaction(
                 conditions: write.conditions,
                 success: EtcdTransaction.grouped(write.operations, width: 100)
             )
             if try await send(transaction).isSuccess { return }
-            attempt += 1
             try await backOff(attempt, "job \(uid)")
         }
     }
 
     private func beginEpoch(beyond past: UInt32) async throws(StoreError) {
-        var attempt = 0
-        while true {
+        for attempt in 1... {
             let reading = try await read([
                 .one(keys.head), .one(keys.counters), .one(keys.sessionCount),
             ])
             var slice = slice()
             slice.model.counters.sessions = try decodeCount(reading.responses[2].entries.first)
             slice.add(keys.sessionCount, reading.responses[2])
-            try self.decoding("the job list's head") { () throws(UnreadableValue) in
-                try slice.add(head: keys.head, reading.responses[0])
-                try slice.add(counters: keys.counters, reading.responses[1])
+            try decoding("the job list's head") {
+                try slice.add(head: reading.responses[0])
+                try slice.add(counters: reading.responses[1])
             }
             var model = slice.model
             _ = model.acceptHistory(beyond: past, at: gateway.clock)
@@ -212,7 +188,6 @@ extension EtcdLeaseStore {
                 ]
             )
             if try await send(transaction).isSuccess { return }
-            attempt += 1
             try await backOff(attempt, "the job list's head")
         }
     }

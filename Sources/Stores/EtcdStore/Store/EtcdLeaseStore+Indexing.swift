@@ -40,10 +40,9 @@ extension EtcdLeaseStore {
             )
         } else {
             update.state = RunIndexState(resumeKey: keys.runs.bytes)
-            try await pages(under: keys.runIndex, size: 5_000, .keysOnly) {
+            try await allPages(under: keys.runIndex, size: 5_000, .keysOnly) {
                 entries throws(StoreError) in
                 try await write(entries.map { .delete($0.key) }, in: &update)
-                return true
             }
         }
         update.state.revision = revision

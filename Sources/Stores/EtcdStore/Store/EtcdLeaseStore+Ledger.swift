@@ -78,18 +78,13 @@ extension EtcdLeaseStore {
             into: &slice
         )
         var running: [UID] = []
-        try await pages(under: keys.open, at: revision, size: 1_000) { entries in
+        try await allPages(under: keys.open, at: revision, size: 1_000) { entries in
             running += entries.map { UID(String(decoding: $0.value, as: UTF8.self)) }
-            return true
         }
         // A job never changes its tenant, so the cache is reliable here.
         var owners = running.reduce(into: [UID: String]()) { $0[$1] = cache[$1]?.gate?.name.tenant }
         var others = self.slice()
-        try await load(
-            Array(Set(running).subtracting(owners.keys)),
-            everythingOf: false,
-            into: &others
-        )
+        try await load(jobs: Array(Set(running).subtracting(owners.keys)), into: &others)
         owners.merge(others.model.jobs.mapValues(\.cursor.name.tenant)) { $1 }
         for tenant in tenants {
             slice.model.runningByTenant[tenant] = running.count { owners[$0] == tenant }
@@ -100,7 +95,7 @@ extension EtcdLeaseStore {
 extension EtcdSlice {
     /// The conditions that each tenant still has no quota, or has started nothing since the slice
     /// was read.
-    func quotaConditions(_ keys: StoreKeys) -> [KeyCondition] {
+    var quotaConditions: [KeyCondition] {
         model.tenants.sorted().map { tenant in
             let isLimited = model.runningByTenant[tenant] != nil
             return unchanged(

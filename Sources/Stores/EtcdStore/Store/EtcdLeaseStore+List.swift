@@ -46,13 +46,10 @@ extension EtcdLeaseStore {
         // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
-            throw .incompatible("request ID \(id) was already used for a different request")
+            throw .reused(id)
         }
-        let found = try await read([.one(keys.batch(sequence))]).responses[0].entries.first
-        guard let found else { throw gone }
-        return try decoding("commit \(sequence)") { () throws(UnreadableValue) in
-            try ChangeBatch(found.value)
-        }
+        guard let found = try await entry(keys.batch(sequence)) else { throw gone }
+        return try decoding("commit \(sequence)") { try ChangeBatch(found.value) }
     }
 
     // MARK: What a commit reads
@@ -69,17 +66,13 @@ extension EtcdLeaseStore {
         let first = try await read(
             fixed + dedupKeys.map(KeyRange.one) + names.map { .one(keys.object($0)) }
         )
-        try decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, first.responses[0])
-        }
+        try decoding("the job list's head") { try slice.add(head: first.responses[0]) }
         try add(counters: first.responses[1], in: &slice)
         if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
             return kept
         }
         for (name, response) in zip(names, first.responses[4...]) {
-            try decoding("\(name)") { () throws(UnreadableValue) in
-                try slice.add(object: name, at: keys.object(name), response)
-            }
+            try add(object: name, response, in: &slice)
         }
         try await load(jobsOf: names, edits, at: first.revision, into: &slice)
         return nil
@@ -94,9 +87,7 @@ extension EtcdLeaseStore {
         let jobs = names.filter { $0.kind == .job }.compactMap { slice.model.objects[$0]?.uid }
         let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
         for (uid, response) in zip(jobs, reading.responses) {
-            try self.decoding("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, response)
-            }
+            try decoding("job \(uid)") { try slice.add(job: uid, response) }
             guard slice.model.jobs[uid] != nil else {
                 throw .corrupt("etcd, prefix \(settings.prefix): job \(uid) has no cursor")
             }
@@ -109,8 +100,7 @@ extension EtcdLeaseStore {
             at: revision,
             into: &slice
         )
-        for uid in jobs where deleted.contains(uid) {
-            guard (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 else { continue }
+        for uid in jobs where deleted.contains(uid) && slice.hasWaiting(uid) {
             try await load(allWaitingFor: uid, at: revision, into: &slice)
         }
     }
@@ -140,14 +130,12 @@ extension EtcdLeaseStore {
             .put(keys.batch(batch.position.revision.sequence), batch.bytes),
             .put(dedupKeys[0], dedupRecord.bytes),
         ]
-        if let pulses = slice.pulseWrite(to: model, keys) { operations.append(pulses) }
+        if let pulses = slice.pulseWrite(to: model) { operations.append(pulses) }
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         for uid in compared where comparesAll || slice.isRecreated(uid, in: delta) {
-            transaction.conditions.append(
-                .modified(keys.cursor(uid), at: slice.storedJobs[uid]?.cursorRevision ?? 0)
-            )
+            transaction.conditions.append(slice.unchanged(cursorOf: uid))
         }
-        operations += slice.gateWrites(delta, keys) + delta.ledgerOperations(keys)
+        operations += slice.gateWrites(delta) + delta.ledgerOperations(keys)
         let width = EtcdTransaction.width - transaction.conditions.count
         guard width >= 16 else {
             throw .tooLarge(
@@ -170,12 +158,8 @@ extension EtcdLeaseStore {
 
     package func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord? {
         try await ready()
-        guard let entry = try await read([.one(keys.object(key))]).responses[0].entries.first else {
-            return nil
-        }
-        return try decoding("\(key)") { () throws(UnreadableValue) in
-            try ObjectRecord(entry.value)
-        }
+        guard let entry = try await entry(keys.object(key)) else { return nil }
+        return try decoding("\(key)") { try ObjectRecord(entry.value) }
     }
 
     package func changes(
@@ -183,11 +167,7 @@ extension EtcdLeaseStore {
         limit: Int
     ) async throws(StoreError) -> [ChangeBatch] {
         try await ready()
-        let reading = try await read([.one(keys.head)])
-        var slice = slice()
-        try self.decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.responses[0])
-        }
+        let slice = try await readHead()
         // This only checks that `revision` is not too old; the model has no batches yet.
         _ = try slice.model.changes(after: revision, limit: 0)
         let limit = bounded(limit)
@@ -196,15 +176,11 @@ extension EtcdLeaseStore {
         try await pages(
             under: keys.batches,
             from: keys.batch(revision.sequence + 1),
-            at: reading.revision,
+            at: slice.revision,
             size: min(limit, 100)
         ) { entries throws(StoreError) in
             for entry in entries.prefix(limit - batches.count) {
-                batches.append(
-                    try self.decoding("a commit") { () throws(UnreadableValue) in
-                        try ChangeBatch(entry.value)
-                    }
-                )
+                batches.append(try decoding("a commit") { try ChangeBatch(entry.value) })
             }
             return batches.count < limit
         }
@@ -216,26 +192,18 @@ extension EtcdLeaseStore {
         limit: Int
     ) async throws(StoreError) -> (records: [ObjectRecord], position: Position) {
         try await ready()
-        let reading = try await read([.one(keys.head)])
-        var slice = slice()
-        try self.decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.responses[0])
-        }
+        let slice = try await readHead()
         let limit = bounded(limit)
         var records: [ObjectRecord] = []
         guard limit > 0 else { return ([], slice.head.head) }
         try await pages(
             under: keys.objects,
-            from: key.map(keys.objectAfter),
-            at: reading.revision,
+            from: key.map { keys.object($0).successor },
+            at: slice.revision,
             size: min(limit, settings.pageSize)
         ) { entries throws(StoreError) in
             for entry in entries.prefix(limit - records.count) {
-                records.append(
-                    try self.decoding("an object") { () throws(UnreadableValue) in
-                        try ObjectRecord(entry.value)
-                    }
-                )
+                records.append(try decoding("an object") { try ObjectRecord(entry.value) })
             }
             return records.count < limit
         }
@@ -255,7 +223,7 @@ extension EtcdSlice {
 
     /// Returns a commit's writes for its jobs: their gates, the cursors of new jobs, the skips of
     /// restored ones, and the removal of deleted jobs' waiting starts.
-    func gateWrites(_ delta: StoreDelta, _ keys: StoreKeys) -> [KeyOperation] {
+    func gateWrites(_ delta: StoreDelta) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
             operations.append(.put(keys.gate(entry.key), entry.value.gateValue.bytes))
@@ -284,7 +252,7 @@ extension EtcdSlice {
             cursor.overlapTriggers = []
             // A large commit does not compare the cursor, and must not undo the end of a run.
             let write = EtcdTransaction(
-                conditions: [.modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)],
+                conditions: [unchanged(cursorOf: uid)],
                 success: [.put(keys.cursor(uid), cursor.bytes)]
             )
             operations.append(.nested(write))

@@ -10,16 +10,27 @@ extension EtcdLeaseStore {
         everythingOf isWhole: Bool,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try add(jobs, reading.responses, in: &slice)
+        let revision = try await load(jobs: jobs, into: &slice)
         guard isWhole else { return }
         for uid in jobs {
-            let open = try await openRuns(of: uid, in: slice, at: reading.revision)
-            try await load(runs: open, at: reading.revision, into: &slice)
+            let open = try await openRuns(of: uid, in: slice, at: revision)
+            try await load(runs: open, at: revision, into: &slice)
         }
-        for uid in jobs where (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 {
-            try await load(allWaitingFor: uid, at: reading.revision, into: &slice)
+        for uid in jobs where slice.hasWaiting(uid) {
+            try await load(allWaitingFor: uid, at: revision, into: &slice)
         }
+    }
+
+    /// Loads the gates and cursors of `jobs`, and returns the revision at which they were read.
+    @discardableResult
+    func load(
+        jobs: [UID],
+        at revision: Int64 = 0,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) -> Int64 {
+        let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
+        try add(jobs, reading.responses, in: &slice)
+        return reading.revision
     }
 
     /// Adds the jobs read as `responses` to `slice`, and caches them for later claims.
@@ -29,9 +40,7 @@ extension EtcdLeaseStore {
         in slice: inout EtcdSlice
     ) throws(StoreError) {
         for (uid, response) in zip(jobs, responses) {
-            try decoding("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, response)
-            }
+            try decoding("job \(uid)") { try slice.add(job: uid, response) }
             if let stored = slice.storedJobs[uid] { cache.remember(stored, of: uid) }
         }
     }
@@ -45,10 +54,21 @@ extension EtcdLeaseStore {
         let reading = try await read(ids.map { .one(keys.run($0)) }, at: revision)
         for (id, response) in zip(ids, reading.responses) {
             guard let entry = response.entries.first else { continue }
-            try self.decoding("run \(id)") { () throws(UnreadableValue) in
-                try slice.add(run: id, entry)
-            }
+            slice.model.add(try decode(run: id, entry))
         }
+    }
+
+    func decode(run id: RunID, _ entry: KeyEntry) throws(StoreError) -> StoredRun {
+        try decoding("run \(id)") { try StoredRun(id, entry.value) }
+    }
+
+    func add(
+        object name: ObjectKey,
+        _ response: RangeResponse,
+        in slice: inout EtcdSlice
+    ) throws(StoreError) {
+        guard let entry = slice.add(keys.object(name), response) else { return }
+        slice.model.objects[name] = try decoding("\(name)") { try ObjectRecord(entry.value) }
     }
 
     /// Returns the ids of a job's open runs, from its cursor or, if there are too many for that,
@@ -62,9 +82,8 @@ extension EtcdLeaseStore {
         if let ids = open.ids { return ids }
         let value = Array(uid.text.utf8)
         var ids: [RunID] = []
-        try await pages(under: keys.open, at: revision, size: 1_000) { entries throws(StoreError) in
+        try await allPages(under: keys.open, at: revision, size: 1_000) { entries in
             ids += entries.filter { $0.value == value }.map { RunID(keys.lastPart($0.key)) }
-            return true
         }
         return ids.sorted()
     }
@@ -75,17 +94,15 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         var entries: [KeyEntry] = []
-        try await pages(under: keys.waiting(of: uid), at: revision) { page throws(StoreError) in
-            entries += page
-            return true
-        }
+        try await allPages(under: keys.waiting(of: uid), at: revision) { entries += $0 }
         for entry in entries { try add(waiting: entry, in: &slice) }
     }
 
     func add(waiting entry: KeyEntry, in slice: inout EtcdSlice) throws(StoreError) {
-        try decoding("a trigger") { () throws(UnreadableValue) in
-            try slice.add(trigger: TriggerID(try keys.lastNumber(entry.key)), entry)
-        }
+        let waiting = try decode(waiting: entry)
+        // Ignore triggers of a deleted job: a race with the deletion may have left one behind.
+        guard slice.model.jobs[waiting.trigger.key.job]?.cursor.isDeleted != true else { return }
+        slice.model.add(waiting)
     }
 
     /// Loads at most one waiting trigger per job, since most calls only ask whether any exists.
@@ -94,7 +111,7 @@ extension EtcdLeaseStore {
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let busy = jobs.filter { (slice.storedJobs[$0]?.cursor?.waiting ?? 0) > 0 }
+        let busy = jobs.filter { slice.hasWaiting($0) }
         guard !busy.isEmpty else { return }
         let ranges = busy.map { KeyRange.all(under: keys.waiting(of: $0), limit: 1) }
         for response in try await read(ranges, at: revision).responses {
@@ -105,9 +122,28 @@ extension EtcdLeaseStore {
 
     /// Loads the counters that triggers and pulses are numbered by.
     func add(counters response: RangeResponse, in slice: inout EtcdSlice) throws(StoreError) {
-        try decoding("the counters") { () throws(UnreadableValue) in
-            try slice.add(counters: keys.counters, response)
-        }
+        try decoding("the counters") { try slice.add(counters: response) }
+    }
+
+    func slice(counters: RangeResponse, at revision: Int64) throws(StoreError) -> EtcdSlice {
+        var slice = slice()
+        try add(counters: counters, in: &slice)
+        slice.revision = revision
+        return slice
+    }
+
+    func slice(head response: RangeResponse) throws(StoreError) -> EtcdSlice {
+        var slice = slice()
+        try decoding("the job list's head") { try slice.add(head: response) }
+        return slice
+    }
+
+    /// Starts a slice with the current head of the job list.
+    func readHead() async throws(StoreError) -> EtcdSlice {
+        let reading = try await read([.one(keys.head)])
+        var slice = try slice(head: reading.responses[0])
+        slice.revision = reading.revision
+        return slice
     }
 
     // MARK: Remembered requests
@@ -136,7 +172,7 @@ extension EtcdLeaseStore {
         var found: RequestOutcomeValue?
         for (key, response) in zip(dedupKeys, responses) {
             guard let entry = slice.add(key, response), found == nil else { continue }
-            found = try decoding("a request's stored result") { () throws(UnreadableValue) in
+            found = try decoding("a request's stored result") {
                 try RequestOutcomeValue(entry.value)
             }
         }

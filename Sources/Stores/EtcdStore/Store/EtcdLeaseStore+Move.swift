@@ -25,7 +25,7 @@ extension EtcdLeaseStore: MoveTarget {
         var start = keys.everything
         for (key, value) in own.sorted(by: { $0.key < $1.key }) {
             operations += [.deleteAll(KeyRange(start: start, end: key.bytes)), .put(key, value)]
-            start = EtcdKey(key.bytes + [0])
+            start = key.successor
         }
         operations.append(.deleteAll(.all(under: keys.everything, from: start)))
         try await commit(operations, ifStoreIs: id)
@@ -37,14 +37,14 @@ extension EtcdLeaseStore: MoveTarget {
     package func insert(moved items: [MovedItem], for ticket: MoveTicket) async throws(StoreError) {
         let jobs = Set(items.compactMap(\.neededJob)).sorted()
         var slice = slice()
-        try await load(jobs, everythingOf: false, into: &slice)
+        try await load(jobs: jobs, into: &slice)
         var model = slice.model
         try model.insert(moved: items)
         let delta = StoreDelta(from: slice.model, to: model)
         var operations =
             jobs.isEmpty
-            ? slice.gateWrites(delta, keys)
-            : slice.jobWrites(delta, to: model, keys).flatMap(\.operations)
+            ? slice.gateWrites(delta)
+            : slice.jobWrites(delta, to: model).flatMap(\.operations)
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         operations += delta.ledgerOperations(keys)
         for case .request(let id, let outcome) in items {

@@ -27,9 +27,9 @@ extension EtcdLeaseStore {
 
     func allJobs() async throws(StoreError) -> [UID: EtcdSlice.StoredJob] {
         var storedJobs: [UID: EtcdSlice.StoredJob] = [:]
-        try await pages(under: keys.jobs) { entries throws(StoreError) in
+        try await allPages(under: keys.jobs) { entries throws(StoreError) in
             for entry in entries {
-                try decoding("the key \(entry.key)") { () throws(UnreadableValue) in
+                try decoding("the key \(entry.key)") {
                     let (uid, rest) = try keys.jobAndRest(entry.key, under: keys.jobs)
                     if rest == [UInt8(ascii: "c")] {
                         storedJobs[uid, default: .init()].cursor = try CursorValue(entry.value)
@@ -40,15 +40,13 @@ extension EtcdLeaseStore {
                     }
                 }
             }
-            return true
         }
         return storedJobs
     }
 
     /// Sends the deletions in transactions of up to 100 operations.
     private func remove(_ operations: [KeyOperation]) async throws(StoreError) {
-        for start in stride(from: 0, to: operations.count, by: 100) {
-            let batch = operations[start..<min(start + 100, operations.count)]
+        for batch in operations.chunks(of: 100) {
             _ = try await send(EtcdTransaction(success: Array(batch)))
         }
     }
@@ -59,11 +57,11 @@ extension EtcdLeaseStore {
         at now: Instant
     ) async throws(StoreError) -> Int {
         var removed = 0
-        var current: (job: UID, trim: RunPruner)?
-        try await pages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
+        var current: (job: UID, pruner: RunPruner)?
+        try await allPages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
             var operations: [KeyOperation] = []
             for entry in entries {
-                let (uid, id) = try decoding("a closed run") { () throws(UnreadableValue) in
+                let (uid, id) = try decoding("a closed run") {
                     let (uid, id) = try keys.jobAndRest(entry.key, under: keys.closed)
                     return (uid, try keys.runID(id))
                 }
@@ -72,7 +70,7 @@ extension EtcdLeaseStore {
                 if current?.job != uid {
                     current = (uid, RunPruner(keeping: keep.runs, for: keep.age, at: now))
                 }
-                let isExpired = current?.trim.shouldPrune(
+                let isExpired = current?.pruner.shouldPrune(
                     finishedAt: summary.finishedAt,
                     isFailure: summary.isFailure
                 )
@@ -81,21 +79,19 @@ extension EtcdLeaseStore {
                 removed += 1
             }
             try await remove(operations)
-            return true
         }
         return removed
     }
 
     private func pruneSkips(before oldest: Instant) async throws(StoreError) -> Int {
         var removed = 0
-        try await pages(under: keys.skips, size: 1_000) { entries throws(StoreError) in
+        try await allPages(under: keys.skips, size: 1_000) { entries throws(StoreError) in
             var operations: [KeyOperation] = []
             for entry in entries where try skip(entry).at < oldest {
                 operations.append(.delete(entry.key))
             }
             removed += operations.count
             try await remove(operations)
-            return true
         }
         return removed
     }
@@ -104,20 +100,15 @@ extension EtcdLeaseStore {
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
         let oldest = now - deadSessionRetention
         var old: [KeyEntry] = []
-        let revision = try await pages(under: keys.deadSession) { entries throws(StoreError) in
+        let revision = try await allPages(under: keys.deadSession) { entries throws(StoreError) in
             for entry in entries {
-                let end = try decoding("a session") { () throws(UnreadableValue) in
-                    try SessionValue(entry.value).end
-                }
+                let end = try decoding("a session") { try SessionValue(entry.value).end }
                 if let end, end.at < oldest { old.append(entry) }
             }
-            return true
         }
         var ranges: [KeyRange] = []
         for entry in old {
-            let id = try decoding("a session") { () throws(UnreadableValue) in
-                SessionID(try keys.lastNumber(entry.key))
-            }
+            let id = try decoding("a session") { SessionID(try keys.lastNumber(entry.key)) }
             ranges.append(.all(under: keys.open(by: id), .countOnly))
         }
         let counts = try await read(ranges, at: revision).responses.map(\.count)
@@ -140,16 +131,13 @@ extension EtcdLeaseStore {
             if try await purge(uid, stored, fence: cursor.fence) { kept.remove(uid) }
         }
         var gone: [KeyEntry] = []
-        try await pages(under: keys.objects) { entries throws(StoreError) in
+        try await allPages(under: keys.objects) { entries throws(StoreError) in
             for entry in entries {
-                let record = try decoding("an object") { () throws(UnreadableValue) in
-                    try ObjectRecord(entry.value)
-                }
+                let record = try decoding("an object") { try ObjectRecord(entry.value) }
                 guard record.isDeleted, record.updatedAt < oldest, !kept.contains(record.uid)
                 else { continue }
                 gone.append(entry)
             }
-            return true
         }
         var removed = 0
         for entry in gone {
@@ -172,21 +160,16 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
         for index in [keys.closed(of: uid), keys.skips(of: uid), keys.waiting(of: uid)] {
-            try await pages(under: index, size: 500) { entries throws(StoreError) in
+            try await allPages(under: index, size: 500) { entries throws(StoreError) in
                 var operations: [KeyOperation] = []
                 for entry in entries {
                     operations += try removals(of: entry, under: index, of: uid)
                 }
                 try await remove(operations)
-                return true
             }
         }
-        let reading = try await read([.one(keys.head)])
-        var slice = slice()
-        var head = try self.decoding("the job list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.responses[0])
-            return slice.head
-        }
+        let slice = try await readHead()
+        var head = slice.head
         head.fenceFloor = max(head.fenceFloor, fence)
         let transaction = EtcdTransaction(
             conditions: [
@@ -211,9 +194,7 @@ extension EtcdLeaseStore {
             return [.delete(entry.key), .delete(keys.run(id))]
         }
         guard index == keys.waiting(of: uid) else { return [.delete(entry.key)] }
-        let waiting = try decoding("a trigger") { () throws(UnreadableValue) in
-            try PendingTrigger(TriggerID(try keys.lastNumber(entry.key)), entry.value).trigger
-        }
+        let waiting = try decode(waiting: entry).trigger
         return [.delete(entry.key), .delete(keys.due(waiting.id, at: waiting.notBefore))]
     }
 
@@ -222,12 +203,8 @@ extension EtcdLeaseStore {
     private func pruneBatches(keeping kept: Int) async throws(StoreError) -> Int {
         var rounds = 0
         while true {
-            let reading = try await read([.one(keys.head)])
-            var slice = slice()
-            var head = try self.decoding("the job list's head") { () throws(UnreadableValue) in
-                try slice.add(head: keys.head, reading.responses[0])
-                return slice.head
-            }
+            let slice = try await readHead()
+            var head = slice.head
             let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
             guard first > 0 else { return 0 }
             if UInt64(first) > head.prunedThrough {
@@ -242,14 +219,14 @@ extension EtcdLeaseStore {
                     continue
                 }
             }
-            return try await removeBatches(through: head.prunedThrough)
+            return try await remove(under: keys.batches, before: keys.batch(head.prunedThrough + 1))
         }
     }
 
-    private func removeBatches(through sequence: UInt64) async throws(StoreError) -> Int {
+    /// Deletes the keys under `prefix` that sort before `end`, and returns their number.
+    func remove(under prefix: EtcdKey, before end: EtcdKey) async throws(StoreError) -> Int {
         var removed = 0
-        let end = keys.batch(sequence + 1)
-        try await pages(under: keys.batches, size: 500, .keysOnly) { entries throws(StoreError) in
+        try await pages(under: prefix, size: 500, .keysOnly) { entries throws(StoreError) in
             let old = entries.filter { $0.key < end }
             removed += old.count
             try await remove(old.map { .delete($0.key) })

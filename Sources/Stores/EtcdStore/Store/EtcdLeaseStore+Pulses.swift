@@ -18,9 +18,9 @@ extension EtcdLeaseStore {
         let pulseKeys = [keys.head, keys.counters, keys.triggerPulse, keys.killPulse]
         let reading = try await read(pulseKeys.map(KeyRange.one))
         var slice = slice()
-        try self.decoding("the store's own keys") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.responses[0])
-            try slice.add(counters: keys.counters, reading.responses[1])
+        try decoding("the store's own keys") {
+            try slice.add(head: reading.responses[0])
+            try slice.add(counters: reading.responses[1])
         }
         let versions = reading.responses[2...].map { $0.entries.first?.version ?? 0 }
         let pulse = StorePulse(
@@ -50,7 +50,7 @@ extension EtcdLeaseStore {
         return try await readPulse().pulse
     }
 
-    /// Sends `transaction`, which must include the ``EtcdSlice/pulseWrite(to:_:)`` of `model`, if
+    /// Sends `transaction`, which must include the ``EtcdSlice/pulseWrite(to:)`` of `model`, if
     /// any.
     ///
     /// If that step could not raise the counters, they are raised afterwards for members running
@@ -94,13 +94,13 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// How much of a transaction's width ``pulseWrite(to:_:)`` takes below its own level.
+    /// How much of a transaction's width ``pulseWrite(to:)`` takes below its own level.
     static let pulseWidth = 4
 
     func movesPulses(_ after: StoreModel) -> Bool { raising(counters, as: after) != counters }
 
     /// The operation that advances the pulses to match `after`, or `nil` if they are unchanged.
-    func pulseWrite(to after: StoreModel, _ keys: StoreKeys) -> KeyOperation? {
+    func pulseWrite(to after: StoreModel) -> KeyOperation? {
         let raised = raising(counters, as: after)
         guard raised != counters else { return nil }
         let isNew = revisions[keys.counters, default: 0] == 0

@@ -30,7 +30,7 @@ extension EtcdLeaseStore {
         let (size, lowest) = (min(settings.pageSize, max(50, limit)), filter.lowestID ?? "")
         try await pages(
             under: keys.runs,
-            from: filter.before.map { EtcdKey(keys.run($0).bytes + [0]) },
+            from: filter.before.map { keys.run($0).successor },
             size: size
         ) { entries throws(StoreError) in
             let runs = try entries.map(runRecord)
@@ -54,12 +54,11 @@ extension EtcdLeaseStore {
         _ filter: RunFilter,
         _ limit: Int
     ) async throws(StoreError) -> [RunRecord] {
-        let first = try await read([.all(under: keys.job(job))])
         var slice = slice()
-        try add([job], first.responses, in: &slice)
-        var open = try await openRuns(of: job, in: slice, at: first.revision).sorted(by: >)
+        let revision = try await load(jobs: [job], into: &slice)
+        var open = try await openRuns(of: job, in: slice, at: revision).sorted(by: >)
         guard filter.states != [.open] else {
-            return Array(try await records(open, filter, at: first.revision).prefix(limit))
+            return Array(try await records(open, filter, at: revision).prefix(limit))
         }
         var found: [RunRecord] = []
         var examined = 0
@@ -67,7 +66,7 @@ extension EtcdLeaseStore {
         try await pages(
             under: keys.closed(of: job),
             from: filter.before.map { keys.closed($0, of: job) },
-            at: first.revision,
+            at: revision,
             size: max(50, min(limit, settings.pageSize))
         ) { entries throws(StoreError) in
             var ids: [RunID] = []
@@ -77,7 +76,7 @@ extension EtcdLeaseStore {
                 let time = summary.scheduledTime
                 if filter.from ?? time <= time, time <= filter.through ?? time { ids.append(id) }
             }
-            found += try await records(ids, filter, at: first.revision)
+            found += try await records(ids, filter, at: revision)
             examined += entries.count
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
@@ -91,7 +90,7 @@ extension EtcdLeaseStore {
             guard filter.isForDisplay, let from = filter.from else { return true }
             return try mayHaveRuns(since: from, after: entries)
         }
-        if found.count < limit { found += try await records(open, filter, at: first.revision) }
+        if found.count < limit { found += try await records(open, filter, at: revision) }
         return Array(found.prefix(limit))
     }
 
@@ -135,7 +134,7 @@ extension EtcdLeaseStore {
     }
 
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
-        try decoding("the index of closed runs") { () throws(UnreadableValue) in
+        try decoding("the index of closed runs") {
             try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)
         }
     }
@@ -146,15 +145,12 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         var ids: [RunID] = []
         let index = filter.session.map(keys.open(by:)) ?? keys.open
-        let revision = try await pages(under: index, size: 1_000, .keysOnly) {
-            entries throws(StoreError) in
+        let revision = try await allPages(under: index, size: 1_000, .keysOnly) { entries in
             ids += entries.map { RunID(keys.lastPart($0.key)) }
-            return true
         }
         ids.sort(by: >)
         var found: [RunRecord] = []
-        for start in stride(from: 0, to: ids.count, by: settings.pageSize) {
-            let page = ids[start..<min(start + settings.pageSize, ids.count)]
+        for page in ids.chunks(of: settings.pageSize) {
             found += try await records(Array(page), filter, at: revision)
             if found.count >= limit { break }
         }
@@ -197,7 +193,7 @@ extension EtcdLeaseStore {
     }
 
     func skip(_ entry: KeyEntry) throws(StoreError) -> StoredSkip {
-        try decoding("a skip") { () throws(UnreadableValue) in
+        try decoding("a skip") {
             let last = try keys.lastNumber(entry.key)
             return try StoredSkip(through: Instant(unixMilliseconds: last), entry.value)
         }

@@ -9,10 +9,9 @@ extension EtcdLeaseStore {
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
         try await ready()
-        for start in stride(from: 0, to: past.count, by: Self.restoreBatchSize) {
-            let batch = Array(past[start...].prefix(Self.restoreBatchSize))
+        for batch in past.chunks(of: Self.restoreBatchSize) {
             var rounds = 0
-            while try await !write(past: batch) {
+            while try await !write(past: Array(batch)) {
                 rounds += 1
                 try await backOff(rounds, "restored runs")
             }
@@ -22,13 +21,13 @@ extension EtcdLeaseStore {
     /// Writes `past`, or returns `false` if one of its jobs was created concurrently.
     private func write(past: [RunEvent]) async throws(StoreError) -> Bool {
         var slice = slice()
-        try await load(past.jobs, everythingOf: false, into: &slice)
+        try await load(jobs: past.jobs, into: &slice)
         cache.forget(past.jobs, session: nil)
         try await load(runs: past.runIDs, into: &slice)
         var model = slice.model
         model.restore(past: past, at: gateway.clock)
         let delta = StoreDelta(from: slice.model, to: model)
-        var operations = slice.gateWrites(delta, keys)
+        var operations = slice.gateWrites(delta)
         for run in delta.runs.put {
             let record = run.value.record
             operations += [

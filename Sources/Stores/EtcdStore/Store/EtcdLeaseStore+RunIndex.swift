@@ -98,13 +98,11 @@ extension EtcdLeaseStore {
     }
 
     func runRecord(_ entry: KeyEntry) throws(StoreError) -> RunRecord {
-        try decoding("a run") { () throws(UnreadableValue) in
-            try StoredRun(try keys.runID(of: entry.key), entry.value).record
-        }
+        try decoding("a run") { try StoredRun(try keys.runID(of: entry.key), entry.value).record }
     }
 
     private func runID(_ entry: KeyEntry, under prefix: EtcdKey) throws(StoreError) -> RunID {
-        try decoding("the key of a run") { () throws(UnreadableValue) in
+        try decoding("the key of a run") {
             try keys.runID(entry.key.bytes.dropFirst(prefix.bytes.count))
         }
     }

@@ -71,7 +71,7 @@ extension EtcdLeaseStore {
 
     func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
         guard let entry else { return 0 }
-        return try decoding("the count of sessions") { () throws(UnreadableValue) in
+        return try decoding("the count of sessions") {
             var reader = CompactReader(entry.value)
             return try reader.number()
         }
@@ -82,7 +82,7 @@ extension EtcdLeaseStore {
         ofLive name: KeyEntry,
         at revision: Int64
     ) async throws(StoreError) -> (SessionView, SessionValue)? {
-        let id = try decoding("the session of \(name.key)") { () throws(UnreadableValue) in
+        let id = try decoding("the session of \(name.key)") {
             let text = "/" + String(decoding: name.value, as: UTF8.self)
             return SessionID(try keys.lastNumber(EtcdKey(text)))
         }
@@ -91,34 +91,23 @@ extension EtcdLeaseStore {
             at: revision
         )
         guard let entry = reading.responses[0].entries.first else { return nil }
-        let value = try self.decoding("session \(id)") { () throws(UnreadableValue) in
-            try SessionValue(entry.value)
-        }
+        let value = try decoding("session \(id)") { try SessionValue(entry.value) }
         let open = Int(reading.responses[1].count)
-        return (value.view(id, beat: Beat(entry.version - 1), openRuns: open), value)
+        return (value.view(id, beat: entry.beat, openRuns: open), value)
     }
 
     package func sessions() async throws(StoreError) -> [SessionView] {
         try await ready()
         var entries: [KeyEntry] = []
-        let revision = try await pages(under: keys.liveSession) { page throws(StoreError) in
-            entries += page
-            return true
-        }
-        try await pages(under: keys.deadSession, at: revision) { page throws(StoreError) in
-            entries += page
-            return true
-        }
-        var found: [(id: SessionID, value: SessionValue, beat: Beat)] = []
-        for entry in entries {
-            found.append(
-                try decoding("a session") { () throws(UnreadableValue) in
-                    (
-                        SessionID(try keys.lastNumber(entry.key)), try SessionValue(entry.value),
-                        Beat(entry.version - 1)
-                    )
-                }
-            )
+        let revision = try await allPages(under: keys.liveSession) { entries += $0 }
+        try await allPages(under: keys.deadSession, at: revision) { entries += $0 }
+        let found = try decoding("a session") {
+            try entries.map {
+                try (
+                    id: SessionID(keys.lastNumber($0.key)), value: SessionValue($0.value),
+                    beat: $0.beat
+                )
+            }
         }
         let counts = try await read(
             found.map { .all(under: keys.open(by: $0.id), .countOnly) },
@@ -131,13 +120,10 @@ extension EtcdLeaseStore {
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
         try await ready()
         let nonce = random.next()
-        let reading = try await read([.one(keys.liveSession(session))])
-        guard let entry = reading.responses[0].entries.first,
+        guard let entry = try await entry(keys.liveSession(session)),
             entry.version == observed.rawValue + 1
         else { return false }
-        let value = try self.decoding("session \(session)") { () throws(UnreadableValue) in
-            try SessionValue(entry.value)
-        }
+        let value = try decoding("session \(session)") { try SessionValue(entry.value) }
         let transaction = EtcdTransaction(
             conditions: [.version(keys.liveSession(session), entry.version)],
             success: end(session, value, beat: observed, at: gateway.clock, nonce: nonce),
@@ -149,7 +135,7 @@ extension EtcdLeaseStore {
         }
         // The expiry may be ours: libcurl resends when a reused connection breaks before any
         // response.
-        return try self.decoding("session \(session)") { () throws(UnreadableValue) in
+        return try decoding("session \(session)") {
             try SessionValue(dead.value).end?.nonce == nonce
         }
     }
@@ -170,4 +156,9 @@ extension EtcdLeaseStore {
             .put(keys.deadSession(session), ended.bytes),
         ]
     }
+}
+
+extension KeyEntry {
+    /// The beat of the live session that this key holds.
+    var beat: Beat { Beat(version - 1) }
 }

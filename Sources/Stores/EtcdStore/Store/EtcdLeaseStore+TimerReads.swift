@@ -12,11 +12,9 @@ extension EtcdLeaseStore {
             entries = try await read([.all(under: keys.timers(hash))]).responses[0].entries
         case .all(let after, let limit):
             guard limit > 0 else { return [] }
-            let start = after.map { EtcdKey(keys.timer($0).bytes + [0]) }
-            entries = try await read([.all(under: keys.timers, from: start, limit: limit)])
-                .responses[
-                    0
-                ].entries
+            let start = after.map { keys.timer($0).successor }
+            let range = KeyRange.all(under: keys.timers, from: start, limit: limit)
+            entries = try await read([range]).responses[0].entries
         case .page(let job, let state, let after, let limit):
             guard limit > 0 else { return [] }
             let start = after.map { EtcdKey(keys.queueKey($0, of: job, state).prefixEnd) }
@@ -62,19 +60,15 @@ extension EtcdLeaseStore {
     }
 
     func timer(_ entry: KeyEntry) throws(StoreError) -> TimerRecord {
-        try decoding("a timer") { () throws(UnreadableValue) in
-            try TimerRecord(keys.timerID(entry.key), entry.value)
-        }
+        try decoding("a timer") { try TimerRecord(keys.timerID(entry.key), entry.value) }
     }
 
     func queueEntries(
         _ response: RangeResponse,
         of job: UID
     ) throws(StoreError) -> [(id: TimerID, at: Instant)] {
-        try decoding("a timer's queue entry") { () throws(UnreadableValue) in
-            try response.entries.map { entry throws(UnreadableValue) in
-                try keys.queueEntry(entry.key, of: job)
-            }
+        try decoding("a timer's queue entry") {
+            try response.entries.map { try keys.queueEntry($0.key, of: job) }
         }
     }
 }

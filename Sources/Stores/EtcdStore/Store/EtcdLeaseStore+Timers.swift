@@ -89,18 +89,13 @@ extension EtcdLeaseStore {
         var ids = order.ids
         ranges += ids.map { .one(keys.timer($0)) }
         if case .purge(let state, _, let most) = order.action {
-            ranges.append(
-                .all(
-                    under: keys.timerQueue(of: order.job, state),
-                    limit: max(1, min(most, limit)),
-                    .keysOnly
-                )
-            )
+            let queue = keys.timerQueue(of: order.job, state)
+            ranges.append(.all(under: queue, limit: max(1, min(most, limit)), .keysOnly))
         }
         if let claim = order.claim {
             ranges += [
                 .one(keys.liveSession(claim.session)),
-                .all(under: keys.ledger(RunQuota.prefix), .keysOnly),
+                quotaRange,
                 waitingRange(for: claim, of: order.job, at: now),
             ]
         }
@@ -112,7 +107,7 @@ extension EtcdLeaseStore {
         slice.model.ledger[HistoryAcceptance.key] = slice.add(accepted, responses[1])?.value
         try add(counters: responses[2], in: &slice)
         if let claim = order.claim {
-            try self.decoding("a session") { () throws(UnreadableValue) in
+            try decoding("a session") {
                 try slice.add(session: claim.session, responses[3].entries.first)
             }
             try await loadQuotas(responses[4], at: reading.revision, into: &slice)
@@ -143,7 +138,7 @@ extension EtcdLeaseStore {
         func key(_ time: Instant) -> EtcdKey {
             keys.queueKey(TimerPosition(at: time, keyHash: TimerHash(0)), of: job, .waiting)
         }
-        let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
+        let end = now + (TimerClaim.horizon + .milliseconds(1))
         return KeyRange(
             start: key(min(claim.earliest, now)),
             end: key(end).bytes,
@@ -164,7 +159,7 @@ extension EtcdLeaseStore {
             .modified(keys.gate(order.job), at: slice.storedJobs[order.job]?.gateRevision ?? 0)
         )
         guard let claim = order.claim else { return conditions }
-        return conditions + [.exists(keys.liveSession(claim.session))] + slice.quotaConditions(keys)
+        return conditions + [.exists(keys.liveSession(claim.session))] + slice.quotaConditions
     }
 
     func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {

@@ -14,47 +14,49 @@ extension EtcdLeaseStore {
         try await ready()
         return try await withTurn("trigger of \(job.name)") { turn throws(StoreError) in
             while true {
-                let lookupKeys = requestKeys(id)
-                let object = keys.object(job)
-                let first = try await read(
-                    [.one(object), .one(keys.counters)] + lookupKeys.map(KeyRange.one)
-                )
+                let dedupKeys = requestKeys(id)
                 var slice = slice()
-                switch try recordedResult(lookupKeys, first.responses[2..<4], in: &slice) {
+                switch try await loadRequest(dedupKeys, for: job, into: &slice) {
                 case .trigger(let kept): return kept
                 case .moved(let packed):
                     var reader = PackedReader(packed)
                     if let kept = reader.trigger(author: author) { return kept }
                     fallthrough
                 case .claim, .commit, .backfill:
-                    throw .incompatible("request ID \(id) was already used for a different request")
+                    throw .reused(id)
                 case nil: break
-                }
-                try add(counters: first.responses[1], in: &slice)
-                slice.revision = first.revision
-                try decoding("\(job)") { () throws(UnreadableValue) in
-                    try slice.add(object: job, at: object, first.responses[0])
                 }
                 let now = gateway.clock
                 if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
-                    try await load(for: record.uid, at: now, revision: first.revision, into: &slice)
+                    try await load(for: record.uid, at: now, into: &slice)
                 }
-                var (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
+                let (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
                     try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
                 }
-                try await post(writes, &slice, &model)
-                let failed = try await write(
-                    slice,
-                    model,
-                    .whole,
-                    if: lookupKeys.map(slice.unchanged),
-                    with: [.put(lookupKeys[0], RequestOutcomeValue.trigger(trigger).bytes)],
-                    in: &turn
-                )
-                if failed == [] { return trigger }
-                try await wait(for: &turn)
+                let request = (dedupKeys, RequestOutcomeValue.trigger(trigger))
+                if try await writeOrWait(slice, model, writes, recording: request, in: &turn) {
+                    return trigger
+                }
             }
         }
+    }
+
+    /// Returns the recorded result of a request to start `job`, or else loads the job's object.
+    func loadRequest(
+        _ dedupKeys: [EtcdKey],
+        for job: ObjectKey,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) -> RequestOutcomeValue? {
+        let first = try await read(
+            ([keys.object(job), keys.counters] + dedupKeys).map(KeyRange.one)
+        )
+        if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
+            return kept
+        }
+        try add(counters: first.responses[1], in: &slice)
+        slice.revision = first.revision
+        try add(object: job, first.responses[0], in: &slice)
+        return nil
     }
 
     /// Loads a job with everything a new trigger could collide with: waiting triggers, open runs,
@@ -62,11 +64,9 @@ extension EtcdLeaseStore {
     private func load(
         for uid: UID,
         at now: Instant,
-        revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let reading = try await read([.all(under: keys.job(uid))], at: revision)
-        try add([uid], reading.responses, in: &slice)
+        let revision = try await load(jobs: [uid], at: slice.revision, into: &slice)
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: Self.shortHistory) {
             entries throws(StoreError) in
@@ -81,9 +81,8 @@ extension EtcdLeaseStore {
     }
 
     func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedRunSummary) {
-        try decoding("the index of closed runs") { () throws(UnreadableValue) in
-            let (_, id) = try keys.jobAndRest(entry.key, under: keys.closed)
-            return (try keys.runID(id), try ClosedRunSummary(entry.value))
+        try decoding("the index of closed runs") {
+            (try closedID(entry), try ClosedRunSummary(entry.value))
         }
     }
 
@@ -96,24 +95,17 @@ extension EtcdLeaseStore {
             while true {
                 let first = try await read([.one(keys.run(order.run)), .one(keys.counters)])
                 guard let entry = first.responses[0].entries.first else { return nil }
-                let run = try decoding("run \(order.run)") { () throws(UnreadableValue) in
-                    try StoredRun(order.run, entry.value)
-                }
-                var slice = slice()
-                try add(counters: first.responses[1], in: &slice)
-                slice.revision = first.revision
+                let run = try decode(run: order.run, entry)
+                var slice = try slice(counters: first.responses[1], at: first.revision)
                 let uid = run.record.key.job
-                let jobRead = try await read([.all(under: keys.job(uid))], at: first.revision)
-                try add([uid], jobRead.responses, in: &slice)
+                try await load(jobs: [uid], at: first.revision, into: &slice)
                 guard slice.model.jobs[uid] != nil else { return run.record }
                 try await load(runs: [order.run], at: first.revision, into: &slice)
-                if (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 {
+                if slice.hasWaiting(uid) {
                     try await load(allWaitingFor: uid, at: first.revision, into: &slice)
                 }
-                var (model, record) = try await decide(on: &slice) { $0.kill(order) }
-                try await post(writes, &slice, &model)
-                if try await write(slice, model, .whole, in: &turn) == [] { return record }
-                try await wait(for: &turn)
+                let (model, record) = try await decide(on: &slice) { $0.kill(order) }
+                if try await writeOrWait(slice, model, writes, in: &turn) { return record }
             }
         }
     }
@@ -129,9 +121,7 @@ extension EtcdLeaseStore {
         let jobs = Set(due.map(\.key.job)).sorted()
         let jobReads = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
         for (uid, response) in zip(jobs, jobReads.responses) {
-            try decoding("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, response)
-            }
+            try decoding("job \(uid)") { try slice.add(job: uid, response) }
         }
         return slice.model.triggerOutlook(perJob: bounded(limit), at: now)
     }
@@ -146,7 +136,7 @@ extension EtcdLeaseStore {
         var jobs: Set<UID> = []
         for entry in entries {
             let uid = UID(String(decoding: entry.value, as: UTF8.self))
-            let id = try decoding("the index of triggers") { () throws(UnreadableValue) in
+            let id = try decoding("the index of triggers") {
                 TriggerID(try keys.lastNumber(entry.key))
             }
             lookupKeys.append(keys.waiting(id, of: uid))
@@ -157,9 +147,7 @@ extension EtcdLeaseStore {
         let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: revision)
             .responses
         for (uid, response) in zip(order, responses) {
-            try decoding("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, response)
-            }
+            try decoding("job \(uid)") { try slice.add(job: uid, response) }
         }
         for response in responses[jobReads.count...] {
             if let entry = response.entries.first { try add(waiting: entry, in: &slice) }
@@ -169,9 +157,8 @@ extension EtcdLeaseStore {
     package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
         try await ready()
         var slice = slice()
-        let reading = try await read([.all(under: keys.job(job))])
-        try add([job], reading.responses, in: &slice)
-        try await load(allWaitingFor: job, at: reading.revision, into: &slice)
+        let revision = try await load(jobs: [job], into: &slice)
+        try await load(allWaitingFor: job, at: revision, into: &slice)
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.scheduledTime, $0.id) < ($1.key.scheduledTime, $1.id) }
     }
@@ -194,7 +181,7 @@ extension EtcdLeaseStore {
             guard found.count < limit, page.responses[0].hasMore, let last = entries.last else {
                 return found
             }
-            range.start = EtcdKey(last.key.bytes + [0])
+            range.start = last.key.successor
         }
     }
 
@@ -213,15 +200,11 @@ extension EtcdLeaseStore {
                 slice.revision = first.revision
                 guard slice.model.jobs[job] != nil else { return nil }
                 try await load(allWaitingFor: job, at: first.revision, into: &slice)
-                var (model, found) = try await decide(on: &slice) {
+                let (model, cancelled) = try await decide(on: &slice) {
                     $0.cancel(trigger, of: job, at: gateway.clock)
                 }
-                guard let cancelled = found else {
-                    return nil
-                }
-                try await post(writes, &slice, &model)
-                if try await write(slice, model, .whole, in: &turn) == [] { return cancelled }
-                try await wait(for: &turn)
+                guard let cancelled else { return nil }
+                if try await writeOrWait(slice, model, writes, in: &turn) { return cancelled }
             }
         }
     }

@@ -67,9 +67,9 @@ package actor EtcdLeaseStore: LeaseStore {
     func read(_ ranges: [KeyRange], at revision: Int64 = 0) async throws(StoreError) -> ReadResult {
         var responses: [RangeResponse] = []
         var revision = revision
-        for start in stride(from: 0, to: ranges.count, by: Self.rangesPerRead) {
+        for chunk in ranges.chunks(of: Self.rangesPerRead) {
             try ReadRequest.check()
-            let steps = ranges[start..<min(start + Self.rangesPerRead, ranges.count)].map { range in
+            let steps = chunk.map { range in
                 var range = range
                 range.revision = revision
                 return KeyOperation.read(range)
@@ -122,8 +122,29 @@ package actor EtcdLeaseStore: LeaseStore {
             guard wantsMore, response.hasMore, let last = response.entries.last else {
                 return range.revision
             }
-            range.start = EtcdKey(last.key.bytes + [0])
+            range.start = last.key.successor
         }
+    }
+
+    /// Passes every page of the keys under `prefix` to `page`, and returns their revision.
+    @discardableResult
+    func allPages(
+        under prefix: EtcdKey,
+        at revision: Int64 = 0,
+        size: Int? = nil,
+        _ what: KeyRange.Content = .values,
+        _ page: ([KeyEntry]) async throws(StoreError) -> Void
+    ) async throws(StoreError) -> Int64 {
+        try await pages(under: prefix, at: revision, size: size, what) {
+            entries throws(StoreError) in
+            try await page(entries)
+            return true
+        }
+    }
+
+    /// Reads the latest state of one key.
+    func entry(_ key: EtcdKey) async throws(StoreError) -> KeyEntry? {
+        try await read([.one(key)]).responses[0].entries.first
     }
 
     // MARK: Writing
@@ -191,9 +212,9 @@ package actor EtcdLeaseStore: LeaseStore {
     /// Runs `read` to decode stored bytes, and reports a failure as store corruption.
     func decoding<Value>(
         _ what: @autoclosure () -> String,
-        _ read: () throws(UnreadableValue) -> Value
+        _ read: () throws -> Value
     ) throws(StoreError) -> Value {
-        do throws(UnreadableValue) {
+        do {
             return try read()
         } catch {
             throw .corrupt("etcd, prefix \(settings.prefix): cannot decode \(what())")
@@ -206,7 +227,7 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 
     func slice() -> EtcdSlice {
-        EtcdSlice(storeID: identity?.id ?? "", settings: settings)
+        EtcdSlice(storeID: identity?.id ?? "", settings: settings, keys: keys)
     }
 }
 
@@ -221,8 +242,7 @@ final class StoreReachability: Sendable {
         }
     }
 
-    /// Converts `error`, and makes ``checkAttempts()`` throw from now on if the store was
-    /// unreachable.
+    /// Converts `error`, and makes ``check()`` throw from now on if the store was unreachable.
     func recordFailure(_ error: GatewayError) -> StoreError {
         let error = StoreError(error)
         switch error {

@@ -35,48 +35,38 @@ actor EtcdRenewals {
     /// Rewriting the session's key raises its version, which is the beat.
     func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try reachability.check()
+        let key = keys.liveSession(session)
+        let transaction = EtcdTransaction(
+            conditions: [.exists(key)],
+            success: [
+                .touch(key), .read(KeyRange(start: key, content: .keysOnly)),
+                .read(.one(keys.head)), .read(.all(under: keys.kills(for: session))),
+            ]
+        )
         let response: TransactionResponse
         do throws(GatewayError) {
-            response = try await gateway.transact(
-                EtcdTransaction(
-                    conditions: [.exists(keys.liveSession(session))],
-                    success: [
-                        .touch(keys.liveSession(session)),
-                        .read(
-                            KeyRange(start: keys.liveSession(session), content: .keysOnly)
-                        ),
-                        .read(.one(keys.head)), .read(.all(under: keys.kills(for: session))),
-                    ]
-                )
-            )
+            response = try await gateway.transact(transaction)
         } catch {
             throw reachability.recordFailure(error)
         }
         guard response.isSuccess else { throw .sessionLost }
-        do throws(UnreadableValue) {
+        do {
             return try renewal(response)
         } catch {
             throw .corrupt("etcd: cannot decode the data read to renew session \(session)")
         }
     }
 
-    private func renewal(_ response: TransactionResponse) throws(UnreadableValue) -> Renewal {
+    private func renewal(_ response: TransactionResponse) throws -> Renewal {
         let ranges = response.ranges
         guard ranges.count == 3, let session = ranges[0].entries.first else {
             throw UnreadableValue()
         }
-        var orders: [KillOrder] = []
-        for entry in ranges[2].entries {
-            orders.append(try KillOrder(RunID(keys.lastPart(entry.key)), entry.value))
-        }
-        let head = try ranges[1].entries.first.map { entry throws(UnreadableValue) in
-            try HeadValue(entry.value).head
-        }
-        return Renewal(
-            beat: Beat(session.version - 1),
-            head: head ?? .start,
+        return try Renewal(
+            beat: session.beat,
+            head: ranges[1].entries.first.map { try HeadValue($0.value).head } ?? .start,
             writes: response.header.revision ?? 0,
-            kills: orders
+            kills: ranges[2].entries.map { try KillOrder(RunID(keys.lastPart($0.key)), $0.value) }
         )
     }
 }

@@ -13,10 +13,11 @@ struct EtcdSlice {
         var cursorRevision: Int64 = 0
     }
 
+    let keys: StoreKeys
     var model: StoreModel
     var storedJobs: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
-    /// The revision at which the counters were read.
+    /// The revision at which the counters or the head were read.
     var revision: Int64 = 0
     var head = HeadValue()
     var counters = CounterValue()
@@ -27,7 +28,8 @@ struct EtcdSlice {
     /// The commits waiting for their turn, read together with the first fact of a flow.
     var reservations: [Reservation] = []
 
-    init(storeID: String, settings: EtcdSettings) {
+    init(storeID: String, settings: EtcdSettings, keys: StoreKeys) {
+        self.keys = keys
         model = StoreModel(
             storeID: storeID,
             tolerance: settings.tolerance,
@@ -40,9 +42,15 @@ struct EtcdSlice {
     func unchanged(_ key: EtcdKey) -> KeyCondition {
         .modified(key, at: revisions[key] ?? 0)
     }
+
+    func unchanged(cursorOf uid: UID) -> KeyCondition {
+        .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)
+    }
+
+    func hasWaiting(_ uid: UID) -> Bool { (storedJobs[uid]?.cursor?.waiting ?? 0) > 0 }
 }
 
-// MARK: - Taking in what was read
+// MARK: - Adding what was read
 
 extension EtcdSlice {
     /// Records the revision of `key`, and returns its entry if it exists.
@@ -53,16 +61,16 @@ extension EtcdSlice {
         return entry
     }
 
-    mutating func add(head key: EtcdKey, _ response: RangeResponse) throws(UnreadableValue) {
-        if let entry = add(key, response) { head = try HeadValue(entry.value) }
+    mutating func add(head response: RangeResponse) throws(UnreadableValue) {
+        if let entry = add(keys.head, response) { head = try HeadValue(entry.value) }
         model.epoch = head.epoch
         model.head = head.head
         model.compactedThrough = head.prunedThrough
         model.counters.minimumFence = head.fenceFloor
     }
 
-    mutating func add(counters key: EtcdKey, _ response: RangeResponse) throws(UnreadableValue) {
-        if let entry = add(key, response) { counters = try CounterValue(entry.value) }
+    mutating func add(counters response: RangeResponse) throws(UnreadableValue) {
+        if let entry = add(keys.counters, response) { counters = try CounterValue(entry.value) }
         model.counters.triggerPulse = counters.triggerPulse
         model.counters.killPulse = counters.killPulse
     }
@@ -70,7 +78,7 @@ extension EtcdSlice {
     mutating func add(session id: SessionID, _ entry: KeyEntry?) throws(UnreadableValue) {
         guard let entry else { return }
         let value = try SessionValue(entry.value)
-        add(session: id, value, beat: Beat(entry.version - 1))
+        add(session: id, value, beat: entry.beat)
     }
 
     mutating func add(session id: SessionID, _ value: SessionValue, beat: Beat = Beat(0)) {
@@ -101,24 +109,5 @@ extension EtcdSlice {
         storedJobs[uid] = stored
         guard let gate = stored.gate, let cursor = stored.cursor else { return }
         model.add(JobCursor(uid, gate, cursor))
-    }
-
-    mutating func add(run id: RunID, _ entry: KeyEntry) throws(UnreadableValue) {
-        model.add(try StoredRun(id, entry.value))
-    }
-
-    mutating func add(trigger id: TriggerID, _ entry: KeyEntry) throws(UnreadableValue) {
-        let waiting = try PendingTrigger(id, entry.value)
-        // Ignore triggers of a deleted job: a race with the deletion may have left one behind.
-        guard model.jobs[waiting.trigger.key.job]?.cursor.isDeleted != true else { return }
-        model.add(waiting)
-    }
-
-    mutating func add(
-        object key: ObjectKey,
-        at etcdKey: EtcdKey,
-        _ response: RangeResponse
-    ) throws(UnreadableValue) {
-        if let entry = add(etcdKey, response) { model.objects[key] = try ObjectRecord(entry.value) }
     }
 }

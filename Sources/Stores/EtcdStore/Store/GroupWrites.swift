@@ -15,8 +15,7 @@ extension EtcdSlice {
     func groupWrites(
         _ groups: [JobGroup],
         _ jobs: [JobWrite],
-        _ delta: StoreDelta,
-        _ keys: StoreKeys
+        _ delta: StoreDelta
     ) -> (writes: [GroupWrite], others: [KeyOperation]) {
         let written = Dictionary(uniqueKeysWithValues: jobs.map { ($0.job, $0) })
         var ledger: [String: KeyOperation] = [:]
@@ -29,7 +28,7 @@ extension EtcdSlice {
             let names = group.ledgerKeys.sorted()
             return GroupWrite(
                 group: group,
-                conditions: uids.flatMap { written[$0]?.conditions ?? unchanged(job: $0, keys) }
+                conditions: uids.flatMap { written[$0]?.conditions ?? unchanged(job: $0) }
                     + names.map { unchanged(keys.ledger($0)) },
                 operations: uids.flatMap { written[$0]?.operations ?? [] }
                     + names.compactMap { ledger.removeValue(forKey: $0) }
@@ -40,9 +39,9 @@ extension EtcdSlice {
     }
 
     /// The conditions that a job is unchanged since it was read.
-    func unchanged(job uid: UID, _ keys: StoreKeys) -> [KeyCondition] {
+    func unchanged(job uid: UID) -> [KeyCondition] {
         [
-            .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0),
+            unchanged(cursorOf: uid),
             .modified(keys.gate(uid), at: storedJobs[uid]?.gateRevision ?? 0),
         ]
     }
@@ -88,13 +87,8 @@ extension EtcdTransaction {
         width: Int,
         _ keys: StoreKeys
     ) -> KeyOperation {
-        let steps = stride(from: 0, to: conditions.count, by: assertionSize).map { start in
-            KeyOperation.nested(
-                Self(
-                    conditions: Array(conditions[start...].prefix(assertionSize)),
-                    failure: [.touch(keys.absent(start))]
-                )
-            )
+        let steps: [KeyOperation] = conditions.chunks(of: assertionSize).map {
+            .nested(Self(conditions: Array($0), failure: [.touch(keys.absent($0.startIndex))]))
         }
         return step(steps, width: width - assertionSize)
     }

@@ -15,13 +15,11 @@ struct Housekeeping {
     private var quotaWarning: Reason?
     /// Whether compaction is permitted; etcd allows only root, and other users get a single
     /// warning.
-    private(set) var mayCompact = true
+    var mayCompact = true
 
     var warnings: [Reason] {
         [mayCompact ? nil : Reasons.store.compactionRefused(), quotaWarning].compactMap(\.self)
     }
-
-    mutating func recordCompaction(isAllowed: Bool) { mayCompact = isAllowed }
 
     /// Whether maintenance is due, which it first is a full interval after the store was opened.
     mutating func isDue(at now: MonotonicInstant) -> Bool {
@@ -43,8 +41,7 @@ struct Housekeeping {
         samples.append((now, revision))
         let old = samples.prefix { $0.at.duration(to: now) >= kept }
         samples.removeFirst(max(0, old.count - 1))
-        guard let oldest = old.last else { return nil }
-        return oldest.revision
+        return old.last?.revision
     }
 
     /// Records how full etcd is.
@@ -91,9 +88,9 @@ extension EtcdLeaseStore {
             let revision = try await revisionToCompact(upTo: old)
             do throws(GatewayError) {
                 try await gateway.compact(at: revision)
-                housekeeping.recordCompaction(isAllowed: true)
+                housekeeping.mayCompact = true
             } catch .refused {
-                housekeeping.recordCompaction(isAllowed: false)
+                housekeeping.mayCompact = false
             } catch {
                 throw reachability.recordFailure(error)
             }
@@ -103,16 +100,6 @@ extension EtcdLeaseStore {
 
     /// Deletes the request records of expired time buckets.
     func pruneRequests() async throws(StoreError) {
-        let end = keys.requests(in: requestBucket - 1)
-        try await pages(under: keys.requests, size: 500, .keysOnly) { entries throws(StoreError) in
-            let old = entries.filter { $0.key < end }
-            for start in stride(from: 0, to: old.count, by: 100) {
-                let batch = old[start..<min(start + 100, old.count)]
-                _ = try await send(
-                    EtcdTransaction(success: batch.map { .delete($0.key) })
-                )
-            }
-            return old.count == entries.count
-        }
+        _ = try await remove(under: keys.requests, before: keys.requests(in: requestBucket - 1))
     }
 }

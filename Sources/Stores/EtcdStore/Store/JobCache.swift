@@ -40,7 +40,7 @@ struct JobCache {
     subscript(uid: UID) -> EtcdSlice.StoredJob? { jobs[uid]?.stored }
 
     /// An open run that this process wrote, with its job, unless another has written the job since.
-    subscript(run: RunID) -> (run: StoredRun, room: EtcdSlice.StoredJob)? {
+    subscript(run: RunID) -> (run: StoredRun, job: EtcdSlice.StoredJob)? {
         guard let known = runs[run], let job = jobs[known.run.record.key.job],
             job.generation == known.generation
         else { return nil }

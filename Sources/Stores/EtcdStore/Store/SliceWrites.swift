@@ -7,7 +7,7 @@ internal import Vocabulary
 struct JobWrite {
     let job: UID
     var conditions: [KeyCondition]
-    var operations: [KeyOperation]
+    var operations: [KeyOperation] = []
     /// The job's state after this write; its revisions are then those of the transaction.
     var after: EtcdSlice.StoredJob
     /// The open runs that this write stores; `closed` lists the runs that it closes.
@@ -29,9 +29,9 @@ struct JobWrite {
 
 extension EtcdSlice {
     /// Splits `delta` into one write per affected job, ordered by uid.
-    func jobWrites(_ delta: StoreDelta, to after: StoreModel, _ keys: StoreKeys) -> [JobWrite] {
+    func jobWrites(_ delta: StoreDelta, to after: StoreModel) -> [JobWrite] {
         var parts: [UID: JobDelta] = [:]
-        for cursor in delta.cursors.put { parts[cursor.key, default: JobDelta()].isMoved = true }
+        for cursor in delta.cursors.put { parts[cursor.key] = JobDelta() }
         for run in delta.runs.put {
             parts[run.value.record.key.job, default: JobDelta()].runs.append(run)
         }
@@ -46,7 +46,7 @@ extension EtcdSlice {
         for event in delta.events { parts[event.job, default: JobDelta()].events.append(event) }
         let now = after.events.last?.at ?? .epoch
         return parts.sorted { $0.key < $1.key }.enumerated().map { index, part in
-            var write = write(part.value, of: part.key, to: after, keys)
+            var write = write(part.value, of: part.key, to: after)
             if !part.value.events.isEmpty {
                 let value = EventsValue(at: now, events: part.value.events)
                 write.operations.append(.put(keys.events(index), value.bytes))
@@ -56,26 +56,16 @@ extension EtcdSlice {
         }
     }
 
-    private func write(
-        _ part: JobDelta,
-        of uid: UID,
-        to after: StoreModel,
-        _ keys: StoreKeys
-    ) -> JobWrite {
+    private func write(_ part: JobDelta, of uid: UID, to after: StoreModel) -> JobWrite {
         guard let stored = storedJobs[uid], var cursor = stored.cursor,
             let job = after.jobs[uid]?.cursor
         else { preconditionFailure("job \(uid) was changed without being read first") }
-        var write = JobWrite(
-            job: uid,
-            conditions: unchanged(job: uid, keys),
-            operations: [],
-            after: stored
-        )
+        var write = JobWrite(job: uid, conditions: unchanged(job: uid), after: stored)
         cursor.at = job.at
         cursor.fence = job.fence
-        for run in part.runs { put(run, &cursor, &write, keys) }
-        for waiting in part.added { put(waiting, &cursor, &write, keys) }
-        for waiting in part.removed { remove(waiting, &cursor, &write, keys) }
+        for run in part.runs { put(run, &cursor, &write) }
+        for waiting in part.added { put(waiting, &cursor, &write) }
+        for waiting in part.removed { remove(waiting, &cursor, &write) }
         for skip in part.skips {
             write.operations.append(
                 .put(keys.skip(of: uid, through: skip.range.through), skip.bytes)
@@ -90,8 +80,7 @@ extension EtcdSlice {
     private func put(
         _ run: Changes<RunID, StoredRun>.Entry,
         _ cursor: inout CursorValue,
-        _ write: inout JobWrite,
-        _ keys: StoreKeys
+        _ write: inout JobWrite
     ) {
         let (id, record) = (run.key, run.value.record)
         write.operations.append(.put(keys.run(id), run.value.bytes))
@@ -129,8 +118,7 @@ extension EtcdSlice {
     private func put(
         _ waiting: PendingTrigger,
         _ cursor: inout CursorValue,
-        _ write: inout JobWrite,
-        _ keys: StoreKeys
+        _ write: inout JobWrite
     ) {
         let trigger = waiting.trigger
         cursor.waiting += 1
@@ -144,8 +132,7 @@ extension EtcdSlice {
     private func remove(
         _ waiting: PendingTrigger,
         _ cursor: inout CursorValue,
-        _ write: inout JobWrite,
-        _ keys: StoreKeys
+        _ write: inout JobWrite
     ) {
         let trigger = waiting.trigger
         cursor.waiting -= 1
@@ -157,7 +144,6 @@ extension EtcdSlice {
 
 /// The part of a delta that concerns one job.
 private struct JobDelta {
-    var isMoved = false
     var runs: [Changes<RunID, StoredRun>.Entry] = []
     var added: [PendingTrigger] = []
     var removed: [PendingTrigger] = []

@@ -55,8 +55,6 @@ struct StoreKeys: Sendable {
         key("o/", name.tenant, "\u{0}", name.kind.rawValue, "\u{0}", name.name)
     }
 
-    /// The smallest key that sorts after the object `name`.
-    func objectAfter(_ name: ObjectKey) -> EtcdKey { EtcdKey(object(name).bytes + [0]) }
     func batch(_ sequence: UInt64) -> EtcdKey { key("b/", hex(sequence)) }
 
     // MARK: The ledger

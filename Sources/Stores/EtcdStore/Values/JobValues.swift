@@ -39,13 +39,6 @@ struct OpenRuns: Equatable {
     /// The run ids, oldest first; `nil` from when there are too many until all runs have ended.
     private(set) var ids: [RunID]? = []
 
-    init() {}
-
-    init(count: Int, ids: [RunID]?) {
-        self.count = count
-        self.ids = ids
-    }
-
     mutating func insert(_ id: RunID) {
         count += 1
         guard var ids, ids.count < Self.limit else {
