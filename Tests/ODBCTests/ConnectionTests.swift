@@ -143,3 +143,8 @@ import Testing
         #expect(late?.isCancelled == true)
     }
 }
+
+extension ODBCError {
+    /// Whether the statement was cancelled, by this process or by an administrator.
+    fileprivate var isCancelled: Bool { ["HY008", "57014"].contains(state) }
+}

@@ -260,3 +260,9 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(error?.kind == .timedOut)
     }
 }
+
+extension SQLState {
+    fileprivate static let warning = Self("01000")
+    fileprivate static let queryCanceled = Self("57014")
+    fileprivate static let adminShutdown = Self("57P01")
+}

@@ -11,10 +11,10 @@ internal import CODBC
 package final class Connection {
     private let environment: SQLHENV
     private let handle: SQLHDBC
-    private let secret: String?
+    let secret: String?
     /// Whether to pass UTF-8 directly, because the driver takes bytes and the driver manager's
     /// conversion from UTF-16 would lose characters.
-    private let isNarrow: Bool
+    let isNarrow: Bool
 
     /// Connects with autocommit off, so the first statement begins a transaction.
     ///
@@ -124,7 +124,7 @@ package final class Connection {
         guard let made = unsafe Self.allocate(.statement, under: handle) else {
             throw diagnostics.error("preparing a statement")
         }
-        return unsafe Statement(made, of: self, isNarrow: isNarrow, secret: secret)
+        return unsafe Statement(made, of: self)
     }
 
     private var diagnostics: Diagnostics {

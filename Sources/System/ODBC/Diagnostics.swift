@@ -40,14 +40,11 @@ struct Diagnostics {
     func read() -> [ODBCError.Record] {
         var records: [ODBCError.Record] = []
         for number in 1...Self.recordLimit {
-            guard let record = record(Int16(number)) else { break }
+            let record = isNarrow ? narrowRecord(Int16(number)) : wideRecord(Int16(number))
+            guard let record else { break }
             records.append(record)
         }
         return records
-    }
-
-    private func record(_ number: Int16) -> ODBCError.Record? {
-        isNarrow ? narrowRecord(number) : wideRecord(number)
     }
 
     private func narrowRecord(_ number: Int16) -> ODBCError.Record? {
@@ -67,12 +64,9 @@ struct Diagnostics {
         )
         guard codbc_succeeded(code) != 0 else { return nil }
         return ODBCError.Record(
-            state: String(decoding: state.prefix { $0 != 0 }, as: UTF8.self),
+            state: String(terminated: state),
             native: native,
-            message: Self.sanitized(
-                String(decoding: message.prefix { $0 != 0 }, as: UTF8.self),
-                without: secret
-            )
+            message: Self.sanitized(String(terminated: message), without: secret)
         )
     }
 

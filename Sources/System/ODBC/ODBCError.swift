@@ -12,12 +12,6 @@ package struct ODBCError: Error, Equatable, Sendable {
         package let native: Int32
         /// The driver's message on one line, with passwords redacted.
         package let message: String
-
-        package init(state: String, native: Int32, message: String) {
-            self.state = state
-            self.native = native
-            self.message = message
-        }
     }
 
     /// What was being done: a statement without its values, or connecting.
@@ -25,16 +19,8 @@ package struct ODBCError: Error, Equatable, Sendable {
     /// The diagnostic records, never empty; the first is the cause.
     package let records: [Record]
 
-    package init(work: String, records: [Record]) {
-        self.work = work
-        self.records = records
-    }
-
     /// The SQLSTATE of the first record.
     package var state: String { records.first?.state ?? "HY000" }
-
-    /// Whether the statement was cancelled, by this process or by an administrator.
-    package var isCancelled: Bool { ["HY008", "57014"].contains(state) }
 
     /// Whether the connection was lost, so the work in progress may or may not have been applied.
     package var isConnectionLost: Bool { state.hasPrefix("08") || state.hasPrefix("57P") }

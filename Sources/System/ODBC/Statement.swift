@@ -32,19 +32,15 @@ package final class Statement {
 
     private let handle: SQLHSTMT
     private let connection: Connection
-    private let isNarrow: Bool
-    private let secret: String?
     private var parameters: BoundParameters?
     private var columns: [Column] = []
     private var work = "running a statement"
     /// Ends the statement from another thread.
     package let canceller: Canceller
 
-    init(_ handle: SQLHSTMT, of connection: Connection, isNarrow: Bool, secret: String?) {
+    init(_ handle: SQLHSTMT, of connection: Connection) {
         unsafe self.handle = handle
         self.connection = connection
-        self.isNarrow = isNarrow
-        self.secret = secret
         canceller = unsafe Canceller(handle)
     }
 
@@ -106,23 +102,11 @@ package final class Statement {
             let limit = min(Self.valueLimit, left)
             let number = SQLUSMALLINT(index + 1)
             if column.isBinary {
-                let (bytes, isTruncated) = try readChunks(
-                    number,
-                    SQL_C_BINARY,
-                    UInt8.self,
-                    limit,
-                    end: 0
-                )
+                let (bytes, isTruncated) = try readChunks(number, of: UInt8.self, limit)
                 left -= bytes?.count ?? 0
                 cells.append(bytes.map { .bytes($0, isTruncated: isTruncated) } ?? .null)
             } else {
-                let (units, isTruncated) = try readChunks(
-                    number,
-                    SQL_C_WCHAR,
-                    SQLWCHAR.self,
-                    limit,
-                    end: 1
-                )
+                let (units, isTruncated) = try readChunks(number, of: SQLWCHAR.self, limit)
                 left -= (units?.count ?? 0) * 2
                 left = max(0, left)
                 cells.append(
@@ -145,7 +129,7 @@ package final class Statement {
     // MARK: Sending
 
     private func runDirectly(_ sql: String) -> SQLRETURN {
-        if isNarrow {
+        if connection.isNarrow {
             var text = sql.narrow
             return unsafe SQLExecDirect(handle, &text, SQL_NTS)
         }
@@ -154,7 +138,7 @@ package final class Statement {
     }
 
     private func prepare(_ sql: String) -> SQLRETURN {
-        if isNarrow {
+        if connection.isNarrow {
             var text = sql.narrow
             return unsafe SQLPrepare(handle, &text, SQL_NTS)
         }
@@ -179,7 +163,7 @@ package final class Statement {
         var (length, type, digits, nullable): (Int16, Int16, Int16, Int16) = (0, 0, 0, 0)
         var size: SQLULEN = 0
         let code =
-            isNarrow
+            connection.isNarrow
             ? unsafe SQLDescribeCol(
                 handle,
                 number,
@@ -204,8 +188,8 @@ package final class Statement {
             )
         try check(code)
         let name =
-            isNarrow
-            ? String(decoding: narrow.prefix { $0 != 0 }, as: UTF8.self)
+            connection.isNarrow
+            ? String(terminated: narrow)
             : String(wide: wide.prefix { $0 != 0 })
         let isBinary = [SQL_BINARY, SQL_VARBINARY, SQL_LONGVARBINARY].contains(Int32(type))
         return Column(name: name, isBinary: isBinary)
@@ -213,14 +197,14 @@ package final class Statement {
 
     /// Reads up to `limit` units of one value in chunks, with `nil` for NULL.
     ///
-    /// Each chunk ends with `end` terminator units that are not part of the value.
+    /// Bytes are read as binary data, and wider units as text.
     private func readChunks<Unit: FixedWidthInteger>(
         _ column: SQLUSMALLINT,
-        _ type: Int32,
-        _ unit: Unit.Type,
-        _ limit: Int,
-        end: Int
-    ) throws(ODBCError) -> (units: [Unit]?, isCut: Bool) {
+        of unit: Unit.Type,
+        _ limit: Int
+    ) throws(ODBCError) -> (units: [Unit]?, isTruncated: Bool) {
+        // A chunk of text ends with a terminator that is not part of the value.
+        let (type, end) = unit == UInt8.self ? (SQL_C_BINARY, 0) : (SQL_C_WCHAR, 1)
         var value: [Unit] = []
         let size = MemoryLayout<Unit>.size
         var chunk = [Unit](repeating: 0, count: Self.chunkLimit + end)
@@ -249,8 +233,8 @@ package final class Statement {
         let diagnostics = unsafe Diagnostics(
             handle: handle,
             kind: .statement,
-            isNarrow: isNarrow,
-            secret: secret
+            isNarrow: connection.isNarrow,
+            secret: connection.secret
         )
         throw diagnostics.error(work, wasCancelled: canceller.wasCancelled)
     }

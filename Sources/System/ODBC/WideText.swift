@@ -9,6 +9,11 @@ extension String {
     /// The text in UTF-8, for drivers that take bytes.
     var narrow: [SQLCHAR] { Array(utf8) + [0] }
 
+    /// Decodes UTF-8 up to the first NUL.
+    init(terminated bytes: [SQLCHAR]) {
+        self.init(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+    }
+
     init(wide units: some Sequence<SQLWCHAR>) {
         self.init(decoding: Array(units), as: UTF16.self)
     }

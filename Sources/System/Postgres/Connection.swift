@@ -54,14 +54,9 @@ package final class Connection {
             }
             // Divide the remaining time among the remaining candidates.
             let share = now.duration(to: deadline) / (candidates.count + 1)
-            let limit = now + min(hostTimeout, max(share, Self.minAttemptTime))
+            let limit = min(deadline, now + min(hostTimeout, max(share, Self.minAttemptTime)))
             do throws(PostgresError) {
-                let opened = unsafe try Self.open(
-                    host,
-                    of: address,
-                    buffer,
-                    until: min(limit, deadline)
-                )
+                let opened = unsafe try Self.open(host, of: address, buffer, until: limit)
                 unsafe handle = opened
                 self.buffer = buffer
                 endpoint = host.description
@@ -154,11 +149,7 @@ package final class Connection {
         }
         guard unsafe Self.wait(on: PQsocket(open), for: events, until: deadline) else {
             close()
-            throw PostgresError(
-                kind: .timedOut,
-                message: "timed out waiting for a response",
-                work: work
-            )
+            throw .noResponse(work)
         }
         guard unsafe PQconsumeInput(open) == 1 else { throw closeWithError(work) }
     }
@@ -232,11 +223,7 @@ extension Connection {
             }
             let events = step == PGRES_POLLING_READING ? POLLIN : POLLOUT
             guard unsafe wait(on: PQsocket(connection), for: Int16(events), until: deadline) else {
-                throw PostgresError(
-                    kind: .timedOut,
-                    message: "timed out waiting for a response",
-                    work: work
-                )
+                throw .noResponse(work)
             }
             step = unsafe PQconnectPoll(connection)
         }
@@ -264,18 +251,14 @@ extension Connection {
 
     /// Combines the failures of all hosts into one error, preferring one that has an SQLSTATE.
     private static func summary(of failures: [PostgresError], work: String) -> PostgresError {
-        let best = failures.first { $0.code != nil } ?? failures.first
-        guard failures.count > 1 else {
-            return best
-                ?? PostgresError(
-                    kind: .timedOut,
-                    message: "timed out before any host was tried",
-                    work: work
-                )
+        guard let best = failures.first(where: { $0.code != nil }) ?? failures.first else {
+            let message = "timed out before any host was tried"
+            return PostgresError(kind: .timedOut, message: message, work: work)
         }
+        guard failures.count > 1 else { return best }
         return PostgresError(
-            kind: best?.kind ?? .timedOut,
-            code: best?.code,
+            kind: best.kind,
+            code: best.code,
             message: failures.map(\.message).joined(separator: "; "),
             work: work
         )

@@ -32,6 +32,10 @@ package struct PostgresError: Error, Equatable, Sendable {
     init(kind: Kind, code: SQLState? = nil, message: String, work: Work) {
         self.init(kind: kind, code: code, message: message, work: work.description)
     }
+
+    static func noResponse(_ work: Work) -> Self {
+        Self(kind: .timedOut, message: "timed out waiting for a response", work: work)
+    }
 }
 
 /// The operation in progress, which is formatted only if it fails.
@@ -72,14 +76,9 @@ package struct SQLState: Hashable, Sendable {
         self.text = text
     }
 
-    /// The first two characters: the class of the failure.
-    package var group: Substring { text.prefix(2) }
-
-    package static let warning = Self("01000")
     package static let divisionByZero = Self("22012")
     package static let notNullViolation = Self("23502")
     package static let uniqueViolation = Self("23505")
-    package static let checkViolation = Self("23514")
     package static let readOnlyTransaction = Self("25006")
     package static let invalidAuthorization = Self("28000")
     package static let invalidPassword = Self("28P01")
@@ -90,15 +89,9 @@ package struct SQLState: Hashable, Sendable {
     package static let undefinedTable = Self("42P01")
     package static let undefinedColumn = Self("42703")
     package static let diskFull = Self("53100")
-    package static let outOfMemory = Self("53200")
     package static let tooManyConnections = Self("53300")
     package static let notInThisState = Self("55000")
     package static let lockNotAvailable = Self("55P03")
-    package static let queryCanceled = Self("57014")
-    package static let adminShutdown = Self("57P01")
-    package static let crashShutdown = Self("57P02")
-    package static let cannotConnectNow = Self("57P03")
-    package static let inputOutput = Self("58030")
     package static let dataCorrupted = Self("XX001")
     package static let indexCorrupted = Self("XX002")
 }

@@ -30,12 +30,12 @@ package final class Rows {
     ) throws(Failure) -> [Result] {
         var results: [Result] = []
         results.reserveCapacity(count)
-        for index in 0..<count { results.append(try row(Row(self, at: index))) }
+        for index in 0..<count { results.append(try row(Row(rows: self, index: index))) }
         return results
     }
 
     /// The first row, if there is any.
-    package var first: Row? { count > 0 ? Row(self, at: 0) : nil }
+    package var first: Row? { count > 0 ? Row(rows: self, index: 0) : nil }
 
     /// Passes a value's bytes to `read`, if it is not NULL and its type is `type` or `other`.
     ///
@@ -55,9 +55,19 @@ package final class Rows {
         let length = unsafe Int(PQgetlength(handle, row, field))
         return unsafe read(UnsafeRawBufferPointer(start: start, count: length))
     }
+}
 
-    fileprivate func integer(_ row: Int, _ column: Int) -> Int64? {
-        unsafe value(row, column, of: ServerType.integer, or: ServerType.shortInteger) { bytes in
+/// One row; columns count from 0.
+///
+/// A value that is NULL, or not of the type asked for, is `nil`: nothing that a server sends traps.
+package struct Row {
+    fileprivate let rows: Rows
+    fileprivate let index: Int
+
+    /// Reads a `bigint` or `integer` column.
+    package func integer(_ column: Int) -> Int64? {
+        unsafe rows.value(index, column, of: ServerType.integer, or: ServerType.shortInteger) {
+            bytes in
             switch bytes.count {
             case 8: unsafe Int64(bigEndian: bytes.loadUnaligned(as: Int64.self))
             case 4: unsafe Int64(Int32(bigEndian: bytes.loadUnaligned(as: Int32.self)))
@@ -66,36 +76,17 @@ package final class Rows {
         }
     }
 
-    fileprivate func text(_ row: Int, _ column: Int) -> String? {
-        unsafe value(row, column, of: ServerType.text, or: ServerType.name) {
+    package func text(_ column: Int) -> String? {
+        unsafe rows.value(index, column, of: ServerType.text, or: ServerType.name) {
             unsafe String(decoding: $0, as: UTF8.self)
         }
     }
 
-    fileprivate func bytes(_ row: Int, _ column: Int) -> [UInt8]? {
-        unsafe value(row, column, of: ServerType.bytes) { unsafe Array($0) }
+    package func bytes(_ column: Int) -> [UInt8]? {
+        unsafe rows.value(index, column, of: ServerType.bytes) { unsafe Array($0) }
     }
 
-    fileprivate func flag(_ row: Int, _ column: Int) -> Bool? {
-        unsafe value(row, column, of: ServerType.flag) { unsafe $0.first.map { $0 != 0 } }
+    package func flag(_ column: Int) -> Bool? {
+        unsafe rows.value(index, column, of: ServerType.flag) { unsafe $0.first.map { $0 != 0 } }
     }
-}
-
-/// One row; columns count from 0.
-///
-/// A value that is NULL, or not of the type asked for, is `nil`: nothing that a server sends traps.
-package struct Row {
-    private let rows: Rows
-    private let index: Int
-
-    fileprivate init(_ rows: Rows, at index: Int) {
-        self.rows = rows
-        self.index = index
-    }
-
-    /// Reads a `bigint` or `integer` column.
-    package func integer(_ column: Int) -> Int64? { rows.integer(index, column) }
-    package func text(_ column: Int) -> String? { rows.text(index, column) }
-    package func bytes(_ column: Int) -> [UInt8]? { rows.bytes(index, column) }
-    package func flag(_ column: Int) -> Bool? { rows.flag(index, column) }
 }

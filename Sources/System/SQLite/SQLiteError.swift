@@ -21,7 +21,6 @@ package struct SQLiteError: Error, Equatable, Sendable {
 
 extension SQLiteError {
     package static let busy: Int32 = 5
-    package static let readOnly: Int32 = 8
     package static let inputOutput: Int32 = 10
     package static let corrupt: Int32 = 11
     package static let full: Int32 = 13

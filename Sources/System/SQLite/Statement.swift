@@ -6,7 +6,6 @@ internal import CSQLite
 package enum SQLValue: Sendable {
     case null
     case integer(Int64)
-    case real(Double)
     case text(String)
     case blob([UInt8])
 
@@ -18,7 +17,7 @@ package enum SQLValue: Sendable {
 /// A compiled statement, finalized when the object is destroyed.
 @safe
 package final class Statement {
-    private let handle: OpaquePointer
+    fileprivate let handle: OpaquePointer
 
     init(handle: OpaquePointer) {
         unsafe self.handle = handle
@@ -69,30 +68,15 @@ package final class Statement {
             switch value {
             case .null: unsafe sqlite3_bind_null(handle, index)
             case .integer(let number): unsafe sqlite3_bind_int64(handle, index, number)
-            case .real(let number): unsafe sqlite3_bind_double(handle, index, number)
             case .text(let text):
                 // Passed as an argument, a short text would be copied to the heap first.
-                unsafe text.withCString {
-                    unsafe sqlite3_bind_text(
-                        handle,
-                        index,
-                        $0,
-                        Int32(text.utf8.count),
-                        csqlite_transient()
-                    )
-                }
+                unsafe text.withCString { unsafe bind(text: $0, text.utf8.count, to: index) }
             case .blob(let bytes):
                 // A nil pointer would bind NULL, so bind an empty blob explicitly.
                 if bytes.isEmpty {
                     unsafe sqlite3_bind_zeroblob(handle, index, 0)
                 } else {
-                    unsafe sqlite3_bind_blob(
-                        handle,
-                        index,
-                        bytes,
-                        Int32(bytes.count),
-                        csqlite_transient()
-                    )
+                    unsafe bind(blob: bytes, bytes.count, to: index)
                 }
             }
         guard code == SQLITE_OK else { throw failure(code) }
@@ -106,25 +90,21 @@ package final class Statement {
     ) throws(SQLiteError) {
         guard !bytes.isEmpty else { return try bind(isText ? .text("") : .blob([]), at: index) }
         let code = unsafe bytes.withUnsafeBytes { buffer in
-            let length = Int32(clamping: buffer.count)
             guard isText else {
-                return unsafe sqlite3_bind_blob(
-                    handle,
-                    index,
-                    buffer.baseAddress,
-                    length,
-                    csqlite_transient()
-                )
+                return unsafe bind(blob: buffer.baseAddress, buffer.count, to: index)
             }
-            return unsafe sqlite3_bind_text(
-                handle,
-                index,
-                buffer.bindMemory(to: CChar.self).baseAddress,
-                length,
-                csqlite_transient()
-            )
+            let start = unsafe buffer.bindMemory(to: CChar.self).baseAddress
+            return unsafe bind(text: start, buffer.count, to: index)
         }
         guard code == SQLITE_OK else { throw failure(code) }
+    }
+
+    private func bind(text: UnsafePointer<CChar>?, _ count: Int, to index: Int32) -> Int32 {
+        unsafe sqlite3_bind_text(handle, index, text, Int32(clamping: count), csqlite_transient())
+    }
+
+    private func bind(blob: UnsafeRawPointer?, _ count: Int, to index: Int32) -> Int32 {
+        unsafe sqlite3_bind_blob(handle, index, blob, Int32(clamping: count), csqlite_transient())
     }
 
     /// Advances to the next row; returns `false` when there are no more.
@@ -138,38 +118,6 @@ package final class Statement {
 
     /// The current row, valid until the next ``step()``.
     package var row: Row { Row(self) }
-
-    fileprivate func isNull(at index: Int32) -> Bool {
-        unsafe sqlite3_column_type(handle, index) == SQLITE_NULL
-    }
-
-    fileprivate func integer(at index: Int32) -> Int64 {
-        unsafe sqlite3_column_int64(handle, index)
-    }
-
-    fileprivate func real(at index: Int32) -> Double {
-        unsafe sqlite3_column_double(handle, index)
-    }
-
-    fileprivate func text(at index: Int32) -> String? {
-        unsafe sqlite3_column_text(handle, index).map { unsafe String(cString: $0) }
-    }
-
-    fileprivate func blob(at index: Int32) -> [UInt8] {
-        let count = unsafe Int(sqlite3_column_bytes(handle, index))
-        guard count > 0, let start = unsafe sqlite3_column_blob(handle, index) else { return [] }
-        return unsafe [UInt8](UnsafeRawBufferPointer(start: start, count: count))
-    }
-
-    fileprivate func byteCount(at index: Int32) -> Int {
-        unsafe Int(sqlite3_column_bytes(handle, index))
-    }
-
-    fileprivate func append(at index: Int32, to bytes: inout [UInt8]) {
-        let count = byteCount(at: index)
-        guard count > 0, let start = unsafe sqlite3_column_blob(handle, index) else { return }
-        unsafe bytes.append(contentsOf: UnsafeRawBufferPointer(start: start, count: count))
-    }
 
     private func failure(_ code: Int32) -> SQLiteError {
         unsafe SQLiteError(
@@ -226,23 +174,40 @@ package struct Row: ~Copyable {
         self.statement = statement
     }
 
-    package func isNull(_ index: Int32) -> Bool { statement.isNull(at: index) }
-    package func integer(_ index: Int32) -> Int64 { statement.integer(at: index) }
-    package func real(_ index: Int32) -> Double { statement.real(at: index) }
+    package func isNull(_ index: Int32) -> Bool {
+        unsafe sqlite3_column_type(statement.handle, index) == SQLITE_NULL
+    }
+
+    package func integer(_ index: Int32) -> Int64 {
+        unsafe sqlite3_column_int64(statement.handle, index)
+    }
+
     /// Reads a text column, with the empty string for SQL `NULL`.
-    package func text(_ index: Int32) -> String { statement.text(at: index) ?? "" }
-    package func blob(_ index: Int32) -> [UInt8] { statement.blob(at: index) }
+    package func text(_ index: Int32) -> String { optionalText(index) ?? "" }
+    package func blob(_ index: Int32) -> [UInt8] { unsafe [UInt8](buffer(index)) }
 
     /// How many bytes a text or blob has.
-    package func byteCount(_ index: Int32) -> Int { statement.byteCount(at: index) }
+    package func byteCount(_ index: Int32) -> Int {
+        unsafe Int(sqlite3_column_bytes(statement.handle, index))
+    }
+
     /// Appends a text's or blob's bytes to `bytes`.
     package func append(_ index: Int32, to bytes: inout [UInt8]) {
-        statement.append(at: index, to: &bytes)
+        unsafe bytes.append(contentsOf: buffer(index))
+    }
+
+    /// A column's bytes, valid until the statement's next step.
+    private func buffer(_ index: Int32) -> UnsafeRawBufferPointer {
+        let count = byteCount(index)
+        let start = unsafe sqlite3_column_blob(statement.handle, index)
+        return unsafe UnsafeRawBufferPointer(start: start, count: start == nil ? 0 : count)
     }
 
     package func optionalInteger(_ index: Int32) -> Int64? {
         isNull(index) ? nil : integer(index)
     }
 
-    package func optionalText(_ index: Int32) -> String? { statement.text(at: index) }
+    package func optionalText(_ index: Int32) -> String? {
+        unsafe sqlite3_column_text(statement.handle, index).map { unsafe String(cString: $0) }
+    }
 }
