@@ -216,7 +216,7 @@ extension Workshop {
         try await declare("new")
         await #expect(throws: Problem.self) { try await declare("newer") }
         let kept = try await Ledger(workshop.store).values(
-            under: AppService.codeKey(of: "", in: "acme")
+            under: LedgerKind.workerCode.key(in: "acme")
         )
         #expect(kept.map(\.name) == ["busy", "new"])
         try await declare("busy")

@@ -16,8 +16,6 @@ package import Vocabulary
 package struct Operations: OperationService {
     /// Reads the job list as it currently is in the store.
     package let editor: Editor
-    /// The calendars in this member's replica.
-    package let calendarCache: CalendarCache
     let timerBatcher: TimerBatcher
     let rejectionTally = RejectionTally()
 
@@ -42,100 +40,41 @@ package struct Operations: OperationService {
             tailer: tailer,
             zones: zones,
             clock: clock,
-            fleet: fleet
+            fleet: fleet,
+            calendarCache: CalendarCache(replica: replica)
         )
-        calendarCache = CalendarCache(replica: replica)
         timerBatcher = TimerBatcher(editor)
     }
 
-    package var apps: AppService { AppService(editor: editor, rejectionTally: rejectionTally) }
+    /// The calendars in this member's replica.
+    package var calendarCache: CalendarCache { editor.calendarCache }
+
+    package var apps: AppService { AppService(editor: editor, rejections: rejections) }
     package var auditLog: AuditService { AuditService(editor: editor) }
-    package var backfills: BackfillService {
-        BackfillService(editor: editor, calendarCache: calendarCache)
-    }
-    package var backups: BackupService {
-        BackupService(editor: editor, calendarCache: calendarCache)
-    }
-    package var calendars: CalendarService {
-        CalendarService(editor: editor, calendarCache: calendarCache)
-    }
-    package var drains: DrainService { DrainService(editor: editor, calendarCache: calendarCache) }
-    package var foreignJobs: ForeignJobService {
-        ForeignJobService(editor: editor, calendarCache: calendarCache)
-    }
+    package var backfills: BackfillService { BackfillService(editor: editor) }
+    package var backups: BackupService { BackupService(editor: editor) }
+    package var calendars: CalendarService { CalendarService(editor: editor) }
+    package var drains: DrainService { DrainService(editor: editor) }
+    package var foreignJobs: ForeignJobService { ForeignJobService(editor: editor) }
     package var jobs: JobService { JobService(editor: editor) }
-    package var manifests: ManifestService {
-        ManifestService(editor: editor, calendarCache: calendarCache)
-    }
-    package var messages: MessageService {
-        MessageService(editor: editor, calendarCache: calendarCache)
-    }
-    package var pauses: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
+    package var manifests: ManifestService { ManifestService(editor: editor) }
+    package var messages: MessageService { MessageService(editor: editor) }
+    package var pauses: PauseService { PauseService(editor: editor) }
     package var pings: PingService { PingService(editor: editor) }
     package var rejections: RejectionService {
         RejectionService(editor: editor, rejectionTally: rejectionTally)
     }
-    package var renames: RenameService {
-        RenameService(editor: editor, calendarCache: calendarCache)
-    }
-    package var repairs: RepairService {
-        RepairService(editor: editor, calendarCache: calendarCache)
-    }
-    package var runs: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    package var renames: RenameService { RenameService(editor: editor) }
+    package var repairs: RepairService { RepairService(editor: editor) }
+    package var runs: RunService { RunService(editor: editor) }
     package var secrets: SecretService { SecretService(editor: editor) }
     package var tenants: TenantService { TenantService(editor: editor) }
     package var timers: TimerService {
-        TimerService(editor: editor, rejectionTally: rejectionTally, timerBatcher: timerBatcher)
+        TimerService(editor: editor, rejections: rejections, timerBatcher: timerBatcher)
     }
     package var tokens: TokenService { TokenService(editor: editor) }
     package var users: UserService { UserService(editor: editor) }
-    package var windows: WindowService {
-        WindowService(editor: editor, calendarCache: calendarCache)
-    }
-}
-
-/// The operations on one subject, which reach the store and the fleet through an ``Editor``.
-package protocol OperationService: Sendable {
-    var editor: Editor { get }
-}
-
-extension OperationService {
-    var fleet: any Fleet { editor.fleet }
-    var store: any LeaseStore { editor.store }
-    var clock: any EditTime { editor.clock }
-
-    package var messageLog: MessageLog { MessageLog(store) }
-
-    /// The users and their credentials.
-    package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
-
-    /// The audit log's entry for what `caller` does now, in their tenant.
-    func audit(
-        _ action: String,
-        _ subject: String,
-        by caller: Caller,
-        diff: [String] = []
-    ) -> [LedgerWrite] {
-        [
-            .audit(
-                AuditEntry(
-                    action,
-                    subject,
-                    in: caller.tenant,
-                    by: caller.source,
-                    at: clock.now,
-                    diff: diff
-                )
-            )
-        ]
-    }
-
-    /// Calls the store, converting its errors to `Problem`.
-    func withStore<Answer: Sendable>(
-        _ body: (any LeaseStore) async throws(StoreError) -> Answer
-    ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await body(store) } catch { throw Problem(error) }
-    }
+    package var windows: WindowService { WindowService(editor: editor) }
 }
 
 /// The clock that timestamps a member's edits.

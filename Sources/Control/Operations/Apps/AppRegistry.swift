@@ -7,7 +7,7 @@ internal import Sealing
 package import Vocabulary
 
 /// Reads and writes the ledger's entries about applications.
-package struct AppRegistry: Sendable {
+package struct AppRegistry: OperationService {
     /// An XXL-JOB executor that has registered within the last 90 s, or was entered by hand.
     package struct Executor: Sendable {
         package let app: String
@@ -20,12 +20,10 @@ package struct AppRegistry: Sendable {
 
     private static let registrationLifetime = Duration.seconds(90)
 
-    let service: AppService
-
-    var ledger: Ledger { Ledger(service.store) }
+    package let editor: Editor
 
     static func drainKey(_ tenant: String, _ host: String = "") -> String {
-        LedgerKind.workerDrain.key("\(tenant) \(host)")
+        LedgerKind.workerDrain.key(host, in: tenant)
     }
 
     /// The hosts and processes that take no runs of `tenant`.
@@ -42,7 +40,7 @@ package struct AppRegistry: Sendable {
     ) async throws(Problem) {
         try caller.requireWorkerAccess(of: app)
         let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
-        let now = service.clock.now
+        let now = clock.now
         let present = try await ledger.values(under: prefix)
         let others = present.filter { $0.name != address }
         let stale = others.filter { Self.isStale($1, at: now) }
@@ -55,7 +53,7 @@ package struct AppRegistry: Sendable {
         let entry = token.map {
             JSON.bytes([
                 "app": .string(app), "address": .string(address), "seen": .of(now),
-                "token": .string(service.fleet.vault.seal(Array($0.utf8), for: address)),
+                "token": .string(fleet.vault.seal(Array($0.utf8), for: address)),
             ])
         }
         try await ledger.post(
@@ -71,7 +69,7 @@ package struct AppRegistry: Sendable {
 
     /// Refuses a new executor beyond its tenant's limit, and deletes some stale registrations.
     private func ensureCapacity(in tenant: String, at now: Instant) async throws(Problem) {
-        let prefix = LedgerKind.executor.key("\(tenant) ")
+        let prefix = LedgerKind.executor.key(in: tenant)
         let all = try await ledger.values(under: prefix)
         let stale = all.filter { Self.isStale($1, at: now) }
         try TenantLimit.executors.requireCapacity(beside: all.count - stale.count, in: tenant)
@@ -98,13 +96,13 @@ package struct AppRegistry: Sendable {
             )
         }
         let registered = try await ledger.values(
-            under: LedgerKind.executor.key("\(tenant) ") + (app.map { $0 + " " } ?? "")
+            under: LedgerKind.executor.key(in: tenant) + (app.map { $0 + " " } ?? "")
         ).compactMap { _, entry -> Executor? in
             guard let seen = entry["seen"]?.instant,
-                seen.duration(to: service.clock.now) < Self.registrationLifetime
+                seen.duration(to: clock.now) < Self.registrationLifetime
             else { return nil }
             let address = entry.text("address")
-            let token = service.fleet.vault.open(entry.text("token"), for: address) ?? []
+            let token = fleet.vault.open(entry.text("token"), for: address) ?? []
             return executor(
                 address,
                 of: entry.text("app"),
@@ -114,8 +112,8 @@ package struct AppRegistry: Sendable {
         }
         let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
         guard !manualGroups.isEmpty else { return registered }
-        try await service.editor.catchUp()
-        var decryptor = SecretDecryptor(service.editor.replica, vault: service.fleet.vault)
+        try await editor.catchUp()
+        var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
         let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values
             .first?
             .value

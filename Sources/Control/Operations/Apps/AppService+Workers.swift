@@ -7,7 +7,7 @@ internal import Manifests
 package import Vocabulary
 
 extension AppService {
-    package var registry: AppRegistry { AppRegistry(service: self) }
+    package var registry: AppRegistry { AppRegistry(editor: editor) }
 
     /// Pauses all jobs of `app`, or lifts that pause while leaving other pauses in place.
     ///
@@ -88,7 +88,7 @@ extension AppService {
             try TenantLimit.drains.requireCapacity(beside: drained.count, in: caller.tenant)
         }
         let key = AppRegistry.drainKey(caller.tenant, host)
-        try await Ledger(store).post(
+        try await ledger.post(
             [isDrained ? .put(key, JSON.bytes(true)) : .remove(key)]
                 + audit(isDrained ? "worker.drain" : "worker.undrain", host, by: caller)
         )

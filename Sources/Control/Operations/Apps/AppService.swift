@@ -11,11 +11,7 @@ package import Vocabulary
 /// Manages the jobs that applications declare in their code.
 package struct AppService: OperationService {
     package let editor: Editor
-    let rejectionTally: RejectionTally
-
-    var rejectionService: RejectionService {
-        RejectionService(editor: editor, rejectionTally: rejectionTally)
-    }
+    let rejections: RejectionService
 
     /// Updates the jobs of `app` to match its code in one commit, keeping changes made by users.
     ///
@@ -56,7 +52,7 @@ package struct AppService: OperationService {
             }
             return view
         } catch {
-            rejectionService.recordRefusal(error, from: .declaration, for: app, in: caller.tenant)
+            rejections.recordRefusal(error, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
     }
@@ -76,10 +72,10 @@ package struct AppService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
         let (app, build, specs) = (code.app, code.build, code.specs)
-        let key = Self.codeKey(of: app, in: caller.tenant)
+        let key = LedgerKind.workerCode.key(app, in: caller.tenant)
         // A separate key, since the sets change every minute and 0.2.0 nodes would drop them.
-        let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
-        let found = try await Ledger(store).values([key, setsKey])
+        let setsKey = LedgerKind.workerSets.key(app, in: caller.tenant)
+        let found = try await ledger.values([key, setsKey])
         if found.isEmpty { try await ensureAppCapacity(in: caller.tenant) }
         let former = found[key]
         let formerBuild = former?.count("build") ?? 0
@@ -120,13 +116,13 @@ package struct AppService: OperationService {
                 throw [.changed, .nameTaken].contains(error.kind) ? .concurrentChange : error
             }
         } else if isChanged || wasContested && contested.isEmpty {
-            try await Ledger(store).post(writes)
+            try await ledger.post(writes)
         } else {
             try await post(sets, over: found[setsKey], at: setsKey)
         }
         // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
-            rejectionService.recordRefusal(
+            rejections.recordRefusal(
                 Problems.apps.jobContested(job),
                 from: .declaration,
                 for: app,
@@ -136,18 +132,13 @@ package struct AppService: OperationService {
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
 
-    /// The ledger key of the last declaration of `app`, which has the jobs by name under `jobs`.
-    static func codeKey(of app: String, in tenant: String) -> String {
-        LedgerKind.workerCode.key("\(tenant) \(app)")
-    }
-
     private func post(
         _ sets: DeclaredSets,
         over former: Value?,
         at key: String
     ) async throws(Problem) {
         guard sets != DeclaredSets(former) else { return }
-        try await Ledger(store).post(LedgerWrite.replace(key, former, by: sets.value))
+        try await ledger.post(LedgerWrite.replace(key, former, by: sets.value))
     }
 
     private func notesOnSchedule(of declared: JobSpec) -> [Reason] {
@@ -210,129 +201,5 @@ package struct AppService: OperationService {
             }
         }
         return (specs, warnings)
-    }
-}
-
-/// The edits that result from one declaration.
-private struct CodePlan {
-    typealias Outcome = DeclarationView.Outcome
-
-    static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
-
-    let app: String
-    /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
-    var lastDeclared: [String: Value]
-    let moment: Instant
-    var edits: [ObjectEdit] = []
-    var results: [Outcome] = []
-
-    /// The results, which also name the fields in which a `kept` spec is not the `declared` one.
-    func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
-        results.map { result in
-            guard let old = kept[result.name], let new = declared[result.name] else {
-                return result
-            }
-            var result = result
-            let fields = JobSpec.table.names.filter { old[$0] != new[$0] }
-            result.kept = Set(result.kept + fields).sorted()
-            return result
-        }
-    }
-
-    /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
-    mutating func planEdits(
-        _ specs: [String: Value],
-        sparing named: Set<String>,
-        _ editor: Editor,
-        _ caller: Caller
-    ) async throws(Problem) {
-        let names = Set(specs.keys).union(lastDeclared.keys).sorted()
-        var present: [String: (record: ObjectRecord, job: Job)] = [:]
-        for name in names {
-            if let record = try await editor.current(caller.job(name)) {
-                present[name] = (record, try Editor.decode(record))
-            }
-        }
-        let appPause = Pause.Part.ofApp(app)
-        for name in names where specs[name] != nil || !named.contains(name) {
-            if let (record, job) = present[name] {
-                try await planChange(job, record, to: specs[name], editor, caller)
-            } else if let spec = specs[name] {
-                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec]
-                else {
-                    results.append(Outcome(name, .unchanged, kept: ["deleted"]))
-                    continue
-                }
-                var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
-                if present.values.contains(where: { $0.job.isHeld(by: appPause.owner) }) {
-                    job.pause = Pause([appPause], since: moment)
-                }
-                edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
-                results.append(Outcome(name, .create))
-            } else {
-                lastDeclared[name] = nil
-            }
-        }
-    }
-
-    private mutating func planChange(
-        _ job: Job,
-        _ record: ObjectRecord,
-        to spec: Value?,
-        _ editor: Editor,
-        _ caller: Caller
-    ) async throws(Problem) {
-        let name = record.key.name
-        guard case .worker(let task) = job.spec.task, task.app == app else {
-            if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
-            guard lastDeclared[name] != nil else {
-                throw Problems.apps.jobNotOwnedByApp(name, app)
-            }
-            return results.append(Outcome(name, .unchanged, kept: ["worker"]))
-        }
-        var changed = job
-        if let spec {
-            let flow = job.spec.flow
-            var others: [String: JobSpec] = [:]
-            for other in flow.after.keys {
-                others[other] = try await editor.current(caller.job(other))?.jobSpec
-            }
-            let scope = AppScope(caller)
-            let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
-            var present = job.spec
-            // Rota chose the anchor, so do not report it as a user's change.
-            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil {
-                present.rules.bounds.anchor = nil
-            }
-            var merge = SpecMerge(
-                former: lastDeclared[name]?["spec"] ?? [:],
-                next: spec,
-                present: JobDocument.encodeSpec(present),
-                granted: foreign
-            )
-            merge.keepGranted(
-                after: flow.after.filter { foreign.contains($0.key) },
-                pool: scope?.foreignPool(of: job.spec),
-                priority: flow.priority
-            )
-            let merged = try await editor.spec(
-                merge.spec,
-                replacing: record,
-                tenant: record.key.tenant
-            )
-            if merged != job.spec { changed = job.edited(with: merged, at: moment) }
-            changed = changed.setting(.undeclared(by: app), to: false, at: moment)
-            lastDeclared[name] = ["spec": spec]
-            results.append(
-                Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
-            )
-        } else if lastDeclared[name]?["dropped"] == nil {
-            changed = job.setting(.undeclared(by: app), to: true, at: moment)
-            lastDeclared[name] = lastDeclared[name]?.with(["dropped": true])
-            results.append(Outcome(name, .pause))
-        }
-        if changed != job {
-            edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))
-        }
     }
 }

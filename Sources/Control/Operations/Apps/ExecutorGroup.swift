@@ -42,7 +42,7 @@ extension AppRegistry {
         of app: String? = nil,
         in tenant: String
     ) async throws(Problem) -> [String: ExecutorGroup] {
-        let prefix = LedgerKind.savedGroup.key("\(tenant) ")
+        let prefix = LedgerKind.savedGroup.key(in: tenant)
         guard let app else {
             return Dictionary(
                 try await ledger.values(under: prefix).map { ($0, ExecutorGroup(lenient: $1)) }
@@ -58,10 +58,10 @@ extension AppRegistry {
         as caller: Caller
     ) async throws(Problem) {
         try caller.require(.editJob)
-        let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
+        let key = LedgerKind.savedGroup.key(app, in: caller.tenant)
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
-            let outdated = service.fleet.lacking(.manualExecutors)
+            let outdated = fleet.lacking(.manualExecutors)
             guard outdated.isEmpty || group.addresses.isEmpty else {
                 throw Problems.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }
@@ -80,11 +80,7 @@ extension AppRegistry {
             }
             try await ledger.post(
                 writes
-                    + service.audit(
-                        group == nil ? "group.delete" : "group.save",
-                        app,
-                        by: caller
-                    )
+                    + audit(group == nil ? "group.delete" : "group.save", app, by: caller)
             )
         }
     }

@@ -9,11 +9,8 @@ package import Vocabulary
 /// Manages the jobs that come from other schedulers.
 package struct ForeignJobService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var manifestService: ManifestService {
-        ManifestService(editor: editor, calendarCache: calendarCache)
-    }
+    var manifestService: ManifestService { ManifestService(editor: editor) }
 
     /// The most bytes by which a job's original document may exceed the spec converted from it.
     package static let ignoredBytesLimit = 64 << 10

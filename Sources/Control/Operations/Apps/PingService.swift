@@ -44,7 +44,7 @@ package struct PingService: OperationService {
                 id,
                 body,
                 of: job,
-                after: Ledger(store).value(PingState.prefix + job.uid.text)
+                after: ledger.value(PingState.prefix + job.uid.text)
             )
         }
     }
@@ -84,7 +84,7 @@ package struct PingService: OperationService {
         var state = PingState(former)
         let inputs = state.record(signal, id: id, body: body, at: clock.now)
         let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
-        guard let inputs else { return try await Ledger(store).post(writes) }
+        guard let inputs else { return try await ledger.post(writes) }
         _ = try await withStore { store async throws(StoreError) in
             try await store.trigger(
                 job.key,
@@ -147,7 +147,7 @@ extension Editor {
     private static let uuids = LedgerKind.pingUUID.prefix
 
     fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
-        guard let entry = try await Ledger(store).value(Self.uuids + digits),
+        guard let entry = try await ledger.value(Self.uuids + digits),
             let record = try await current(
                 ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
             )

@@ -66,3 +66,13 @@ package struct Caller: Equatable, Sendable {
         )
     }
 }
+
+extension Caller {
+    /// The key of the job `name` in the caller's tenant.
+    func job(_ name: String) -> ObjectKey { ObjectKey(tenant: tenant, kind: .job, name: name) }
+
+    /// The key of the object `name` in the caller's tenant.
+    func key(_ kind: ObjectKind, _ name: String) -> ObjectKey {
+        ObjectKey(tenant: tenant, kind: kind, name: name)
+    }
+}

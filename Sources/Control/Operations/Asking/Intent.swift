@@ -20,3 +20,8 @@ extension RequestID {
         Self(Hashing.digest(SecureRandom.bytes(16)).description)
     }
 }
+
+/// A ten-digit id derived from `text`, so that a repeated request gets the same one.
+func shortID(of text: String) -> String {
+    String(Hashing.digest(Array(text.utf8)).description.prefix(10))
+}

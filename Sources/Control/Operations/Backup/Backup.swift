@@ -5,19 +5,11 @@ internal import Manifests
 internal import Messages
 package import Vocabulary
 
-extension BackupService {
-    /// Lets an admin of all tenants read a backup.
-    package func backup(as caller: Caller) throws(Problem) -> Backup {
-        try caller.require(.backUpCluster)
-        return Backup(service: self)
-    }
-}
-
 /// Reads the store's part of a backup; it is stateless, so any master can serve the next page.
 ///
 /// Read the objects first, then the skips, then the runs. The backup then has a run or a skip for
 /// every scheduled time up to a job's saved cursor, whatever runs meanwhile.
-package struct Backup: Sendable {
+package struct Backup: OperationService {
     /// Where a page of skips begins.
     package struct SkipCursor: Equatable, Sendable {
         /// The last object examined; `nil` at the start.
@@ -42,21 +34,21 @@ package struct Backup: Sendable {
     private static let timeLimit = Duration.seconds(3)
     private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
 
-    let service: BackupService
+    package let editor: Editor
 
     /// Starts a backup and returns its identity.
     ///
     /// - Throws: If a restore is unfinished, since the backup would be partial but look complete.
     package func begin() async throws(Problem) -> BackupIdentity {
-        if let unfinished = try await service.editor.unfinishedRestore() {
+        if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
-        let identity = try await service.withStore { store async throws(StoreError) in
+        let identity = try await withStore { store async throws(StoreError) in
             try await store.identify()
         }
         return BackupIdentity(
             id: RequestID.random.text,
-            createdAt: service.clock.now,
+            createdAt: clock.now,
             revision: identity.head.revision
         )
     }
@@ -69,15 +61,33 @@ package struct Backup: Sendable {
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
         let page = try await objectPage(after: key, since: start)
-        if page.next == nil { try await service.renameService.requireNoRename(since: start) }
+        if page.next == nil { try await requireNoRename(since: start) }
         return page
+    }
+
+    /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
+    /// it.
+    private func requireNoRename(since start: Revision) async throws(Problem) {
+        let head = try await withStore { store async throws(StoreError) in
+            try await store.identify().head.revision
+        }
+        var last: Revision? = start
+        while let revision = last, revision < head {
+            let batches = try await withStore { store async throws(StoreError) in
+                try await store.changes(after: revision, limit: 20)
+            }
+            if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
+                throw Problems.renames.duringBackup(left.key.name)
+            }
+            last = batches.last?.position.revision
+        }
     }
 
     private func objectPage(
         after key: ObjectKey?,
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        try await service.withStore { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             var (page, size) = ([ObjectRecord](), 0)
             for record in try await store.snapshot(after: key, limit: Self.objectLimit).records {
                 size += record.body.count
@@ -113,7 +123,7 @@ package struct Backup: Sendable {
         }
         var referents: [ObjectRecord] = []
         for key in keys.sorted() {
-            guard let record = try await service.store.object(key) else { continue }
+            guard let record = try await store.object(key) else { continue }
             if !record.isDeleted, record.revision > start { referents.append(record) }
         }
         return referents
@@ -125,14 +135,14 @@ package struct Backup: Sendable {
     package func skips(
         at cursor: SkipCursor
     ) async throws(Problem) -> (skips: [RunEvent], next: SkipCursor?) {
-        try await service.withStore { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
                 let rest = try await skips(of: job, from: from)
                 return (rest.skips, rest.next)
             }
             let page = try await store.snapshot(after: cursor.job, limit: Self.objectLimit).records
             var found: [RunEvent] = []
-            let deadline = service.clock.now + Self.timeLimit
+            let deadline = clock.now + Self.timeLimit
             let isAnyWaiting = try await !store.waitingTriggers(in: nil, limit: 1).isEmpty
             for job in page where job.key.kind == .job {
                 if isAnyWaiting {
@@ -140,7 +150,7 @@ package struct Backup: Sendable {
                 }
                 let first = try await skips(of: job, from: .epoch)
                 found += first.skips
-                guard found.count < Self.skipLimit, service.clock.now < deadline else {
+                guard found.count < Self.skipLimit, clock.now < deadline else {
                     return (found, first.next)
                 }
             }
@@ -152,7 +162,8 @@ package struct Backup: Sendable {
         of job: ObjectRecord,
         from: Instant
     ) async throws(StoreError) -> (skips: [RunEvent], next: SkipCursor) {
-        let ranges = try await service.store
+        let ranges =
+            try await store
             .skips(of: job.uid, from: from, through: Self.endOfTime, limit: Self.skipLimit)
         let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil
         let next = SkipCursor(job: job.key, from: last?.advanced(by: .milliseconds(1)))
@@ -161,19 +172,18 @@ package struct Backup: Sendable {
 
     /// Entries for the new cluster's ledger that name what this backup leaves out.
     package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
-        let waiting = try await service.withStore { store async throws(StoreError) in
+        let waiting = try await withStore { store async throws(StoreError) in
             // The store limits the first result, so a single backlog could fill it.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
                 .map(\.name)
         }
         // The new cluster finds the other kinds by itself.
-        let failing = try await service.messageLog.incidents(in: nil)
+        let failing = try await messageLog.incidents(in: nil)
             .filter {
                 $0.isListed && $0.healthySince == nil
                     && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
             }
             .compactMap(\.topic.job)
-        let ledger = Ledger(service.store)
         return try await DroppedWork.entries(.waitingStarts, of: waiting, addedTo: ledger)
             + DroppedWork.entries(.incidents, of: failing, addedTo: ledger)
     }
@@ -183,7 +193,7 @@ package struct Backup: Sendable {
         var filter = RunFilter()
         filter.before = run
         filter.limit = limit
-        return try await service.withStore { store async throws(StoreError) in
+        return try await withStore { store async throws(StoreError) in
             try await store.runs(filter)
         }
     }
@@ -196,7 +206,7 @@ package struct Backup: Sendable {
         var budget = ByteBudget(Self.pageBytes)
         while true {
             let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
-            let more = try await service.withStore { store async throws(StoreError) in
+            let more = try await withStore { store async throws(StoreError) in
                 try await store.timers(query)
             }
             for timer in more {
@@ -217,7 +227,7 @@ package struct Backup: Sendable {
             var range = part
             range.after = max(key, part.after)
             while range.after < range.before, page.count < Self.entryLimit {
-                let entries = try await service.withStore {
+                let entries = try await withStore {
                     [range] store async throws(StoreError) in
                     try await store.ledger(in: range, limit: count)
                 }

@@ -14,7 +14,7 @@ package struct DroppedWork: Document {
         case incidents
 
         func key(in tenant: String) -> String {
-            LedgerKind.droppedWork.key("\(tenant) \(rawValue)")
+            LedgerKind.droppedWork.key(rawValue, in: tenant)
         }
     }
 
@@ -102,7 +102,7 @@ package struct DroppedWork: Document {
 extension BackupService {
     /// Each tenant's unacknowledged losses from restores; empty while a restore is under way.
     package func droppedWork() async throws(Problem) -> [String: Reason] {
-        let all = try await Ledger(store).values(under: LedgerKind.droppedWork.prefix).compactMap {
+        let all = try await ledger.values(under: LedgerKind.droppedWork.prefix).compactMap {
             DroppedWork(complete: $0.value)
         }
         guard !all.isEmpty, try await editor.unfinishedRestore() == nil else { return [:] }

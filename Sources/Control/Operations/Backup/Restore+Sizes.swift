@@ -40,11 +40,11 @@ extension Restore {
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]
     ) async throws(Problem) -> [Piece] {
-        if try await service.editor.unfinishedRestore() == nil { try await requireEmptyCluster() }
+        if try await editor.unfinishedRestore() == nil { try await requireEmptyCluster() }
         var refused: [Piece] = []
         for item in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
         where item.bytes > Backup.pageBytes {
-            if try await !Ledger(service.store).acceptsRequest(ofBytes: item.requestBytes) {
+            if try await !ledger.acceptsRequest(ofBytes: item.requestBytes) {
                 refused.append(item)
             }
         }

@@ -6,38 +6,24 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Backs up and restores a cluster.
-package struct BackupService: OperationService {
-    package let editor: Editor
-    let calendarCache: CalendarCache
-
-    var renameService: RenameService { RenameService(editor: editor, calendarCache: calendarCache) }
-
-    /// Lets an admin of all tenants restore a backup.
-    package func restore(as caller: Caller) throws(Problem) -> Restore {
-        try caller.require(.restoreCluster)
-        return Restore(service: self, caller: caller)
-    }
-}
-
 /// Writes the store's part of a restore; every step can be repeated, through any master.
 ///
 /// Add the ledger, runs and skips first, and then the objects in the order of the backup, since a
 /// job starts as soon as it exists. Timers come last.
-package struct Restore: Sendable {
+package struct Restore: OperationService {
     /// The key of the marker that exists during a restore.
     ///
     /// Every release can read its kind, and no backup includes it.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
 
-    let service: BackupService
+    package let editor: Editor
     let caller: Caller
 
     /// Begins or resumes the restore of `backup`, in an epoch that its original cluster never had.
     ///
     /// - Throws: If the cluster is not empty, or holds part of another backup.
     package func begin(_ backup: BackupIdentity) async throws(Problem) {
-        if let unfinished = try await service.editor.unfinishedRestore() {
+        if let unfinished = try await editor.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
             try await requireEmptyCluster()
@@ -47,25 +33,25 @@ package struct Restore: Sendable {
                 uid: Editor.newUID(),
                 change: .put(body: JSON.bytes(backup.value), gate: nil)
             )
-            _ = try await service.editor.commit(
+            _ = try await editor.commit(
                 [edit],
                 id: .random,
                 author: caller.name,
                 posting: audit("restore.begin", backup.id)
             )
         }
-        try await service.withStore { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             // Accepting twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
         }
-        _ = await service.editor.tailer.catchUp()
+        _ = await editor.tailer.catchUp()
     }
 
     func requireEmptyCluster() async throws(Problem) {
         var last: ObjectKey?
         repeat {
-            let page = try await service.withStore { store async throws(StoreError) in
+            let page = try await withStore { store async throws(StoreError) in
                 try await store.snapshot(after: last, limit: 200).records
             }
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
@@ -84,7 +70,7 @@ package struct Restore: Sendable {
     ///
     /// - Throws: If its restore has not begun, or is over.
     package func backup(_ id: String) async throws(Problem) -> BackupIdentity {
-        guard let marker = try await service.editor.unfinishedRestore()?.mark, marker.id == id
+        guard let marker = try await editor.unfinishedRestore()?.mark, marker.id == id
         else {
             throw Problems.restores.noRestoreInProgress()
         }
@@ -93,7 +79,7 @@ package struct Restore: Sendable {
 
     /// Records runs and skips; see ``LeaseStore/restore(past:)``.
     package func add(_ past: [RunEvent]) async throws(Problem) {
-        try await service.withStore { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             try await store.restore(past: past)
         }
     }
@@ -102,7 +88,7 @@ package struct Restore: Sendable {
     /// out.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
-            _ = try await service.withStore { store async throws(StoreError) in
+            _ = try await withStore { store async throws(StoreError) in
                 try await store.timers(TimerOrder(.restore(own), of: job), posting: [])
             }
         }
@@ -111,14 +97,14 @@ package struct Restore: Sendable {
     /// Writes ledger entries, such as tenants, users and the audit log, replacing existing ones.
     package func add(_ entries: [LedgerEntry]) async throws(Problem) {
         do throws(Problem) {
-            try await Ledger(service.store).post(entries.map { .put($0.key, $0.value) })
+            try await ledger.post(entries.map { .put($0.key, $0.value) })
         } catch {
             throw error.naming(largestOf: entries.map { Piece($0) })
         }
     }
 
     private func audit(_ action: String, _ id: String) -> [LedgerWrite] {
-        [.audit(AuditEntry(action, id, by: caller.source, at: service.clock.now))]
+        [.audit(AuditEntry(action, id, by: caller.source, at: clock.now))]
     }
 
     /// Commits the `objects` that the cluster does not have yet, in one revision.
@@ -144,13 +130,13 @@ package struct Restore: Sendable {
             $0.record.key.kind == .job && !$0.record.isDeleted
                 && present[$0.record.key] == $0.record.uid
         }
-        var until = service.clock.now
+        var until = clock.now
         // An earlier call has committed the page, and its jobs have been running since.
         if let earlier { until = try await restoreTime(of: earlier) ?? backup.createdAt }
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do throws(Problem) {
             if !edits.isEmpty {
-                _ = try await service.editor.commit(edits, id: .random, author: caller.name)
+                _ = try await editor.commit(edits, id: .random, author: caller.name)
             }
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
@@ -162,7 +148,7 @@ package struct Restore: Sendable {
     /// When `job` was restored: the end of the skip that its commit has recorded.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
         let first = job.cursor + .milliseconds(1)
-        let skips = try await service.withStore { store async throws(StoreError) in
+        let skips = try await withStore { store async throws(StoreError) in
             try await store.skips(of: job.record.uid, from: first, through: first, limit: 10)
         }
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
@@ -176,11 +162,8 @@ package struct Restore: Sendable {
         until: Instant
     ) async throws(Problem) {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
-        _ = await service.editor.tailer.catchUp()
-        let schedules = JobSchedules(
-            calendars: service.calendarCache,
-            zones: service.editor.zones
-        )
+        _ = await editor.tailer.catchUp()
+        let schedules = JobSchedules(calendars: editor.calendarCache, zones: editor.zones)
         var missed: [ObjectKey] = []
         for saved in objects where saved.record.key.kind == .job && !saved.record.isDeleted {
             guard let job = JobDocument.salvage(saved.record.body)?.job, !job.isPing else {
@@ -188,7 +171,7 @@ package struct Restore: Sendable {
             }
             let schedule = try await schedules.schedule(of: saved.record, job)
             let next = job.next(after: max(saved.cursor, saved.record.updatedAt), by: schedule)
-            if next ?? .endOfTime <= service.clock.now { missed.append(saved.record.key) }
+            if next ?? .endOfTime <= clock.now { missed.append(saved.record.key) }
         }
         guard !missed.isEmpty else { return }
         try await add(
@@ -197,7 +180,7 @@ package struct Restore: Sendable {
                 of: missed,
                 since: since,
                 until: until,
-                addedTo: Ledger(service.store)
+                addedTo: ledger
             )
         )
     }
@@ -210,14 +193,14 @@ package struct Restore: Sendable {
     ) async throws(Problem) -> [SavedObject] {
         var removals: [String: TenantRemoval] = [:]
         for tenant in Set(objects.map(\.record).filter(\.isDeleted).map(\.key.tenant)) {
-            removals[tenant] = try await service.editor.tenancy.removal(of: tenant)
+            removals[tenant] = try await editor.tenancy.removal(of: tenant)
         }
         return objects.filter { removals[$0.record.key.tenant]?.hides($0.record) != true }
     }
 
     /// The stored uids for `keys`; a page's keys are adjacent, so a few reads find them all.
     private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
-        try await service.withStore { store async throws(StoreError) in
+        try await withStore { store async throws(StoreError) in
             var found: [ObjectKey: UID] = [:]
             var rest = keys.sorted()[...]
             while let first = rest.first {
@@ -233,18 +216,18 @@ package struct Restore: Sendable {
 
     /// Ends the restore of backup `id` if it is under way, and returns the job list's revision.
     package func finish(_ id: String) async throws(Problem) -> Revision {
-        if let (marker, record) = try await service.editor.unfinishedRestore() {
+        if let (marker, record) = try await editor.unfinishedRestore() {
             guard marker.id == id else { throw .unfinished(marker) }
             let edit = Editor.delete(record, expecting: .version(record.version))
-            _ = try await service.editor.commit(
+            _ = try await editor.commit(
                 [edit],
                 id: .random,
                 author: caller.name,
                 posting: audit("restore.finish", id)
             )
         }
-        _ = await service.editor.tailer.catchUp()
-        return try await service.withStore { store async throws(StoreError) in
+        _ = await editor.tailer.catchUp()
+        return try await withStore { store async throws(StoreError) in
             try await store.identify().head.revision
         }
     }

@@ -36,7 +36,7 @@ extension Editor {
         if edits.contains(where: { $0.body != nil }) { try requireUpdatedFleet() }
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
-            let guardValue = try await Ledger(store).value(key)
+            let guardValue = try await ledger.value(key)
             // Check after reading `guardValue`, which a job that joins a pool meanwhile would
             // change.
             try await requireUnused(after: edits)
@@ -54,7 +54,7 @@ extension Editor {
                         + LedgerWrite.replace(key, guardValue, by: .string(RequestID.random.text))
                 )
             } catch {
-                guard error.kind == .changed, try await Ledger(store).value(key) != guardValue
+                guard error.kind == .changed, try await ledger.value(key) != guardValue
                 else {
                     throw error
                 }
@@ -127,9 +127,9 @@ extension Editor {
             (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
         }
         // The rest of the commit needs room too.
-        let reserve = RunService.chainParameterBytes
+        let reserve = Limits.chainParameterBytes
         guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
-            try await !Ledger(store).acceptsRequest(ofBytes: largest.bytes + reserve)
+            try await !ledger.acceptsRequest(ofBytes: largest.bytes + reserve)
         else { return }
         throw Problems.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
     }
@@ -222,4 +222,9 @@ extension ObjectEdit {
             change: .put(body: JobDocument.encodeBody(member.job), gate: JobGate(member.job))
         )
     }
+}
+
+extension Limits {
+    /// The most bytes of parameters that one start copies to the jobs of its chain.
+    static let chainParameterBytes = 256 << 10
 }

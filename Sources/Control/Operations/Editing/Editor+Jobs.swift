@@ -47,7 +47,7 @@ extension Editor {
                 let old = JobDocument.salvage(former.body)?.job, let app = old.spec.task.app,
                 !old.links.followers.isEmpty, !AppScope(codeOf: app).owns(key.name, spec)
             else { continue }
-            let code = try await Ledger(store).value(AppService.codeKey(of: app, in: key.tenant))
+            let code = try await ledger.value(LedgerKind.workerCode.key(app, in: key.tenant))
             var followers: [String] = []
             for name in old.links.followers.keys.sorted() where code?["jobs"]?[name] != nil {
                 let other = ObjectKey(tenant: key.tenant, kind: .job, name: name)

@@ -9,7 +9,7 @@ extension Editor {
 
     /// The ledger key of the original document of `job`.
     static func originKey(_ job: ObjectKey) -> String {
-        LedgerKind.origin.key("\(job.tenant) \(job.name)")
+        LedgerKind.origin.key(job.name, in: job.tenant)
     }
 
     /// The stored originals of `jobs`, keyed by ``originKey(_:)``.
@@ -17,7 +17,7 @@ extension Editor {
         var found: [String: Value] = [:]
         for start in stride(from: 0, to: jobs.count, by: Self.originalsAtOnce) {
             let keys = jobs[start...].prefix(Self.originalsAtOnce).map(Self.originKey)
-            found.merge(try await Ledger(store).values(keys)) { $1 }
+            found.merge(try await ledger.values(keys)) { $1 }
         }
         return found
     }

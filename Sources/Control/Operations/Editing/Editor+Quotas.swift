@@ -11,7 +11,7 @@ extension Editor {
 
     /// Reads a tenant's settings, with one read of the store.
     package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
-        try await Ledger(store).tenant(name).spec
+        try await ledger.tenant(name).spec
     }
 
     /// Refuses `edits` that would take their tenant over a quota; edits that add nothing pass.
@@ -25,7 +25,7 @@ extension Editor {
         let name =
             isToken ? JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? "" : first.key.tenant
         let guardKey = LedgerKind.editTurn.key(name)
-        let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [guardKey])
+        let found = try await ledger.values(StoredTenant.keys(of: name) + [guardKey])
         let limits = try StoredTenant(name, among: found).spec.quotas
         let kinds = Set(edits.map(\.key.kind))
         let quotas = Quota.allCases.filter {

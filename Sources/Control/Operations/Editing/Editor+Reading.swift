@@ -69,13 +69,10 @@ extension Editor {
         return job
     }
 
-    /// Reads and decodes the calendar called `name`.
-    func calendar(
-        _ name: String,
-        tenant: String
-    ) async throws(Problem) -> (record: ObjectRecord, body: CalendarBody) {
-        let record = try await record(ObjectKey(tenant: tenant, kind: .calendar, name: name))
-        return (record, try Self.decodeCalendar(record))
+    /// The job's schedules over time, using the calendars in this member's replica.
+    func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline {
+        let calendars = try await calendarCache.all(of: job, in: record.key.tenant)
+        return JobTimeline(record: record, job: job, calendars: calendars, zones: zones)
     }
 
     static func decodeCalendar(_ record: ObjectRecord) throws(Problem) -> CalendarBody {

@@ -15,6 +15,9 @@ package struct Editor: Sendable {
     /// The time that edits are stamped with.
     package let clock: any EditTime
     let fleet: any Fleet
+    let calendarCache: CalendarCache
+
+    var ledger: Ledger { Ledger(store) }
 
     /// Looks up tenants and the objects they own.
     package var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
@@ -252,5 +255,27 @@ extension ObjectEdit {
     fileprivate var createsJob: Bool {
         guard case .put = change else { return false }
         return key.kind == .job && expecting == .absent
+    }
+}
+
+extension Editor {
+    /// The most attempts of a change without an expected version, when concurrent edits conflict.
+    private static let maximumAttempts = 10
+
+    /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
+    func retryingConflicts<Answer: Sendable>(
+        _ expectation: ObjectExpectation,
+        _ change: () async throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        for _ in 1..<Self.maximumAttempts {
+            do throws(Problem) { return try await change() } catch {
+                // Without a precondition, the conflict may also be a concurrent creation.
+                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)
+                else {
+                    throw error
+                }
+            }
+        }
+        return try await change()
     }
 }

@@ -1,5 +1,7 @@
 // The versions of one job that the ledger keeps.
 
+internal import Fields
+internal import API
 internal import Documents
 internal import LockLease
 internal import Manifests
@@ -87,5 +89,38 @@ struct FormerVersions {
 
     private static func document(_ entry: LedgerEntry) -> Value? {
         JSON.parseIfValid(entry.value, limit: Limits.storedBodyBytes)
+    }
+}
+
+extension Editor {
+    func formerVersions(of job: UID) -> FormerVersions {
+        FormerVersions(of: job) { range, limit async throws(Problem) in
+            try await withStore { store async throws(StoreError) in
+                try await store.ledger(in: range, limit: limit)
+            }
+        }
+    }
+
+    /// The job's lowest retention at any time since `start`, or zero if that history is gone.
+    func leastRetention(
+        of job: ObjectRecord,
+        since start: Instant,
+        keeping present: Retention
+    ) async throws(Problem) -> Retention {
+        guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
+        var versions: [(head: ObjectHead, keep: Retention?)] = []
+        try await formerVersions(of: job.uid).forEach { version in
+            let spec = ifValid {
+                try JobDocument.decodeSpec(version["spec"] ?? .null, zones: zones)
+            }
+            versions.append((ObjectHead(lenient: version), spec?.keep))
+        }
+        let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }
+        var least = present
+        for keep in first.map({ versions[$0...].map(\.keep) }) ?? [nil] {
+            least.runs = min(least.runs, keep?.runs ?? 0)
+            least.age = min(least.age, keep?.age ?? .zero)
+        }
+        return least
     }
 }

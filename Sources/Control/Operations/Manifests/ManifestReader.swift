@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// Computes the change that each manifest causes.
 struct ManifestReader {
-    let service: ManifestService
+    let editor: Editor
     let caller: Caller
     /// The tenant's settings, which supply the defaults for jobs.
     private(set) var settings: SettingsChange
@@ -32,13 +32,13 @@ struct ManifestReader {
     private var tenant: String { caller.tenant }
 
     init(
-        _ service: ManifestService,
+        _ editor: Editor,
         for caller: Caller,
         in stored: StoredTenant,
         _ marking: SetAssignment,
         moment: Instant
     ) {
-        self.service = service
+        self.editor = editor
         self.caller = caller
         settings = SettingsChange(of: stored)
         self.marking = marking
@@ -98,13 +98,13 @@ struct ManifestReader {
     ) async throws(Problem) -> ManifestStep {
         let manifest = try Manifest(item, for: tenant, from: moment, at: pointer)
         guard case .object(let kind) = manifest.subject, let name = manifest.name else {
-            let zones = service.editor.zones
+            let zones = editor.zones
             let spec = try TenantSpec(checking: manifest.spec, zones: zones, at: "\(pointer)/spec")
             return settings.apply(spec, from: manifest, by: caller)
         }
         let version = manifest.version
         let key = ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
-        let (present, note) = try await service.editor.target(of: manifest, key, at: pointer)
+        let (present, note) = try await editor.target(of: manifest, key, at: pointer)
         if let old = present?.key, old != key, !jobs.insert(old.name).inserted {
             let location = "\(pointer)/\(Manifest.Key.renamedFrom.rawValue)"
             throw .invalid(Problems.renames.formerNameInUse(old.name), at: location)
@@ -151,7 +151,7 @@ struct ManifestReader {
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        let spec = try await service.editor.spec(
+        let spec = try await editor.spec(
             value,
             replacing: present,
             tenant: tenant,
@@ -172,7 +172,7 @@ struct ManifestReader {
                 .job,
                 key.name,
                 .create,
-                warnings: spec.warnings + ignored + service.editor.notesOnTask(of: spec),
+                warnings: spec.warnings + ignored + editor.notesOnTask(of: spec),
                 edit: edit
             )
             step.preview = try await preview(of: job, uid: edit.uid)
@@ -191,7 +191,7 @@ struct ManifestReader {
                 to: JobDocument.encodeSpec(spec)
             ) + (pause.map { ["paused: \($0.summary)"] } ?? []),
             warnings: spec.warnings(ofJob: present.uid) + ignored
-                + service.editor.notesOnTask(of: spec),
+                + editor.notesOnTask(of: spec),
             edit: Editor.put(edited, as: key, expecting: .version(present.version))
         )
         step.preview = try await preview(of: edited, uid: present.uid)
@@ -201,7 +201,6 @@ struct ManifestReader {
     /// The job's schedule preview; `nil` without a schedule, or without notes late in a large
     /// apply.
     private mutating func preview(of job: Job, uid: UID) async throws(Problem) -> ScheduleView? {
-        let editor = service.editor
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
             let found = try await calendars.calendars(use, tenant: tenant, from: editor)
@@ -238,7 +237,7 @@ struct ManifestReader {
             return ManifestStep(.calendar, key.name, .create, edit: edit)
         }
         let periods = "\(pointer)/spec/periods"
-        try await service.calendarCache.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
+        try await editor.calendarCache.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
         let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         return ManifestStep(
             .calendar,
@@ -262,8 +261,8 @@ struct ManifestReader {
     ) throws(Problem) -> ManifestStep {
         try ObjectName.check(key.name, at: "\(pointer)/name")
         let location = "\(pointer)/spec"
-        let checked = try kind.checked(value, zones: service.editor.zones, at: location)
-        let vault = service.fleet.vault
+        let checked = try kind.checked(value, zones: editor.zones, at: location)
+        let vault = editor.fleet.vault
         let split =
             switch kind {
             case .channel:

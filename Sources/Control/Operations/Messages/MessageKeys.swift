@@ -34,7 +34,7 @@ package enum MessageKeys {
     /// The key prefix of a message's tries, which the time of each try follows.
     static func tries(_ id: String) -> String { prefix(id) + "try/" }
     static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
-    static func log(of tenant: String) -> String { LedgerKind.messageLog.key(tenant + " ") }
+    static func log(of tenant: String) -> String { LedgerKind.messageLog.key(in: tenant) }
 
     /// The key that sorts before the log lines at `time`, and after all later ones.
     static func log(of tenant: String, at time: Instant) -> String {

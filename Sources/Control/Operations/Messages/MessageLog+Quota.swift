@@ -25,7 +25,7 @@ extension MessageLog {
         guard more > 0 else { return nil }
         let key = MessageKeys.posted + first.tenant
         let mailing = Message.id(of: [first.run] + messages.map(\.id))
-        let receipt = LedgerKind.quotaReceipt.key("\(first.tenant) \(mailing)")
+        let receipt = LedgerKind.quotaReceipt.key(mailing, in: first.tenant)
         try await Ledger.retrying { () async throws(Problem) in
             let found = try await ledger.values([key, receipt])
             guard found[receipt] == nil else { return }

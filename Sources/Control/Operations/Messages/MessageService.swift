@@ -12,10 +12,8 @@ package import Vocabulary
 /// Sends messages, and manages incidents and silences.
 package struct MessageService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var pauseService: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
-    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor) }
 
     /// The message rules of the caller's tenant, including every committed edit.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
@@ -120,7 +118,7 @@ package struct MessageService: OperationService {
         language: MessageLanguage?,
         as caller: Caller
     ) async throws(Problem) -> MessageDocument {
-        _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))
+        _ = try await editor.record(caller.key(.template, name))
         let incident = try await incident(about: id, caller)
         return AlertRenderer(language: language).document(
             of: incident,
@@ -178,7 +176,7 @@ package struct MessageService: OperationService {
         }
         var silence = Silence(subject: subject)
         if let start, start > clock.now {
-            try pauseService.requirePlannable(start, for: subject)
+            try editor.requirePlannable(start, for: subject)
             silence.start = start
         }
         return try await addSilence(
@@ -205,7 +203,7 @@ package struct MessageService: OperationService {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", Problems.messages.silenceDurationInvalid())
         }
-        try await requireCapacity(forSilences: 1, in: caller.tenant)
+        try await editor.requireCapacity(forSilences: 1, in: caller.tenant)
         var silence = about
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
@@ -213,14 +211,9 @@ package struct MessageService: OperationService {
         silence.until = (silence.start ?? clock.now) + time
         silence.author = caller.name
         silence.reason = reason.truncated(to: 500)
-        try await Ledger(store).post(entry + silence.writes)
+        try await ledger.post(entry + silence.writes)
         await fleet.announceMessage()
         return silence
-    }
-
-    func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
-        let present = try await messageLog.silences(at: clock.now).count { $0.tenant == tenant }
-        try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
     }
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
@@ -232,9 +225,7 @@ package struct MessageService: OperationService {
         else {
             throw .noSuch("silence", id.truncated(to: 40).sanitized)
         }
-        try await Ledger(store).post(
-            audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))]
-        )
+        try await ledger.post(audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))])
         return silence
     }
 

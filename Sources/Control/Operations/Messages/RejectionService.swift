@@ -82,7 +82,6 @@ package struct RejectionService: OperationService {
 
     /// Adds each of `portion` to the store's count, unless an earlier call has done so.
     func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
-        let ledger = Ledger(store)
         let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
         let bytes = try await withStore { store async throws(StoreError) in
@@ -127,7 +126,7 @@ package struct RejectionService: OperationService {
                 source.key(of: $0, in: job.key.tenant)
             }
         }
-        let stored = try await Ledger(store).values(keys)
+        let stored = try await ledger.values(keys)
         return keys.compactMap { stored[$0].flatMap { RefusedRequests($0) } }.filter {
             $0.at >= job.createdAt
         }
@@ -147,14 +146,14 @@ package struct RejectionService: OperationService {
     }
 
     private func refusals(of kind: LedgerKind) async throws(Problem) -> [RefusedRequests] {
-        try await Ledger(store).values(under: kind.prefix).compactMap { RefusedRequests($0.value) }
+        try await ledger.values(under: kind.prefix).compactMap { RefusedRequests($0.value) }
     }
 }
 
 extension RefusedRequests {
     /// For a declaration, the ledger key of the app's last accepted declaration.
     fileprivate var codeKey: String? {
-        source == .declaration ? AppService.codeKey(of: subject, in: tenant) : nil
+        source == .declaration ? LedgerKind.workerCode.key(subject, in: tenant) : nil
     }
 
     /// The message shown by `rota why` and in the incident.

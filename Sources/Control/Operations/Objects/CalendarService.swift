@@ -8,7 +8,6 @@ package import Vocabulary
 /// Creates, changes and deletes calendars.
 package struct CalendarService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
     /// The most jobs named in the error for a calendar that is in use.
     private static let listedJobLimit = 5
@@ -26,7 +25,7 @@ package struct CalendarService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editCalendar)
-        let key = caller.calendar(name)
+        let key = caller.key(.calendar, name)
         let present = try await editor.current(key)
         if present == nil { try ObjectName.check(name) }
         let expecting = try expectation.edit(of: key, on: present)
@@ -46,7 +45,7 @@ package struct CalendarService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> WrittenObject {
         try caller.require(.editCalendar)
-        let record = try await editor.record(caller.calendar(name))
+        let record = try await editor.record(caller.key(.calendar, name))
         let spec = try Editor.decodeCalendar(record).spec
         let merged = MergePatch.apply(patch, to: spec)
         let expecting = try expectation.edit(of: record.key, on: record)
@@ -65,11 +64,11 @@ package struct CalendarService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.editCalendar)
-        let record = try await editor.record(caller.calendar(name))
+        let record = try await editor.record(caller.key(.calendar, name))
         let version = try expectation.edit(of: record.key, on: record)
         // The check must see every edit that has been committed so far.
         try await editor.catchUp()
-        let users = try await calendarCache.jobs(using: record.key).map(\.name)
+        let users = try await editor.calendarCache.jobs(using: record.key).map(\.name)
         guard users.isEmpty else {
             let named = Array(users.prefix(Self.listedJobLimit))
             let more = users.count - min(users.count, Self.listedJobLimit)
@@ -101,7 +100,7 @@ package struct CalendarService: OperationService {
         } catch {
             throw Problem(error, pointer: "#/spec")
         }
-        try await calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
+        try await editor.calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
         let old = present.flatMap { record in
             ifValid { try CalendarDocument.decodeBody(record.body) }
         }
@@ -113,12 +112,5 @@ package struct CalendarService: OperationService {
         )
         let record = try await editor.change(edit, as: caller, intent)
         return WrittenObject(record: record, isNew: present == nil)
-    }
-}
-
-extension Caller {
-    /// The key of the calendar `name` in the caller's tenant.
-    fileprivate func calendar(_ name: String) -> ObjectKey {
-        ObjectKey(tenant: tenant, kind: .calendar, name: name)
     }
 }

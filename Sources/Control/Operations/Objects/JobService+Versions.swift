@@ -18,7 +18,7 @@ extension JobService {
         let found = try await editor.tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
-        let former = try await formerVersions(of: record.uid).newest(
+        let former = try await editor.formerVersions(of: record.uid).newest(
             before: min(cursor, present),
             limit: limit
         )
@@ -53,7 +53,7 @@ extension JobService {
         let isClaimed = { (version: Value) in version.text("rev") == run.revision.description }
         if !known.contains(where: isClaimed) {
             var former: Value?
-            try await formerVersions(of: run.key.job).forEach { version in
+            try await editor.formerVersions(of: run.key.job).forEach { version in
                 if version["spec"] != nil, former.map(isClaimed) != true { former = version }
             }
             if let former { known.insert(former, at: 0) }
@@ -71,7 +71,7 @@ extension JobService {
             if let last, last != spec { edits.append(ObjectHead(lenient: version)) }
             last = spec
         }
-        try await formerVersions(of: record.uid).forEach(visit)
+        try await editor.formerVersions(of: record.uid).forEach(visit)
         visit(ObjectDocument.value(of: record))
         return edits
     }
@@ -100,41 +100,10 @@ extension JobService {
             return JobVersionView(lenient: ObjectDocument.value(of: record))
         }
         var found: Value?
-        try await formerVersions(of: run.key.job).forEach { version in
+        try await editor.formerVersions(of: run.key.job).forEach { version in
             if version.text("rev") == run.revision.description { found = version }
         }
         return found.map(JobVersionView.init(lenient:))
-    }
-
-    /// The job's lowest retention at any time since `start`, or zero if that history is gone.
-    func leastRetention(
-        of job: ObjectRecord,
-        since start: Instant,
-        keeping present: Retention
-    ) async throws(Problem) -> Retention {
-        guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
-        var versions: [(head: ObjectHead, keep: Retention?)] = []
-        try await formerVersions(of: job.uid).forEach { version in
-            let spec = ifValid {
-                try JobDocument.decodeSpec(version["spec"] ?? .null, zones: editor.zones)
-            }
-            versions.append((ObjectHead(lenient: version), spec?.keep))
-        }
-        let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }
-        var least = present
-        for keep in first.map({ versions[$0...].map(\.keep) }) ?? [nil] {
-            least.runs = min(least.runs, keep?.runs ?? 0)
-            least.age = min(least.age, keep?.age ?? .zero)
-        }
-        return least
-    }
-
-    func formerVersions(of job: UID) -> FormerVersions {
-        FormerVersions(of: job) { range, limit async throws(Problem) in
-            try await withStore { store async throws(StoreError) in
-                try await store.ledger(in: range, limit: limit)
-            }
-        }
     }
 
     /// One of ``versions(of:before:limit:as:)`` that has a spec.

@@ -138,33 +138,3 @@ package struct JobService: OperationService {
         return WrittenObject(record: record, isNew: present == nil)
     }
 }
-
-extension JobService {
-}
-
-extension Caller {
-    /// The key of the job `name` in the caller's tenant.
-    func job(_ name: String) -> ObjectKey { ObjectKey(tenant: tenant, kind: .job, name: name) }
-}
-
-extension Editor {
-    /// The most attempts of a change without an expected version, when concurrent edits conflict.
-    private static let maximumAttempts = 10
-
-    /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
-    func retryingConflicts<Answer: Sendable>(
-        _ expectation: ObjectExpectation,
-        _ change: () async throws(Problem) -> Answer
-    ) async throws(Problem) -> Answer {
-        for _ in 1..<Self.maximumAttempts {
-            do throws(Problem) { return try await change() } catch {
-                // Without a precondition, the conflict may also be a concurrent creation.
-                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)
-                else {
-                    throw error
-                }
-            }
-        }
-        return try await change()
-    }
-}

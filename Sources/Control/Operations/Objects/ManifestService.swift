@@ -16,9 +16,8 @@ package struct AppliedManifests: Equatable, Sendable {
 /// Applies and deletes sets of manifests.
 package struct ManifestService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var renameService: RenameService { RenameService(editor: editor, calendarCache: calendarCache) }
+    var renameService: RenameService { RenameService(editor: editor) }
     var tenantService: TenantService { TenantService(editor: editor) }
 
     /// Applies manifests to the caller's tenant in one atomic commit.
@@ -47,8 +46,8 @@ package struct ManifestService: OperationService {
         guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
         func attempt() async throws(Problem) -> AppliedManifests {
             let moment = await clock.timestamp()
-            let stored = try await Ledger(store).tenant(caller.tenant)
-            var reader = ManifestReader(self, for: caller, in: stored, marking, moment: moment)
+            let stored = try await ledger.tenant(caller.tenant)
+            var reader = ManifestReader(editor, for: caller, in: stored, marking, moment: moment)
             var steps = try await reader.steps(of: manifests)
             steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
             try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
@@ -74,7 +73,7 @@ package struct ManifestService: OperationService {
             guard caller.maySetTenant else {
                 throw Problems.apps.tokenOnlyForApp(caller.name)
             }
-            writes = try self.tenantService.writes(
+            writes = try tenantService.writes(
                 replacing: settings.stored,
                 by: settings.new,
                 as: caller
@@ -85,7 +84,7 @@ package struct ManifestService: OperationService {
             case .dryRun: try await editor.tenancy.announce(names)
             case .change:
                 writes += try await editor.tenancy.admit(to: names)
-                if edits.isEmpty { try await Ledger(store).post(writes) }
+                if edits.isEmpty { try await ledger.post(writes) }
             }
         }
         guard !edits.isEmpty else { return await editor.replica.position().revision }
@@ -101,9 +100,7 @@ package struct ManifestService: OperationService {
         _ intent: Intent
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.applyManifests)
-        let record = try await editor.record(
-            ObjectKey(tenant: caller.tenant, kind: kind, name: name)
-        )
+        let record = try await editor.record(caller.key(kind, name))
         try expectation.check(record)
         return try await editor.change(
             Editor.delete(record, expecting: .version(record.version)),

@@ -8,9 +8,6 @@ package import Vocabulary
 /// Pauses and resumes jobs.
 package struct PauseService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
-
-    var windowService: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
 
     /// Pauses a job: future scheduled times are skipped, and runs in progress continue.
     ///
@@ -46,12 +43,12 @@ package struct PauseService: OperationService {
             guard let end, end > start else {
                 throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
             }
-            try requirePlannable(start, for: name)
+            try editor.requirePlannable(start, for: name)
         }
         // A client undoes a resume or a deletion by sending the pauses that the job had. The pause
         // of an existing window, or of the job's app, must then go back to that owner.
         let ofWindows =
-            end == nil ? [] : try await windowService.list(in: caller.tenant).flatMap(\.pause.parts)
+            end == nil ? [] : try await editor.windows(in: caller.tenant).flatMap(\.pause.parts)
         return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
             let moment = await clock.timestamp()
             do throws(Problem) {
@@ -179,17 +176,6 @@ package struct PauseService: OperationService {
                 return span.overlaps(near) && !others.contains { $0.contains(time) }
                     ? scheduledTime : nil
             }
-        }
-    }
-
-    /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
-    func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
-        guard start <= clock.now + .seconds(366 * 86_400) else {
-            throw .field("from", Problems.starts.plannedTooFar(start))
-        }
-        let outdated = fleet.lacking(.scheduledPauses)
-        guard outdated.isEmpty else {
-            throw Problems.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
         }
     }
 

@@ -36,7 +36,9 @@ extension JobService {
     /// Builds the name history of `job` by reading all its retained versions.
     package func nameHistory(of job: ObjectRecord) async throws(Problem) -> NameHistory {
         var heads: [ObjectHead] = []
-        try await formerVersions(of: job.uid).forEach { heads.append(ObjectHead(lenient: $0)) }
+        try await editor.formerVersions(of: job.uid).forEach {
+            heads.append(ObjectHead(lenient: $0))
+        }
         heads.removeAll(where: \.name.isEmpty)
         var history = NameHistory(heads.first?.name ?? job.key.name, since: job.createdAt)
         for head in heads + [ObjectHead(job)] { history.add(head.name, at: head.updated) }

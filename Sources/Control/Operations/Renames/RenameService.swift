@@ -12,9 +12,6 @@ package import Vocabulary
 /// Renames a job, and updates everything that refers to it.
 package struct RenameService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
-
-    var windowService: WindowService { WindowService(editor: editor, calendarCache: calendarCache) }
 
     /// Renames a job and updates its downstream jobs in one commit; the job keeps its uid.
     ///
@@ -90,9 +87,7 @@ package struct RenameService: OperationService {
     private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {
-            let code = try await Ledger(store).value(
-                AppService.codeKey(of: app, in: job.key.tenant)
-            )
+            let code = try await ledger.value(LedgerKind.workerCode.key(app, in: job.key.tenant))
             if code?["jobs"]?[name] != nil { throw Problems.renames.declaredByCode(name, app) }
         }
         guard try await editor.originals(of: [job.key]).values.first?["document"] == nil else {
@@ -115,25 +110,7 @@ package struct RenameService: OperationService {
             },
             silences: log.silences(at: clock.now).filter { $0.tenant == tenant },
             incidents: log.incidents(in: tenant),
-            windows: windowService.list(in: tenant)
+            windows: editor.windows(in: tenant)
         )
-    }
-
-    /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
-    /// it.
-    func requireNoRename(since start: Revision) async throws(Problem) {
-        let head = try await withStore { store async throws(StoreError) in
-            try await store.identify().head.revision
-        }
-        var last: Revision? = start
-        while let revision = last, revision < head {
-            let batches = try await withStore { store async throws(StoreError) in
-                try await store.changes(after: revision, limit: 20)
-            }
-            if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
-                throw Problems.renames.duringBackup(left.key.name)
-            }
-            last = batches.last?.position.revision
-        }
     }
 }

@@ -34,10 +34,8 @@ package struct Backfill: Equatable, Sendable {
 /// Starts, lists and cancels backfills.
 package struct BackfillService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var jobService: JobService { JobService(editor: editor) }
-    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor) }
 
     /// The job of a backfill.
     private struct BackfillTarget {
@@ -112,12 +110,7 @@ package struct BackfillService: OperationService {
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> JobTimeline {
-        JobTimeline(
-            record: record,
-            job: job,
-            calendars: try await calendarCache.all(of: job, in: record.key.tenant),
-            zones: editor.zones
-        )
+        try await editor.timeline(of: record, job)
     }
 
     /// The ranges in `range` where a backfill may have had runs whose records are gone.
@@ -136,7 +129,7 @@ package struct BackfillService: OperationService {
         let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(range) }
         let near = all.filter { $0.scheduledTimes.overlaps(range) }
         guard let since = near.map(\.requestedAt).min() else { return moved }
-        let least = try await jobService.leastRetention(of: job, since: since, keeping: keep)
+        let least = try await editor.leastRetention(of: job, since: since, keeping: keep)
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
         let acceptance = try await acceptedAt()
         let claims: [Instant] = try await withStore { store async throws(StoreError) in
@@ -177,7 +170,7 @@ package struct BackfillService: OperationService {
             return id
         }
         guard case .change(let request) = intent else { return nil }
-        return WindowService.shortID(of: request.text)
+        return shortID(of: request.text)
     }
 
     /// The scheduled times in the range, up to the limit, and the first one beyond it.

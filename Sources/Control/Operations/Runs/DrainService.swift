@@ -9,9 +9,8 @@ package import Vocabulary
 /// Drains nodes, and enforces the deadlines of drains.
 package struct DrainService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor) }
 
     /// Starts or stops draining a node; runs in progress continue.
     ///

@@ -9,12 +9,8 @@ package import Vocabulary
 /// Retries finished runs, and overrides their outcome.
 package struct RepairService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var backfillService: BackfillService {
-        BackfillService(editor: editor, calendarCache: calendarCache)
-    }
-    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    var runService: RunService { RunService(editor: editor) }
 
     /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
     ///
@@ -35,9 +31,9 @@ package struct RepairService: OperationService {
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
         try caller.require(.retryRun)
-        let run = try await self.runService.run(run, of: caller)
+        let run = try await runService.run(run, of: caller)
         let requestKey = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
-        if let attempt = try await Ledger(store).value(requestKey)?.integer {
+        if let attempt = try await ledger.value(requestKey)?.integer {
             return try await start(ofAttempt: Int(attempt), after: run, caller)
         }
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
@@ -85,7 +81,7 @@ package struct RepairService: OperationService {
                 caller
             )
             let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-            try await requireNotOvertaken(
+            try await runService.requireNotOvertaken(
                 for: order,
                 from: run.name.name,
                 at: run.key.scheduledTime,
@@ -96,7 +92,7 @@ package struct RepairService: OperationService {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
         let graph = try await runService.graph(around: run.name.name, as: caller)
-        let steps = try await steps(in: graph, at: run.key.scheduledTime)
+        let steps = try await runService.steps(in: graph, at: run.key.scheduledTime)
         return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
     }
 
@@ -136,7 +132,7 @@ package struct RepairService: OperationService {
             caller
         )
         if !options.isForced, !job.links.followers.isEmpty,
-            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runService.overtakingTime(of: name, at: scheduledTime, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
@@ -163,7 +159,7 @@ package struct RepairService: OperationService {
             run: id,
             posting: audit("run.mark", name, by: caller, diff: diff)
         )
-        return try await self.runService.run(markID, of: caller)
+        return try await runService.run(markID, of: caller)
     }
 
     /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
@@ -211,73 +207,11 @@ package struct RepairService: OperationService {
         }
         let plan = try await runService.submit(.dryRun(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.shards != nil,
-            let later = try await overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runService.overtakingTime(of: name, at: scheduledTime, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
         return (order, record, plan)
-    }
-
-    /// Rejects a retry that would resume a chain midway with another scheduled time's data.
-    func requireNotOvertaken(
-        for order: FlowOrder,
-        from name: String,
-        at scheduledTime: Instant,
-        _ caller: Caller
-    ) async throws(Problem) {
-        guard let later = try await overtakingTime(of: name, at: scheduledTime, caller),
-            let next = try await runService.submit(.dryRun(order), of: name).jobs.first
-        else { return }
-        let spec = try await editor.job(next, tenant: caller.tenant).job.spec
-        guard spec.isFollower || spec.flow.shards != nil else { return }
-        throw Problems.starts.timeOvertaken(later, next)
-    }
-
-    /// The scheduled time that last entered the serial chain of `name`, if it is not
-    /// `scheduledTime`.
-    ///
-    /// The store detects this from steps, but backups have none. This uses runs if steps are
-    /// missing.
-    private func overtakingTime(
-        of name: String,
-        at scheduledTime: Instant,
-        _ caller: Caller
-    ) async throws(Problem) -> Instant? {
-        let graph = try await editor.graph(around: name, tenant: caller.tenant)
-        guard let head = graph.chainRoots[name], let first = graph.members[head],
-            first.job.spec.flow.isSerial
-        else { return nil }
-        let steps = try await steps(in: graph, at: scheduledTime)
-        guard steps[name]?.isStandalone != true else { return nil }
-        let runs: [RunRecord] = try await withStore { store async throws(StoreError) in
-            var filter = RunFilter()
-            filter.job = first.uid
-            return try await store.runs(filter)
-        }
-        guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
-        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) {
-            return lost
-        }
-        return steps[head] != nil || last.key.scheduledTime == scheduledTime
-            ? nil : last.key.scheduledTime
-    }
-
-    /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
-    private func lostScheduledTime(
-        of key: ObjectKey,
-        after start: Instant
-    ) async throws(Problem) -> Instant? {
-        let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await withStore { store async throws(StoreError) in
-            try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
-        }
-        let timeline = try await backfillService.timeline(of: record, job)
-        for skip in skips where skip.reason == .history {
-            if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
-                return due
-            }
-        }
-        return nil
     }
 
     /// The job of `run`, verified by UID because another job may have its name now.
@@ -310,21 +244,5 @@ package struct RepairService: OperationService {
                 cause: .manual(by: caller.name),
                 notBefore: clock.now
             )
-    }
-
-    /// The retained steps of `scheduledTime`, keyed by job name.
-    func steps(
-        in graph: JobGraph,
-        at scheduledTime: Instant
-    ) async throws(Problem) -> [String: FlowStep] {
-        let members = graph.members.sorted { $0.key < $1.key }
-        let steps = try await withStore { store async throws(StoreError) in
-            try await store.steps(
-                of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
-            )
-        }
-        return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
-            \.self
-        )
     }
 }

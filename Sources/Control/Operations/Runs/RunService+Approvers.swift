@@ -54,7 +54,7 @@ extension RunService {
         }
         let plan = try await submit(.dryRun(.retry(uid, scheduledTime, by: caller.name)), of: first)
             .jobs
-        let steps = try await repairService.steps(in: graph, at: scheduledTime)
+        let steps = try await steps(in: graph, at: scheduledTime)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
         let chain = graph.followers(of: first).filter {
@@ -92,7 +92,7 @@ extension RunService {
                 graph.followers(of: name).filter { graph.chainRoots[$0] == graph.chainRoots[name] }
             }
         )
-        let steps = try await repairService.steps(in: graph, at: scheduledTime)
+        let steps = try await steps(in: graph, at: scheduledTime)
         var repeated: [ObjectRecord] = []
         // A job without a step may have run and been pruned, unless the chain has yet to reach it.
         var pending: Set<String> = []

@@ -13,7 +13,7 @@ extension RunService {
         let (run, first) = try await chain(of: id, caller)
         try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
         let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-        try await repairService.requireNotOvertaken(
+        try await requireNotOvertaken(
             for: order,
             from: run.name.name,
             at: run.key.scheduledTime,
@@ -34,12 +34,7 @@ extension RunService {
         try await requireApprover(toRetry: scheduledTime, from: name, caller)
         let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(scheduledTime)"])
         let order = FlowOrder.retry(record.uid, scheduledTime, by: caller.name)
-        try await repairService.requireNotOvertaken(
-            for: order,
-            from: name,
-            at: scheduledTime,
-            caller
-        )
+        try await requireNotOvertaken(for: order, from: name, at: scheduledTime, caller)
         return try await submit(order, of: name, posting: entry).jobs
     }
 

@@ -1,6 +1,5 @@
 // Manual starts, and cancelling pending starts.
 
-internal import Manifests
 internal import LockLease
 internal import Manifests
 internal import Platform
@@ -9,11 +8,6 @@ package import Vocabulary
 /// Starts, approves and kills runs and chains.
 package struct RunService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
-
-    var repairService: RepairService { RepairService(editor: editor, calendarCache: calendarCache) }
-
-    static let chainParameterBytes = 256 << 10
 
     /// Starts a job now, outside its schedule, on the first node with a free slot.
     ///
@@ -62,8 +56,8 @@ package struct RunService: OperationService {
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
             // Each job stores the parameters, and one commit may write them for every job.
-            guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
-                let reason = Problems.starts.parametersTooLargeForChain(Self.chainParameterBytes)
+            guard seen.count * parameters.byteCount <= Limits.chainParameterBytes else {
+                let reason = Problems.starts.parametersTooLargeForChain(Limits.chainParameterBytes)
                 throw .invalid(reason, at: "#/parameters")
             }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {

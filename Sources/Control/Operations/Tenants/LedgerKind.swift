@@ -33,6 +33,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case poolEdit = "local/pool-edit/"
     case poolTimers = "local/pool-timers/"
 
+    /// An app's last declaration, which has the jobs by name under `jobs`.
     case workerCode = "worker-code/"
     case workerSets = "worker-sets/"
     case workerDrain = "worker-drain/"
@@ -124,4 +125,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
 
     /// The key made of this kind's prefix followed by `rest`.
     package func key(_ rest: String) -> String { prefix + rest }
+
+    /// The key of the entry `name` of `tenant`; without a name, the prefix of all its entries.
+    func key(_ name: String = "", in tenant: String) -> String { key("\(tenant) \(name)") }
 }

@@ -14,7 +14,7 @@ package struct TenantService: OperationService {
     package func list() async throws(Problem) -> [String] {
         var names: Set = [Tenancy.standard]
         for kind in [LedgerKind.addition, .settings] {
-            names.formUnion(try await Ledger(store).values(under: kind.prefix).map(\.name))
+            names.formUnion(try await ledger.values(under: kind.prefix).map(\.name))
         }
         // Releases up to 0.2.0 did not record additions.
         names.formUnion(try await accounts.users().flatMap(\.roles.keys))
@@ -62,11 +62,11 @@ package struct TenantService: OperationService {
         _ change: (TenantSpec) throws(Problem) -> TenantSpec
     ) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
-            let stored = try await Ledger(store).tenant(caller.tenant)
+            let stored = try await ledger.tenant(caller.tenant)
             let new = try change(stored.spec)
             guard new != (stored.exists ? stored.spec : nil) else { return }
             let writes = try writes(replacing: stored, by: new, as: caller)
-            try await Ledger(store).post(writes + editor.tenancy.admit(to: [caller.tenant]))
+            try await ledger.post(writes + editor.tenancy.admit(to: [caller.tenant]))
         }
     }
 

@@ -20,11 +20,10 @@ package struct ChangedUser: Sendable {
 /// Whether removing a user also revokes the tokens they created.
 package enum UserTokens: Sendable { case kept, revoked }
 
-/// A tenant's admin can see its users and set their role in it.
-///
-/// Other operations are limited to users with no rights outside that tenant, because a sign-in link
-/// allows impersonating the user.
 /// Creates, changes and removes users.
+///
+/// A tenant's admin can see its users and set their role in it. Other operations are limited to
+/// users with no rights outside that tenant, because a sign-in link allows impersonating the user.
 package struct UserService: OperationService {
     package let editor: Editor
 

@@ -29,7 +29,7 @@ extension TimerService {
                 return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
             }.first
             if response?.result == .overQuota {
-                rejectionService.recordRefusal(
+                rejections.recordRefusal(
                     Problems.timers.tooManyTimers(job.tenant),
                     from: .webhook,
                     for: job.name,
@@ -39,7 +39,7 @@ extension TimerService {
             return response
         } catch {
             if let source {
-                rejectionService.recordRefusal(error, from: source, for: job.name, in: job.tenant)
+                rejections.recordRefusal(error, from: source, for: job.name, in: job.tenant)
             }
             throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
         }

@@ -11,12 +11,8 @@ package import Vocabulary
 /// Sets, reads and cancels timers, including those that webhooks create.
 package struct TimerService: OperationService {
     package let editor: Editor
-    let rejectionTally: RejectionTally
+    let rejections: RejectionService
     let timerBatcher: TimerBatcher
-
-    var rejectionService: RejectionService {
-        RejectionService(editor: editor, rejectionTally: rejectionTally)
-    }
 
     /// The number of timers read from the store per page; each may hold 64 KiB.
     private static let timerPageSize = 200

@@ -32,7 +32,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
     var pendingJobs: [String]?
     var catchUpFailure: Reason?
 
-    static func prefix(of tenant: String) -> String { LedgerKind.window.key(tenant + " ") }
+    static func prefix(of tenant: String) -> String { LedgerKind.window.key(in: tenant) }
 
     var key: String { Self.prefix(of: tenant) + id }
     var write: LedgerWrite { .put(key, JSON.bytes(encoded)) }

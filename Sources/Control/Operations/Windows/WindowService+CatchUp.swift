@@ -15,7 +15,6 @@ extension WindowService {
     ///
     /// - Complexity: One read of the store while no window has ended.
     package func catchUpWindows() async throws(Problem) {
-        let ledger = Ledger(store)
         try await ledger.values(under: LedgerKind.window.prefix).attemptEach {
             name,
             stored async throws(Problem) in
@@ -39,7 +38,7 @@ extension WindowService {
     package func stuckCatchUps() async throws(Problem) -> [(
         window: String, job: ObjectKey, obstacle: Reason?
     )] {
-        try await Ledger(store).values(under: LedgerKind.window.prefix).compactMap { _, stored in
+        try await ledger.values(under: LedgerKind.window.prefix).compactMap { _, stored in
             let window = MaintenanceWindow(lenient: stored)
             let failure = window.catchUpFailure
             guard failure.map(Self.isTransient) != true,
@@ -79,7 +78,7 @@ extension WindowService {
     ) async throws(Problem) -> PauseHistory {
         var history = PauseHistory()
         if job.updatedAt > window.span.lowerBound {
-            try await jobService.formerVersions(of: job.uid).forEach { history.add($0) }
+            try await editor.formerVersions(of: job.uid).forEach { history.add($0) }
         }
         history.add(EditTrail.version(of: job))
         return history
@@ -173,7 +172,7 @@ extension WindowService {
         {
             throw Problems.windows.interruptionUnexplained(record.key.name, first)
         }
-        let timeline = try await backfillService.timeline(of: record, job)
+        let timeline = try await editor.timeline(of: record, job)
         if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
             throw Problems.windows.unscheduled(record.key.name, own.from, own.to)
         }
@@ -233,7 +232,7 @@ extension WindowService {
         _ caller: Caller
     ) async throws(Problem) -> Bool {
         let name = record.key.name
-        let timeline = try await backfillService.timeline(of: record, job)
+        let timeline = try await editor.timeline(of: record, job)
         let history = try await history(of: record, in: window)
         let owed = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))

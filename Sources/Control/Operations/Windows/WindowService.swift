@@ -6,30 +6,19 @@ internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Messages
-internal import Sealing
 package import Vocabulary
 
 /// Manages maintenance windows, and catches up on the starts that they held back.
 package struct WindowService: OperationService {
     package let editor: Editor
-    let calendarCache: CalendarCache
 
-    var backfillService: BackfillService {
-        BackfillService(editor: editor, calendarCache: calendarCache)
-    }
-    var jobService: JobService { JobService(editor: editor) }
-    var messageService: MessageService {
-        MessageService(editor: editor, calendarCache: calendarCache)
-    }
-    var pauseService: PauseService { PauseService(editor: editor, calendarCache: calendarCache) }
-    var runService: RunService { RunService(editor: editor, calendarCache: calendarCache) }
+    var backfillService: BackfillService { BackfillService(editor: editor) }
+    var pauseService: PauseService { PauseService(editor: editor) }
+    var runService: RunService { RunService(editor: editor) }
 
     /// The windows of `tenant` that are not over, earliest first.
     package func list(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
-        try await Ledger(store).values(under: MaintenanceWindow.prefix(of: tenant))
-            .map { MaintenanceWindow(lenient: $0.value) }
-            .filter { $0.state(at: clock.now) != .over }
-            .sorted { ($0.span.lowerBound, $0.id) < ($1.span.lowerBound, $1.id) }
+        try await editor.windows(in: tenant)
     }
 
     /// Plans a window's pauses and silences in one commit; a repeated request returns the same
@@ -47,7 +36,7 @@ package struct WindowService: OperationService {
         if request.catchesUp { try caller.require(.backfillJob) }
         if request.silencesAlerts { try caller.require(.silenceIncidents) }
         var window = MaintenanceWindow()
-        if case .change(let id) = intent { window.id = Self.shortID(of: id.text) }
+        if case .change(let id) = intent { window.id = shortID(of: id.text) }
         window.tenant = caller.tenant
         window.author = caller.name
         window.plan = request
@@ -92,7 +81,7 @@ package struct WindowService: OperationService {
         window.plan.until = min(window.plan.until, now)
         window.silences = []
         let rest = window.plan.catchesUp ? window.write : .remove(window.key)
-        try await Ledger(store).post(audit("window.delete", id, by: caller) + ends + [rest])
+        try await ledger.post(audit("window.delete", id, by: caller) + ends + [rest])
         return window.view(at: now)
     }
 
@@ -104,10 +93,6 @@ package struct WindowService: OperationService {
             if window.covers(record.key.name) { names.append(record.key.name) }
         }
         return names
-    }
-
-    static func shortID(of text: String) -> String {
-        String(Hashing.digest(Array(text.utf8)).description.prefix(10))
     }
 
     private func commit(
@@ -125,7 +110,7 @@ package struct WindowService: OperationService {
             let job = try Editor.decode(record)
             let starts =
                 job.isPing
-                ? 0 : window.countStarts(in: try await backfillService.timeline(of: record, job))
+                ? 0 : window.countStarts(in: try await editor.timeline(of: record, job))
             if window.plan.catchesUp { try await requireCatchUp(of: starts, record, caller) }
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
@@ -156,7 +141,7 @@ package struct WindowService: OperationService {
         guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
             throw .field("until", Problems.windows.tooLong(MaintenanceWindow.dayLimit))
         }
-        try pauseService.requirePlannable(start, for: plan.jobs.joined(separator: ", "))
+        try editor.requirePlannable(start, for: plan.jobs.joined(separator: ", "))
         return start
     }
 
@@ -185,10 +170,10 @@ package struct WindowService: OperationService {
     private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
         guard window.plan.silencesAlerts else { return [] }
         let subjects = Set(window.plan.jobs).sorted()
-        try await messageService.requireCapacity(forSilences: subjects.count, in: window.tenant)
+        try await editor.requireCapacity(forSilences: subjects.count, in: window.tenant)
         return subjects.map { subject in
             var silence = Silence(subject: subject)
-            silence.id = Self.shortID(of: window.id + subject)
+            silence.id = shortID(of: window.id + subject)
             silence.tenant = window.tenant
             silence.since = clock.now
             silence.start = window.span.lowerBound

@@ -36,7 +36,7 @@ extension WindowService {
         }
         let head = try await editor.job(first, tenant: window.tenant)
         let interruptions = window.countStarts(
-            in: try await backfillService.timeline(of: head.record, head.job)
+            in: try await editor.timeline(of: head.record, head.job)
         )
         if window.plan.catchesUp {
             try await runService.requireApprover(before: [record], caller)

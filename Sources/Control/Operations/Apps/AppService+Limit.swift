@@ -14,7 +14,7 @@ extension AppService {
     ///
     /// - Complexity: O(apps of the tenant), and at the limit O(jobs of the silent apps).
     func ensureAppCapacity(in tenant: String) async throws(Problem) {
-        let prefix = LedgerKind.workerSets.key("\(tenant) ")
+        let prefix = LedgerKind.workerSets.key(in: tenant)
         var range = LedgerRange(under: prefix)
         var count = 0
         var silent: [String] = []
@@ -41,15 +41,15 @@ extension AppService {
 
     /// Removes what `app` has declared if it is silent and none of its jobs is left.
     private func evictIfAbandoned(_ app: String, in tenant: String) async throws(Problem) -> Bool {
-        let codeKey = Self.codeKey(of: app, in: tenant)
-        let setsKey = LedgerKind.workerSets.key("\(tenant) \(app)")
-        let found = try await Ledger(store).values([codeKey, setsKey])
+        let codeKey = LedgerKind.workerCode.key(app, in: tenant)
+        let setsKey = LedgerKind.workerSets.key(app, in: tenant)
+        let found = try await ledger.values([codeKey, setsKey])
         guard isSilent(found[setsKey]) else { return false }
         for name in (found[codeKey]?["jobs"]?.object ?? [:]).keys {
             let job = ObjectKey(tenant: tenant, kind: .job, name: name)
             if try await editor.current(job) != nil { return false }
         }
-        try await Ledger(store).post(
+        try await ledger.post(
             [codeKey, setsKey].flatMap { LedgerWrite.replace($0, found[$0], by: nil) }
         )
         return true

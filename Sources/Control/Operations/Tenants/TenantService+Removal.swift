@@ -85,7 +85,7 @@ extension TenantService {
         posting writes: [LedgerWrite],
         as caller: Caller
     ) async throws(Problem) {
-        guard !objects.isEmpty else { return try await Ledger(store).post(writes) }
+        guard !objects.isEmpty else { return try await ledger.post(writes) }
         let edits = objects.map { Editor.delete($0, expecting: .any) }
         do throws(Problem) {
             _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)

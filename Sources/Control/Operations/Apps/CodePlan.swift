@@ -1,0 +1,131 @@
+// Plans the edits that make an app's jobs match its code.
+
+internal import API
+internal import Fields
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// The edits that result from one declaration.
+struct CodePlan {
+    typealias Outcome = DeclarationView.Outcome
+
+    static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
+
+    let app: String
+    /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
+    var lastDeclared: [String: Value]
+    let moment: Instant
+    var edits: [ObjectEdit] = []
+    var results: [Outcome] = []
+
+    /// The results, which also name the fields in which a `kept` spec is not the `declared` one.
+    func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
+        results.map { result in
+            guard let old = kept[result.name], let new = declared[result.name] else {
+                return result
+            }
+            var result = result
+            let fields = JobSpec.table.names.filter { old[$0] != new[$0] }
+            result.kept = Set(result.kept + fields).sorted()
+            return result
+        }
+    }
+
+    /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
+    mutating func planEdits(
+        _ specs: [String: Value],
+        sparing named: Set<String>,
+        _ editor: Editor,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let names = Set(specs.keys).union(lastDeclared.keys).sorted()
+        var present: [String: (record: ObjectRecord, job: Job)] = [:]
+        for name in names {
+            if let record = try await editor.current(caller.job(name)) {
+                present[name] = (record, try Editor.decode(record))
+            }
+        }
+        let appPause = Pause.Part.ofApp(app)
+        for name in names where specs[name] != nil || !named.contains(name) {
+            if let (record, job) = present[name] {
+                try await planChange(job, record, to: specs[name], editor, caller)
+            } else if let spec = specs[name] {
+                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec]
+                else {
+                    results.append(Outcome(name, .unchanged, kept: ["deleted"]))
+                    continue
+                }
+                var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
+                if present.values.contains(where: { $0.job.isHeld(by: appPause.owner) }) {
+                    job.pause = Pause([appPause], since: moment)
+                }
+                edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
+                results.append(Outcome(name, .create))
+            } else {
+                lastDeclared[name] = nil
+            }
+        }
+    }
+
+    private mutating func planChange(
+        _ job: Job,
+        _ record: ObjectRecord,
+        to spec: Value?,
+        _ editor: Editor,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let name = record.key.name
+        guard case .worker(let task) = job.spec.task, task.app == app else {
+            if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
+            guard lastDeclared[name] != nil else {
+                throw Problems.apps.jobNotOwnedByApp(name, app)
+            }
+            return results.append(Outcome(name, .unchanged, kept: ["worker"]))
+        }
+        var changed = job
+        if let spec {
+            let flow = job.spec.flow
+            var others: [String: JobSpec] = [:]
+            for other in flow.after.keys {
+                others[other] = try await editor.current(caller.job(other))?.jobSpec
+            }
+            let scope = AppScope(caller)
+            let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
+            var present = job.spec
+            // Rota chose the anchor, so do not report it as a user's change.
+            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil {
+                present.rules.bounds.anchor = nil
+            }
+            var merge = SpecMerge(
+                former: lastDeclared[name]?["spec"] ?? [:],
+                next: spec,
+                present: JobDocument.encodeSpec(present),
+                granted: foreign
+            )
+            merge.keepGranted(
+                after: flow.after.filter { foreign.contains($0.key) },
+                pool: scope?.foreignPool(of: job.spec),
+                priority: flow.priority
+            )
+            let merged = try await editor.spec(
+                merge.spec,
+                replacing: record,
+                tenant: record.key.tenant
+            )
+            if merged != job.spec { changed = job.edited(with: merged, at: moment) }
+            changed = changed.setting(.undeclared(by: app), to: false, at: moment)
+            lastDeclared[name] = ["spec": spec]
+            results.append(
+                Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
+            )
+        } else if lastDeclared[name]?["dropped"] == nil {
+            changed = job.setting(.undeclared(by: app), to: true, at: moment)
+            lastDeclared[name] = lastDeclared[name]?.with(["dropped": true])
+            results.append(Outcome(name, .pause))
+        }
+        if changed != job {
+            edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))
+        }
+    }
+}

@@ -1,0 +1,20 @@
+// The entry points for backups and restores.
+
+package import Vocabulary
+
+/// Backs up and restores a cluster.
+package struct BackupService: OperationService {
+    package let editor: Editor
+
+    /// Lets an admin of all tenants read a backup.
+    package func backup(as caller: Caller) throws(Problem) -> Backup {
+        try caller.require(.backUpCluster)
+        return Backup(editor: editor)
+    }
+
+    /// Lets an admin of all tenants restore a backup.
+    package func restore(as caller: Caller) throws(Problem) -> Restore {
+        try caller.require(.restoreCluster)
+        return Restore(editor: editor, caller: caller)
+    }
+}

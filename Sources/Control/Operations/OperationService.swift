@@ -1,0 +1,49 @@
+// What all services have in common.
+
+internal import LockLease
+internal import Vocabulary
+
+/// The operations on one subject, which reach the store and the fleet through an ``Editor``.
+package protocol OperationService: Sendable {
+    var editor: Editor { get }
+}
+
+extension OperationService {
+    var fleet: any Fleet { editor.fleet }
+    var store: any LeaseStore { editor.store }
+    var clock: any EditTime { editor.clock }
+    var ledger: Ledger { editor.ledger }
+
+    package var messageLog: MessageLog { MessageLog(store) }
+
+    /// The users and their credentials.
+    package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
+
+    /// The audit log's entry for what `caller` does now, in their tenant.
+    func audit(
+        _ action: String,
+        _ subject: String,
+        by caller: Caller,
+        diff: [String] = []
+    ) -> [LedgerWrite] {
+        [
+            .audit(
+                AuditEntry(
+                    action,
+                    subject,
+                    in: caller.tenant,
+                    by: caller.source,
+                    at: clock.now,
+                    diff: diff
+                )
+            )
+        ]
+    }
+
+    /// Calls the store, converting its errors to `Problem`.
+    func withStore<Answer: Sendable>(
+        _ body: (any LeaseStore) async throws(StoreError) -> Answer
+    ) async throws(Problem) -> Answer {
+        do throws(StoreError) { return try await body(store) } catch { throw Problem(error) }
+    }
+}

@@ -1,0 +1,85 @@
+// Keeps a retry from using the data that a later scheduled time has left in a serial chain.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension RunService {
+    /// Rejects a retry that would resume a chain midway with another scheduled time's data.
+    func requireNotOvertaken(
+        for order: FlowOrder,
+        from name: String,
+        at scheduledTime: Instant,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard let later = try await overtakingTime(of: name, at: scheduledTime, caller),
+            let next = try await submit(.dryRun(order), of: name).jobs.first
+        else { return }
+        let spec = try await editor.job(next, tenant: caller.tenant).job.spec
+        guard spec.isFollower || spec.flow.shards != nil else { return }
+        throw Problems.starts.timeOvertaken(later, next)
+    }
+
+    /// The scheduled time that last entered the serial chain of `name`, if it is not
+    /// `scheduledTime`.
+    ///
+    /// The store detects this from steps, but backups have none. This uses runs if steps are
+    /// missing.
+    func overtakingTime(
+        of name: String,
+        at scheduledTime: Instant,
+        _ caller: Caller
+    ) async throws(Problem) -> Instant? {
+        let graph = try await editor.graph(around: name, tenant: caller.tenant)
+        guard let head = graph.chainRoots[name], let first = graph.members[head],
+            first.job.spec.flow.isSerial
+        else { return nil }
+        let steps = try await steps(in: graph, at: scheduledTime)
+        guard steps[name]?.isStandalone != true else { return nil }
+        let runs: [RunRecord] = try await withStore { store async throws(StoreError) in
+            var filter = RunFilter()
+            filter.job = first.uid
+            return try await store.runs(filter)
+        }
+        guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
+        if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) {
+            return lost
+        }
+        return steps[head] != nil || last.key.scheduledTime == scheduledTime
+            ? nil : last.key.scheduledTime
+    }
+
+    /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
+    private func lostScheduledTime(
+        of key: ObjectKey,
+        after start: Instant
+    ) async throws(Problem) -> Instant? {
+        let (record, job) = try await editor.job(key.name, tenant: key.tenant)
+        let skips = try await withStore { store async throws(StoreError) in
+            try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
+        }
+        let timeline = try await editor.timeline(of: record, job)
+        for skip in skips where skip.reason == .history {
+            if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
+                return due
+            }
+        }
+        return nil
+    }
+
+    /// The retained steps of `scheduledTime`, keyed by job name.
+    func steps(
+        in graph: JobGraph,
+        at scheduledTime: Instant
+    ) async throws(Problem) -> [String: FlowStep] {
+        let members = graph.members.sorted { $0.key < $1.key }
+        let steps = try await withStore { store async throws(StoreError) in
+            try await store.steps(
+                of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
+            )
+        }
+        return Dictionary(uniqueKeysWithValues: zip(members.map(\.key), steps)).compactMapValues(
+            \.self
+        )
+    }
+}

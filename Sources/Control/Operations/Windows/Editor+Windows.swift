@@ -1,0 +1,35 @@
+// The reads and checks that windows, pauses and silences share.
+
+internal import API
+internal import Fields
+internal import Gossip
+internal import Messages
+internal import Vocabulary
+
+extension Editor {
+    /// The windows of `tenant` that are not over, earliest first.
+    func windows(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
+        try await ledger.values(under: MaintenanceWindow.prefix(of: tenant))
+            .map { MaintenanceWindow(lenient: $0.value) }
+            .filter { $0.state(at: clock.now) != .over }
+            .sorted { ($0.span.lowerBound, $0.id) < ($1.span.lowerBound, $1.id) }
+    }
+
+    /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
+    func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
+        guard start <= clock.now + .seconds(366 * 86_400) else {
+            throw .field("from", Problems.starts.plannedTooFar(start))
+        }
+        let outdated = fleet.lacking(.scheduledPauses)
+        guard outdated.isEmpty else {
+            throw Problems.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
+        }
+    }
+
+    func requireCapacity(forSilences count: Int, in tenant: String) async throws(Problem) {
+        let present = try await MessageLog(store).silences(at: clock.now).count {
+            $0.tenant == tenant
+        }
+        try TenantLimit.silences.requireCapacity(beside: present + count - 1, in: tenant)
+    }
+}
