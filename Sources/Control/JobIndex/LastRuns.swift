@@ -1,5 +1,6 @@
 // How each job's newest run ended, without asking the store about every job each time.
 
+internal import Operations
 package import LockLease
 package import Vocabulary
 
@@ -49,9 +50,8 @@ package actor LastRuns {
                 unknown.append(job.uid)
             }
         }
-        for start in stride(from: 0, to: unknown.count, by: 500) {
-            let batch = Array(unknown[start...].prefix(500))
-            let found = try await store.recentRuns(of: batch, count: 1).runs
+        for batch in unknown.slices(ofAtMost: 500) {
+            let found = try await store.recentRuns(of: Array(batch), count: 1).runs
             for job in batch {
                 if let run = found[job]?.first(where: { !$0.state.isOpen }) {
                     runs[job] = Run(try await store.speaking(for: run), newest: run.id)

@@ -14,31 +14,36 @@ package struct Ledger: Sendable {
 
     /// The documents of those keys that have one.
     package func values(_ keys: [String]) async throws(Problem) -> [String: Value] {
-        do throws(StoreError) {
-            return try await store.ledger(keys: keys).reduce(into: [:]) {
+        try await convertingErrors {
+            try await store.ledger(keys: keys).reduce(into: [:]) {
                 $0[$1.key] = document($1.value, at: $1.key)
             }
-        } catch { throw Problem(error) }
+        }
     }
 
     func value(_ key: String) async throws(Problem) -> Value? { try await values([key])[key] }
 
     /// All documents under `prefix` in order, each with the rest of its key.
     func values(under prefix: String) async throws(Problem) -> [(name: String, value: Value)] {
-        do throws(StoreError) {
-            return try await store.ledger(under: prefix).map {
+        try await convertingErrors {
+            try await store.ledger(under: prefix).map {
                 (String($0.key.dropFirst(prefix.count)), document($0.value, at: $0.key) ?? .null)
             }
-        } catch { throw Problem(error) }
+        }
     }
 
     private func document(_ bytes: [UInt8], at key: String) -> Value? {
         store.decoded(bytes, at: key) { try JSON.parse($0) }
     }
 
+    /// The first `limit` entries of `range`, undecoded.
+    func entries(in range: LedgerRange, limit: Int) async throws(Problem) -> [LedgerEntry] {
+        try await convertingErrors { try await store.ledger(in: range, limit: limit) }
+    }
+
     /// Makes `writes` in one commit; throws ``Problem/concurrentChange`` if an expectation fails.
     package func post(_ writes: [LedgerWrite]) async throws(Problem) {
-        do throws(StoreError) { try await store.post(writes) } catch { throw Problem(error) }
+        try await convertingErrors { try await store.post(writes) }
     }
 
     /// Runs the read-modify-write `change`, and retries it while concurrent writes conflict.
@@ -58,9 +63,11 @@ package struct Ledger: Sendable {
 extension LedgerWrite {
     /// The compare-and-set writes that replace the document `old` with `new`; `nil` means absent.
     package static func replace(_ key: String, _ old: Value?, by new: Value?) -> [Self] {
-        [
-            .expect(key, old.map { JSON.bytes($0) }),
-            new.map { .put(key, JSON.bytes($0)) } ?? .remove(key),
-        ]
+        [.expect(key, old.map { JSON.bytes($0) }), .setting(key, to: new)]
+    }
+
+    /// The write that stores `document`, or removes the entry if that is `nil`.
+    package static func setting(_ key: String, to document: Value?) -> Self {
+        document.map { .put(key, JSON.bytes($0)) } ?? .remove(key)
     }
 }

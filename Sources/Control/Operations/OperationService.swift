@@ -39,11 +39,4 @@ extension OperationService {
             )
         ]
     }
-
-    /// Calls the store, converting its errors to `Problem`.
-    func withStore<Answer: Sendable>(
-        _ body: (any LeaseStore) async throws(StoreError) -> Answer
-    ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await body(store) } catch { throw Problem(error) }
-    }
 }

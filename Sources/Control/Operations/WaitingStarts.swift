@@ -27,9 +27,7 @@ extension RunService {
         for requested: Int = 1,
         count: () async throws(Problem) -> Int = { 1 }
     ) async throws(Problem) {
-        let waiting = try await withStore { store async throws(StoreError) in
-            try await store.waitingTriggers(of: job.uid)
-        }
+        let waiting = try await convertingErrors { try await store.waitingTriggers(of: job.uid) }
         guard waiting.count + requested > WaitingStarts.limit else { return }
         let more = try await count()
         guard more > 0, waiting.count + more > WaitingStarts.limit else { return }

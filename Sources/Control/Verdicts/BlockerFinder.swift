@@ -68,10 +68,7 @@ package struct BlockerFinder {
 
     package mutating func isIdle(_ job: UID) async throws(Problem) -> Bool {
         if let known = idle[job] { return known }
-        var filter = RunFilter()
-        filter.job = job
-        filter.states = [.open]
-        filter.limit = 1
+        let filter = RunFilter.matching(job: job, states: [.open], limit: 1)
         let found = try await runs(filter).isEmpty
         idle[job] = found
         return found
@@ -125,7 +122,7 @@ package struct BlockerFinder {
         guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil
         }
-        let usage = try await withStore { store async throws(StoreError) in
+        let usage = try await convertingErrors {
             try await store.ledger(TimerUsage.key(tenant: tenant))
         }
         let share = TimerUsage.share(of: limit)
@@ -134,16 +131,14 @@ package struct BlockerFinder {
 
     package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard let length = spec.flow.cooldown else { return nil }
-        let entry = try await withStore { store async throws(StoreError) in
-            try await store.ledger(Cooldown.key(job))
-        }
+        let entry = try await convertingErrors { try await store.ledger(Cooldown.key(job)) }
         let end = Cooldown(entry).end(of: length, at: editor.clock.now)
         return end > editor.clock.now ? .cooldown(until: end) : nil
     }
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
-        let outcome = try await withStore { store async throws(StoreError) in
+        let outcome = try await convertingErrors {
             try await store.steer(.checkChainIdle(job), posting: [])
         }
         guard case .chainBusy(let instant)? = outcome.blocker else { return nil }
@@ -164,13 +159,10 @@ package struct BlockerFinder {
 
     private mutating func usage(ofPool pool: ObjectKey) async throws(Problem) -> Int {
         if openRuns[pool.tenant] == nil {
-            var filter = RunFilter()
-            filter.tenant = pool.tenant
-            filter.states = [.open]
-            filter.limit = .max
+            let filter = RunFilter.matching(tenant: pool.tenant, states: [.open], limit: .max)
             openRuns[pool.tenant] = try await runs(filter).map(\.name)
         }
-        var count = try await withStore { store async throws(StoreError) in
+        var count = try await convertingErrors {
             TimerUsage.count(try await store.ledger(TimerUsage.key(pool: pool)))
         }
         for name in openRuns[pool.tenant] ?? []
@@ -179,13 +171,7 @@ package struct BlockerFinder {
     }
 
     private func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        try await withStore { store async throws(StoreError) in try await store.runs(filter) }
-    }
-
-    private func withStore<Answer>(
-        _ query: (any LeaseStore) async throws(StoreError) -> Answer
-    ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await query(store) } catch { throw Problem(error) }
+        try await convertingErrors { try await store.runs(filter) }
     }
 
     private mutating func quota(of tenant: String) async throws(Problem) -> Blocker? {

@@ -163,17 +163,16 @@ package struct FactFinder: Sendable {
 
     private func recentRuns(of jobs: [UID]) async throws(StoreError) -> [UID: [RunRecord]] {
         var runs: [UID: [RunRecord]] = [:]
-        for start in stride(from: 0, to: jobs.count, by: Self.page) {
-            let chunk = Array(jobs[start...].prefix(Self.page))
-            runs.merge(try await store.recentRuns(of: chunk, count: 1).runs) { $1 }
+        for chunk in jobs.slices(ofAtMost: Self.page) {
+            runs.merge(try await store.recentRuns(of: Array(chunk), count: 1).runs) { $1 }
         }
         return runs
     }
 
     private func steps(of keys: [RunKey]) async throws(StoreError) -> [FlowStep?] {
         var steps: [FlowStep?] = []
-        for start in stride(from: 0, to: keys.count, by: 100) {
-            steps += try await store.steps(of: Array(keys[start...].prefix(100)))
+        for chunk in keys.slices(ofAtMost: 100) {
+            steps += try await store.steps(of: Array(chunk))
         }
         return steps
     }

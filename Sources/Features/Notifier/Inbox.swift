@@ -30,8 +30,7 @@ struct Inbox: Sendable {
         let ids = Self.shares(of: entries)
         var items: [Item] = []
         // Read a message and its withdrawal together, even across a page or share boundary.
-        for start in stride(from: 0, to: ids.count, by: 50) {
-            let chunk = ids[start...].prefix(50)
+        for chunk in ids.slices(ofAtMost: 50) {
             let found = try await store.ledger(
                 keys: chunk.flatMap { [Self.key(posting: $0), Self.key(withdrawing: $0)] }
             )

@@ -165,12 +165,11 @@ struct ScanReader: Sendable {
     ///
     /// Pages grow during a round, so that many open runs make it only a little longer.
     private mutating func nextRuns(with others: [RunID]) async throws(StoreError) -> [RunRecord] {
-        var filter = RunFilter()
-        filter.states = [.open]
-        filter.before = lastRun
-        filter.limit = min(Self.runLimit, max(HealthScan.pageSize, runsInRound))
-        var runs = try await host.store.runs(filter)
-        lastRun = runs.count == filter.limit ? runs.last?.id : nil
+        let limit = min(Self.runLimit, max(HealthScan.pageSize, runsInRound))
+        var runs = try await host.store.runs(
+            .matching(states: [.open], before: lastRun, limit: limit)
+        )
+        lastRun = runs.count == limit ? runs.last?.id : nil
         runsInRound = lastRun == nil ? 0 : runsInRound + runs.count
         for id in Set(others).subtracting(runs.map(\.id)) {
             if let run = try await host.store.anyRun(id), run.state.isOpen { runs.append(run) }

@@ -19,9 +19,7 @@ extension AppService {
         var count = 0
         var silent: [String] = []
         while true {
-            let entries = try await withStore { [range] store async throws(StoreError) in
-                try await store.ledger(in: range, limit: Self.appsAtOnce)
-            }
+            let entries = try await ledger.entries(in: range, limit: Self.appsAtOnce)
             count += entries.count
             for entry in entries where isSilent(ifValid({ try JSON.parse(entry.value) })) {
                 silent.append(String(entry.key.dropFirst(prefix.count)))

@@ -85,7 +85,7 @@ package struct PingService: OperationService {
         let inputs = state.record(signal, id: id, body: body, at: clock.now)
         let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
         guard let inputs else { return try await ledger.post(writes) }
-        _ = try await withStore { store async throws(StoreError) in
+        _ = try await convertingErrors {
             try await store.trigger(
                 job.key,
                 id: .random,

@@ -43,9 +43,7 @@ package struct Backup: OperationService {
         if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
-        let identity = try await withStore { store async throws(StoreError) in
-            try await store.identify()
-        }
+        let identity = try await convertingErrors { try await store.identify() }
         return BackupIdentity(
             id: RequestID.random.text,
             createdAt: clock.now,
@@ -68,12 +66,10 @@ package struct Backup: OperationService {
     /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
     /// it.
     private func requireNoRename(since start: Revision) async throws(Problem) {
-        let head = try await withStore { store async throws(StoreError) in
-            try await store.identify().head.revision
-        }
+        let head = try await editor.storeRevision()
         var last: Revision? = start
         while let revision = last, revision < head {
-            let batches = try await withStore { store async throws(StoreError) in
+            let batches = try await convertingErrors {
                 try await store.changes(after: revision, limit: 20)
             }
             if let left = batches.flatMap(\.records).first(where: \.isLeftByRename) {
@@ -87,7 +83,7 @@ package struct Backup: OperationService {
         after key: ObjectKey?,
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             var (page, size) = ([ObjectRecord](), 0)
             for record in try await store.snapshot(after: key, limit: Self.objectLimit).records {
                 size += record.body.count
@@ -135,7 +131,7 @@ package struct Backup: OperationService {
     package func skips(
         at cursor: SkipCursor
     ) async throws(Problem) -> (skips: [RunEvent], next: SkipCursor?) {
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             if let key = cursor.job, let from = cursor.from, let job = try await store.object(key) {
                 let rest = try await skips(of: job, from: from)
                 return (rest.skips, rest.next)
@@ -172,7 +168,7 @@ package struct Backup: OperationService {
 
     /// Entries for the new cluster's ledger that name what this backup leaves out.
     package func droppedWorkEntries() async throws(Problem) -> [LedgerEntry] {
-        let waiting = try await withStore { store async throws(StoreError) in
+        let waiting = try await convertingErrors {
             // The store limits the first result, so a single backlog could fill it.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
                 .map(\.name)
@@ -190,12 +186,8 @@ package struct Backup: OperationService {
 
     /// At most `limit` runs of all tenants that are older than `run`, newest first.
     package func runs(before run: RunID?, limit: Int) async throws(Problem) -> [RunRecord] {
-        var filter = RunFilter()
-        filter.before = run
-        filter.limit = limit
-        return try await withStore { store async throws(StoreError) in
-            try await store.runs(filter)
-        }
+        let filter = RunFilter.matching(before: run, limit: limit)
+        return try await convertingErrors { try await store.runs(filter) }
     }
 
     /// A page of timers after `last`, in any state; an empty page is the end.
@@ -206,9 +198,7 @@ package struct Backup: OperationService {
         var budget = ByteBudget(Self.pageBytes)
         while true {
             let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
-            let more = try await withStore { store async throws(StoreError) in
-                try await store.timers(query)
-            }
+            let more = try await convertingErrors { try await store.timers(query) }
             for timer in more {
                 guard budget.spend(timer.bytes.count + TimerKey.byteLimit) || page.isEmpty else {
                     return page
@@ -227,10 +217,7 @@ package struct Backup: OperationService {
             var range = part
             range.after = max(key, part.after)
             while range.after < range.before, page.count < Self.entryLimit {
-                let entries = try await withStore {
-                    [range] store async throws(StoreError) in
-                    try await store.ledger(in: range, limit: count)
-                }
+                let entries = try await ledger.entries(in: range, limit: count)
                 for entry in entries {
                     guard page.count < Self.entryLimit,
                         budget.spend(entry.value.count) || page.isEmpty

@@ -40,7 +40,7 @@ package struct Restore: OperationService {
                 posting: audit("restore.begin", backup.id)
             )
         }
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             // Accepting twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
@@ -51,7 +51,7 @@ package struct Restore: OperationService {
     func requireEmptyCluster() async throws(Problem) {
         var last: ObjectKey?
         repeat {
-            let page = try await withStore { store async throws(StoreError) in
+            let page = try await convertingErrors {
                 try await store.snapshot(after: last, limit: 200).records
             }
             if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
@@ -79,16 +79,14 @@ package struct Restore: OperationService {
 
     /// Records runs and skips; see ``LeaseStore/restore(past:)``.
     package func add(_ past: [RunEvent]) async throws(Problem) {
-        try await withStore { store async throws(StoreError) in
-            try await store.restore(past: past)
-        }
+        try await convertingErrors { try await store.restore(past: past) }
     }
 
     /// Adds timers to their jobs, which must be restored first; timers of deleted jobs are left
     /// out.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
-            _ = try await withStore { store async throws(StoreError) in
+            _ = try await convertingErrors {
                 try await store.timers(TimerOrder(.restore(own), of: job), posting: [])
             }
         }
@@ -148,7 +146,7 @@ package struct Restore: OperationService {
     /// When `job` was restored: the end of the skip that its commit has recorded.
     private func restoreTime(of job: SavedObject) async throws(Problem) -> Instant? {
         let first = job.cursor + .milliseconds(1)
-        let skips = try await withStore { store async throws(StoreError) in
+        let skips = try await convertingErrors {
             try await store.skips(of: job.record.uid, from: first, through: first, limit: 10)
         }
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
@@ -200,7 +198,7 @@ package struct Restore: OperationService {
 
     /// The stored uids for `keys`; a page's keys are adjacent, so a few reads find them all.
     private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             var found: [ObjectKey: UID] = [:]
             var rest = keys.sorted()[...]
             while let first = rest.first {
@@ -227,9 +225,7 @@ package struct Restore: OperationService {
             )
         }
         _ = await editor.tailer.catchUp()
-        return try await withStore { store async throws(StoreError) in
-            try await store.identify().head.revision
-        }
+        return try await editor.storeRevision()
     }
 }
 
@@ -244,9 +240,7 @@ extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
     {
-        let record = try await tenancy.withStore { () async throws(StoreError) in
-            try await store.object(Restore.key)
-        }
+        let record = try await convertingErrors { try await store.object(Restore.key) }
         guard let record, let body = JSON.parseIfValid(record.body),
             let marker = BackupIdentity(body)
         else { return nil }

@@ -15,9 +15,8 @@ extension Editor {
     /// The stored originals of `jobs`, keyed by ``originKey(_:)``.
     func originals(of jobs: [ObjectKey]) async throws(Problem) -> [String: Value] {
         var found: [String: Value] = [:]
-        for start in stride(from: 0, to: jobs.count, by: Self.originalsAtOnce) {
-            let keys = jobs[start...].prefix(Self.originalsAtOnce).map(Self.originKey)
-            found.merge(try await ledger.values(keys)) { $1 }
+        for batch in jobs.slices(ofAtMost: Self.originalsAtOnce) {
+            found.merge(try await ledger.values(batch.map(Self.originKey))) { $1 }
         }
         return found
     }

@@ -50,11 +50,12 @@ extension Editor {
 
     /// Waits until this member's replica has everything that the store had at the call.
     func catchUp() async throws(Problem) {
-        let head: Revision
-        do throws(StoreError) { head = try await store.identify().head.revision } catch {
-            throw Problem(error)
-        }
-        try await catchUp(to: head)
+        try await catchUp(to: storeRevision())
+    }
+
+    /// The current revision of the job list in the store.
+    func storeRevision() async throws(Problem) -> Revision {
+        try await convertingErrors { try await store.identify().head.revision }
     }
 
     /// Waits until this member's replica has reached `head`.
@@ -78,9 +79,7 @@ extension Editor {
         switch quota {
         case .jobs, .calendars, .channels, .templates, .policies, .pools, .secrets:
             guard let kind = quota.kind else { preconditionFailure("\(quota) counts no kind") }
-            do throws(ReplicaError) {
-                sum = try await replica.count(kind: kind, tenant: tenant)
-            } catch { throw Problems.edits.listUnavailable(error.description) }
+            sum = try await convertingErrors { try await replica.count(kind: kind, tenant: tenant) }
         case .users:
             let accounts = Accounts(store: store) { [clock] in clock.now }
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
@@ -97,18 +96,13 @@ extension Editor {
             try await replica.forEach(.token, in: "system") {
                 sum += TokenScope($0)?.tenant == tenant ? 1 : 0
             }
-        case .running, .starts:
-            var open = RunFilter()
-            (open.tenant, open.states, open.limit) = (tenant, [.open], .max)
-            do throws(StoreError) {
-                sum =
-                    quota == .running
-                    ? try await store.runs(open).count
-                    : try await store.starts(of: tenant, at: clock.now)
-                if quota == .running {
-                    sum += try await store.openTimerRuns(in: tenant).count
-                }
-            } catch { throw Problem(error) }
+        case .running:
+            let open = RunFilter.matching(tenant: tenant, states: [.open], limit: .max)
+            sum = try await convertingErrors {
+                try await store.runs(open).count + store.openTimerRuns(in: tenant).count
+            }
+        case .starts:
+            sum = try await convertingErrors { try await store.starts(of: tenant, at: clock.now) }
         }
         return sum
     }

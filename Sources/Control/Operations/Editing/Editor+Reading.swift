@@ -14,11 +14,7 @@ extension Editor {
     }
 
     func recordOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        do throws(StoreError) {
-            return try await store.object(key)
-        } catch {
-            throw Problem(error)
-        }
+        try await convertingErrors { try await store.object(key) }
     }
 
     /// The record at `key`, whether or not it can be decoded; throws if there is none.
@@ -73,6 +69,13 @@ extension Editor {
     func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline {
         let calendars = try await calendarCache.all(of: job, in: record.key.tenant)
         return JobTimeline(record: record, job: job, calendars: calendars, zones: zones)
+    }
+
+    /// Parses a user's calendar spec, which is at `pointer` in the request.
+    static func calendarSpec(_ value: Value, at pointer: String) throws(Problem) -> CalendarSpec {
+        do { return try CalendarDocument.decodeSpec(value) } catch {
+            throw Problem(error, pointer: pointer)
+        }
     }
 
     static func decodeCalendar(_ record: ObjectRecord) throws(Problem) -> CalendarBody {

@@ -53,10 +53,7 @@ extension Editor {
             old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload
         else { return }
         let query = TimerQuery.page(record.uid, .waiting, after: nil, limit: Self.checkedTimers)
-        let next: [TimerRecord]
-        do throws(StoreError) { next = try await store.timers(query) } catch {
-            throw Problem(error)
-        }
+        let next = try await convertingErrors { try await store.timers(query) }
         for timer in next {
             let inputs = timer.plan.data.inputs
             guard let why = new.validationError(of: inputs, fromTimer: true),
@@ -68,9 +65,7 @@ extension Editor {
 
     /// How many timers each job of the cluster has.
     package func timerSummary() async throws(Problem) -> TimerSummary {
-        do throws(StoreError) { return try await store.timerSummary() } catch {
-            throw Problem(error)
-        }
+        try await convertingErrors { try await store.timerSummary() }
     }
 
     private func requireRateSupport(in steps: [Replacement]) throws(Problem) {

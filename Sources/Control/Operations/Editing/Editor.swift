@@ -146,17 +146,11 @@ package struct Editor: Sendable {
     ) async throws(Problem) -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
         if edits.contains(where: \.createsJob) { try clock.requireAccurateClock() }
-        var attempt = 0
-        while true {
-            do throws(StoreError) {
-                let batch = try await store.commit(edits, id: id, author: author, posting: writes)
-                await publish(batch)
-                return batch
-            } catch {
-                attempt += 1
-                guard case .unknown = error, attempt < 5 else { throw Problem(error) }
-            }
+        let batch = try await retryingUnknownOutcome {
+            try await store.commit(edits, id: id, author: author, posting: writes)
         }
+        await publish(batch)
+        return batch
     }
 
     /// Computes the result of `edits` as a dry run.
@@ -167,14 +161,12 @@ package struct Editor: Sendable {
         let position = await replica.position()
         let stamp = EditStamp(revision: position.revision, at: clock.now, author: author)
         var records: [ObjectRecord] = []
-        do throws(StoreError) {
+        try await convertingErrors {
             for edit in edits {
                 let current = try await store.object(edit.key)
                 let source = edit.formerKey == nil ? nil : try await store.object(edit.sourceKey)
                 records.append(try stamp.apply(edit, to: current, renaming: source))
             }
-        } catch {
-            throw Problem(error)
         }
         return ChangeBatch(previous: position, position: position, records: records)
     }

@@ -95,9 +95,7 @@ struct FormerVersions {
 extension Editor {
     func formerVersions(of job: UID) -> FormerVersions {
         FormerVersions(of: job) { range, limit async throws(Problem) in
-            try await withStore { store async throws(StoreError) in
-                try await store.ledger(in: range, limit: limit)
-            }
+            try await ledger.entries(in: range, limit: limit)
         }
     }
 

@@ -31,23 +31,15 @@ struct NamedCalendars {
             }
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             if stored[name] == nil, let record = try await editor.current(key) {
-                guard budget.spend(record.body.count) || isFirst else { throw tooLarge }
-                stored[name] = Self.decode(record)
+                guard budget.spend(record.body.count) || isFirst else {
+                    throw Problems.edits.calendarsTooLarge(SizeText.format(budget.limit))
+                }
+                stored[name] = Result { () throws(Problem) in
+                    try Editor.decodeCalendar(record).spec.calendar
+                }
             }
             if let outcome = stored[name] { found[name] = try outcome.get() }
         }
         return found
-    }
-
-    private static func decode(_ record: ObjectRecord) -> Result<DayCalendar, Problem> {
-        do throws(Problem) {
-            return .success(try Editor.decodeCalendar(record).spec.calendar)
-        } catch {
-            return .failure(error)
-        }
-    }
-
-    private var tooLarge: Problem {
-        Problems.edits.calendarsTooLarge(SizeText.format(budget.limit))
     }
 }

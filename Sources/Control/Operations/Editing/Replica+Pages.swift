@@ -6,9 +6,7 @@ package import Vocabulary
 extension Replica {
     /// The object at `key` in this member's replica; `nil` only if there is none.
     package nonisolated func object(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        do throws(ReplicaError) { return try await record(key) } catch {
-            throw Problems.edits.listUnavailable(error.description)
-        }
+        try await convertingErrors { try await record(key) }
     }
 
     /// The next objects of a kind in key order, from this member's replica.
@@ -20,10 +18,8 @@ extension Replica {
         after: ObjectKey?,
         limit: Int
     ) async throws(Problem) -> [ObjectRecord] {
-        do throws(ReplicaError) {
-            return try await records(kind: kind, tenant: tenant, after: after, limit: limit)
-        } catch {
-            throw Problems.edits.listUnavailable(error.description)
+        try await convertingErrors {
+            try await records(kind: kind, tenant: tenant, after: after, limit: limit)
         }
     }
 

@@ -221,12 +221,7 @@ struct ManifestReader {
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        let spec: CalendarSpec
-        do {
-            spec = try CalendarDocument.decodeSpec(value)
-        } catch {
-            throw Problem(error, pointer: "\(pointer)/spec")
-        }
+        let spec = try Editor.calendarSpec(value, at: "\(pointer)/spec")
         calendars.given[key.name] = spec
         let old = present.flatMap { record in
             ifValid { try CalendarDocument.decodeBody(record.body) }

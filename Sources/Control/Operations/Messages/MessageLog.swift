@@ -32,8 +32,7 @@ package struct MessageLog: Sendable {
         let receipt = try await admit(messages)
         // A commit has at most ten expectations, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
-        for start in stride(from: 0, to: messages.count, by: step) where !Task.isCancelled {
-            let part = messages[start...].prefix(step)
+        for part in messages.slices(ofAtMost: step) where !Task.isCancelled {
             try await Ledger.retrying { () async throws(Problem) in
                 let stored = try await ledger.values(part.map { MessageKeys.state($0.id) })
                 var writes: [LedgerWrite] = []
@@ -52,7 +51,7 @@ package struct MessageLog: Sendable {
                             old == nil ? .max : 2
                         ) + [MessageKeys.write(posting: message)]
                 }
-                if start == 0, !writes.isEmpty { writes += audit }
+                if part.startIndex == 0, !writes.isEmpty { writes += audit }
                 if let receipt, part.endIndex == messages.count { writes.append(.remove(receipt)) }
                 if !writes.isEmpty { try await ledger.post(writes) }
             }
@@ -61,10 +60,8 @@ package struct MessageLog: Sendable {
 
     /// Asks the notifier to drop those of `ids` that it has not begun to send.
     package func withdraw(_ ids: [String], of tenant: String) async throws(Problem) {
-        for start in stride(from: 0, to: ids.count, by: 250) {
-            try await ledger.post(
-                ids[start...].prefix(250).map { MessageKeys.write(withdrawing: $0, of: tenant) }
-            )
+        for part in ids.slices(ofAtMost: 250) {
+            try await ledger.post(part.map { MessageKeys.write(withdrawing: $0, of: tenant) })
         }
     }
 
@@ -74,9 +71,7 @@ package struct MessageLog: Sendable {
         withDocuments: Bool = false
     ) async throws(Problem) -> [Message] {
         var found: [Message] = []
-        let step = withDocuments ? 10 : 100
-        for start in stride(from: 0, to: ids.count, by: step) {
-            let part = ids[start...].prefix(step)
+        for part in ids.slices(ofAtMost: withDocuments ? 10 : 100) {
             let values = try await ledger.values(
                 part.map(MessageKeys.state) + (withDocuments ? part.map(MessageKeys.document) : [])
             )
@@ -138,10 +133,7 @@ package struct MessageLog: Sendable {
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
         if let start, start > .epoch { range.before = MessageKeys.log(of: tenant, at: start) }
-        let lines: [LedgerEntry]
-        do throws(StoreError) {
-            lines = try await store.ledger(in: range, limit: PageLimits.items + 1)
-        } catch { throw Problem(error) }
+        let lines = try await ledger.entries(in: range, limit: PageLimits.items + 1)
         let cursorOf = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
         let scanned = lines.prefix(PageLimits.items)
         var page = ListPage<Encoded<MessageView>>(

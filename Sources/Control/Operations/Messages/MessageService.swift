@@ -235,8 +235,7 @@ package struct MessageService: OperationService {
         since start: Instant,
         as caller: Caller
     ) async throws(Problem) -> PolicySimulation {
-        var filter = RunFilter()
-        (filter.tenant, filter.from, filter.limit) = (caller.tenant, start, 1_000)
+        var filter = RunFilter.matching(tenant: caller.tenant, from: start, limit: 1_000)
         var (runs, jobs): ([RunRecord], [UID: JobSpec]) = ([], [:])
         repeat {
             let page = try await editor.tenancy.runs(filter)

@@ -269,9 +269,7 @@ extension MessageService {
     ) async throws(Problem) -> [NotifierIncident] {
         let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
         let record = NotifierRecord(
-            try await withStore { store async throws(StoreError) in
-                try await store.ledger(MessageKeys.notifier)
-            }
+            try await convertingErrors { try await store.ledger(MessageKeys.notifier) }
         )
         // Nodes of 0.2.0 have a notifier only where there is a channel.
         let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()

@@ -73,8 +73,7 @@ package struct RejectionService: OperationService {
     func saveRefusals() async throws(Problem) {
         let due = rejectionTally.pendingBatches()
         // Use batches small enough that every store accepts their conditions in one commit.
-        try await stride(from: 0, to: due.count, by: 12).attemptEach { start throws(Problem) in
-            let portion = Array(due[start...].prefix(12))
+        try await due.slices(ofAtMost: 12).map(Array.init).attemptEach { portion throws(Problem) in
             try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
             rejectionTally.markSaved(portion)
         }
@@ -84,9 +83,7 @@ package struct RejectionService: OperationService {
     func save(_ portion: [RejectionTally.Batch]) async throws(Problem) {
         let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
         // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
-        let bytes = try await withStore { store async throws(StoreError) in
-            try await store.ledger(keys: keys)
-        }
+        let bytes = try await convertingErrors { try await store.ledger(keys: keys) }
         let stored = bytes.compactMapValues { JSON.parseIfValid($0) }
         var writes: [LedgerWrite] = []
         var counts: [String: Int] = [:]

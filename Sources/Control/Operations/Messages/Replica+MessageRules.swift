@@ -37,9 +37,7 @@ extension Replica {
 
     /// The object `uid` in this member's replica, with errors converted to `Problem`.
     package nonisolated func object(uid: UID) async throws(Problem) -> ObjectRecord? {
-        do throws(ReplicaError) { return try await record(uid: uid) } catch {
-            throw Problems.edits.listUnavailable(error.description)
-        }
+        try await convertingErrors { try await record(uid: uid) }
     }
 
     /// The spec of the job `uid`; `nil` if it is gone.

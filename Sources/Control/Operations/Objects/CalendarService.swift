@@ -94,12 +94,7 @@ package struct CalendarService: OperationService {
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> WrittenObject {
-        let spec: CalendarSpec
-        do throws(FieldErrors) {
-            spec = try CalendarDocument.decodeSpec(value)
-        } catch {
-            throw Problem(error, pointer: "#/spec")
-        }
+        let spec = try Editor.calendarSpec(value, at: "#/spec")
         try await editor.calendarCache.checkPeriods(of: spec, key, pointer: "#/spec/periods")
         let old = present.flatMap { record in
             ifValid { try CalendarDocument.decodeBody(record.body) }

@@ -163,7 +163,7 @@ package struct PauseService: OperationService {
         interruptedIn span: Range<Instant>,
         butNotIn others: [Range<Instant>] = []
     ) async throws(Problem) -> [Instant] {
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             let scheduledTimes = try await store.stepInstants(of: job)
             let steps = try await store.steps(
                 of: scheduledTimes.map { RunKey(job: job, scheduledTime: $0) }

@@ -101,11 +101,8 @@ package struct SecretDecryptor {
     }
 
     private func value(of key: ObjectKey) async throws(Problem) -> String? {
-        do throws(ReplicaError) {
-            let values = try await replica.record(key).flatMap {
-                EncryptedValues(of: $0).decrypted(by: vault)
-            }
-            return values?[SecretSpec.name(of: \.value)]?.string
-        } catch { throw Problems.edits.listUnavailable(error.description) }
+        guard let record = try await replica.object(key) else { return nil }
+        let values = EncryptedValues(of: record).decrypted(by: vault)
+        return values?[SecretSpec.name(of: \.value)]?.string
     }
 }

@@ -33,9 +33,9 @@ extension Editor {
         for case (let edit, let former?) in steps where edit.body != nil {
             guard former.jobSpec?.flow.after.keys.contains(where: { renames[$0] != $0 }) == true
             else { continue }
-            do throws(StoreError) {
-                writes += try await store.stepWrites(of: former.uid, after: renames)
-            } catch { throw Problem(error) }
+            writes += try await convertingErrors {
+                try await store.stepWrites(of: former.uid, after: renames)
+            }
         }
         return writes
     }

@@ -19,9 +19,7 @@ extension BackfillService {
         as caller: Caller
     ) async throws(Problem) -> (found: [BackfillProgress], hasMore: Bool) {
         if let job { _ = try await editor.record(caller.job(job)) }
-        let all = try await withStore { store async throws(StoreError) in
-            try await store.backfills(in: caller.tenant)
-        }
+        let all = try await convertingErrors { try await store.backfills(in: caller.tenant) }
         var found: [BackfillProgress] = []
         for record in all where record.name.name == job ?? record.name.name {
             guard found.count < limit else { return (found, true) }
@@ -55,18 +53,15 @@ extension BackfillService {
             audit("backfill.cancel", name, by: caller, diff: ["backfill: \(id)"])
             + [record.cancelling(by: caller.name)]
         // Cancel from the end, so that no later start moves up and begins meanwhile.
-        for start in stride(from: 0, to: record.starts.count, by: BackfillOrder.limit).reversed() {
-            let some = Array(record.starts[start...].prefix(BackfillOrder.limit))
-            _ = try await runService.submit(.cancelStarts(some), of: name, posting: writes)
+        for starts in record.starts.slices(ofAtMost: BackfillOrder.limit).reversed() {
+            _ = try await runService.submit(.cancelStarts(Array(starts)), of: name, posting: writes)
         }
         return try await backfill(id, as: caller)
     }
 
     func backfillRecord(_ id: String, in tenant: String) async throws(Problem) -> BackfillRecord? {
         guard id.utf8.count <= 40, id.allSatisfy(\.isHexDigit) else { return nil }
-        return try await withStore { store async throws(StoreError) in
-            try await store.backfills(in: tenant, id: id).first
-        }
+        return try await convertingErrors { try await store.backfills(in: tenant, id: id).first }
     }
 
     /// `first`, and the jobs of its chain, which share its scheduled times.
@@ -90,28 +85,24 @@ extension BackfillService {
         else { return nil }
         let chain = try await chain(of: first)
         let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()
-        return try await withStore { store async throws(StoreError) in
+        return try await convertingErrors {
             var records = BackfillProgress.ChainRecords()
             // Read in the order in which work progresses, so that none is missed between reads.
             for (name, job, _) in chain {
                 records.names[job] = name
                 records.waiting += try await store.waitingTriggers(of: job)
-                var filter = RunFilter()
-                filter.job = job
-                filter.from = from
-                filter.through = through
-                filter.limit = Self.runLimit
-                records.runs += try await store.runs(filter)
+                records.runs += try await store.runs(
+                    .matching(job: job, from: from, through: through, limit: Self.runLimit)
+                )
                 records.waiting += try await store.waitingTriggers(of: job).filter(
                     \.cause.isFurtherAttempt
                 )
-                let skips = try await store.skips(
+                records.skips[job] = try await store.skips(
                     of: job,
                     from: from,
                     through: through,
                     limit: Self.runLimit
                 )
-                records.skips[job] = skips
             }
             return BackfillProgress(record, records, keeping: keep.runs)
         }

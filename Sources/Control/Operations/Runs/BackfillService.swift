@@ -122,7 +122,7 @@ package struct BackfillService: OperationService {
         keeping keep: Retention,
         along timeline: JobTimeline
     ) async throws(Problem) -> [ClosedRange<Instant>] {
-        let entries = try await withStore { store async throws(StoreError) in
+        let entries = try await convertingErrors {
             try await store.ledger(under: BackfilledRange.prefix(of: job))
         }
         let all = entries.compactMap { entry in ifValid { try BackfilledRange(entry.value) } }
@@ -132,11 +132,8 @@ package struct BackfillService: OperationService {
         let least = try await editor.leastRetention(of: job, since: since, keeping: keep)
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
         let acceptance = try await acceptedAt()
-        let claims: [Instant] = try await withStore { store async throws(StoreError) in
-            var filter = RunFilter()
-            filter.job = job.uid
-            filter.limit = max(1, count)
-            return try await store.runs(filter).map(\.claimedAt)
+        let claims: [Instant] = try await convertingErrors {
+            try await store.runs(.matching(job: job.uid, limit: max(1, count))).map(\.claimedAt)
         }
         // Runs between a backup and its restore have left no records.
         let lost = near.filter {
@@ -148,7 +145,7 @@ package struct BackfillService: OperationService {
 
     /// When the store was last restored or accepted; the start of time if never.
     func acceptedAt() async throws(Problem) -> Instant {
-        try await withStore { store async throws(StoreError) in
+        try await convertingErrors {
             HistoryAcceptance(try await store.ledger(HistoryAcceptance.key)).at
         }
     }
@@ -208,12 +205,11 @@ package struct BackfillService: OperationService {
             along: job.timeline
         )
         var verdicts: [BackfillVerdict] = []
-        for start in stride(from: 0, to: scheduledTimes.count, by: BackfillOrder.limit) {
+        for times in scheduledTimes.slices(ofAtMost: BackfillOrder.limit) {
+            let start = times.startIndex
             var order = BackfillOrder(
                 job: job.record.key,
-                scheduledTimes: Array(
-                    scheduledTimes[start..<min(start + BackfillOrder.limit, scheduledTimes.count)]
-                ),
+                scheduledTimes: Array(times),
                 isRerun: options.isAgain,
                 isDryRun: intent == .dryRun
             )
@@ -221,9 +217,7 @@ package struct BackfillService: OperationService {
             order.id = backfill
             order.uncertainRanges = uncertainRanges
             let period = BackfilledRange(
-                scheduledTimes: scheduledTimes[
-                    start
-                ]...scheduledTimes[start + order.scheduledTimes.count - 1],
+                scheduledTimes: times[start]...times[times.endIndex - 1],
                 requestedAt: clock.now,
                 keep: job.keep,
                 delay: job.timeline.delay(at: scheduledTimes[start])
@@ -234,45 +228,13 @@ package struct BackfillService: OperationService {
                 case .change(let request): RequestID("\(request.text)+\(start)")
                 case .dryRun: RequestID.random
                 }
-            verdicts += try await write(
-                order,
-                id: id,
-                posting: period.writes(for: job.record),
-                as: caller
-            )
-        }
-        return verdicts
-    }
-
-    /// Commits one order, retrying with the same id while its outcome is unknown.
-    private func write(
-        _ order: BackfillOrder,
-        id: RequestID,
-        posting writes: [LedgerWrite],
-        as caller: Caller
-    ) async throws(Problem) -> [BackfillVerdict] {
-        let span = (order.scheduledTimes.prefix(1) + order.scheduledTimes.suffix(1)).map(
-            \.description
-        )
-        let entry = audit(
-            "job.backfill",
-            order.job.name,
-            by: caller,
-            diff: ["instants: \(span.joined(separator: " … "))"]
-        )
-        var attempt = 0
-        while true {
-            do throws(StoreError) {
-                return try await store.backfill(
-                    order,
-                    id: id,
-                    author: caller.name,
-                    posting: entry + writes
-                )
-            } catch {
-                attempt += 1
-                guard case .unknown = error, attempt < 5 else { throw Problem(error) }
+            let span = "instants: \(times[start]) … \(period.scheduledTimes.upperBound)"
+            let entry = audit("job.backfill", order.job.name, by: caller, diff: [span])
+            let writes = entry + period.writes(for: job.record)
+            verdicts += try await retryingUnknownOutcome {
+                try await store.backfill(order, id: id, author: caller.name, posting: writes)
             }
         }
+        return verdicts
     }
 }

@@ -35,9 +35,7 @@ package struct DrainService: OperationService {
         try caller.require(.drainNode)
         let nodes =
             try await fleet.nodes
-            + withStore { store async throws(StoreError) in
-                try await store.sessions().filter(\.isLive).map(\.node.name)
-            }
+            + convertingErrors { try await store.sessions().filter(\.isLive).map(\.node.name) }
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))
             throw Problems.edits.noSuchNode(name, near)
@@ -77,7 +75,7 @@ package struct DrainService: OperationService {
             let node = NodeName(key.name)
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
-            let runs = try await withStore { store async throws(StoreError) in
+            let runs = try await convertingErrors {
                 try await store.runs(filter)
                     + store.openTimerRuns(in: nil).filter { $0.node == node }
             }

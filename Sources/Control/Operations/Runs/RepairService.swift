@@ -227,7 +227,7 @@ package struct RepairService: OperationService {
         after run: RunRecord,
         _ caller: Caller
     ) async throws(Problem) -> Trigger {
-        let waiting = try await withStore { store async throws(StoreError) in
+        let waiting = try await convertingErrors {
             try await store.waitingTriggers(of: run.key.job)
         }
         return waiting.first {

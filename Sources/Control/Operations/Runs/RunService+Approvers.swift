@@ -126,9 +126,7 @@ extension RunService {
         at scheduledTime: Instant
     ) async throws(Problem) -> FlowStep? {
         let key = RunKey(job: job.uid, scheduledTime: scheduledTime, attempt: 1)
-        return try await withStore { store async throws(StoreError) in
-            try await store.steps(of: [key])[0]
-        }
+        return try await convertingErrors { try await store.steps(of: [key])[0] }
     }
 }
 

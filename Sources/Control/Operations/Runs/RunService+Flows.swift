@@ -115,10 +115,11 @@ extension RunService {
     /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
     private func pendingApproval(after run: RunRecord) async throws(Problem) -> RunRecord {
         guard run.state == .returned || run.state == .lost else { return run }
-        var filter = RunFilter()
-        filter.job = run.key.job
-        filter.from = run.key.scheduledTime
-        filter.through = run.key.scheduledTime
+        let filter = RunFilter.matching(
+            job: run.key.job,
+            from: run.key.scheduledTime,
+            through: run.key.scheduledTime
+        )
         let later = try await editor.tenancy.runs(filter).filter {
             $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
         }
@@ -170,9 +171,7 @@ extension RunService {
         run: RunID? = nil,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> FlowOutcome {
-        let outcome = try await withStore { store async throws(StoreError) in
-            try await store.steer(order, posting: writes)
-        }
+        let outcome = try await convertingErrors { try await store.steer(order, posting: writes) }
         let subject = run?.text ?? name
         switch outcome.blocker {
         case .inProgress(let job)?: throw Problems.starts.stepInProgress(job, subject)

@@ -38,9 +38,7 @@ extension RunService {
     /// Whether no node watches the Pod of `run`, or its node reports it stuck.
     private func isUnreachable(_ run: RunRecord) async throws(Problem) -> Bool {
         if run.isUnwatched { return true }
-        let profiles = try await withStore { store async throws(StoreError) in
-            try await store.profiles(of: [run.session])
-        }
+        let profiles = try await convertingErrors { try await store.profiles(of: [run.session]) }
         return profiles[run.session]?.stuckPods[run.id.text] != nil
     }
 
@@ -64,7 +62,7 @@ extension RunService {
             requestedAt: clock.now
         )
         let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
-        let marked = try await withStore { store async throws(StoreError) in
+        let marked = try await convertingErrors {
             guard let key = run.cause.timer else {
                 return try await store.kill(order, posting: writes)
             }

@@ -36,11 +36,7 @@ extension RunService {
         else { return nil }
         let steps = try await steps(in: graph, at: scheduledTime)
         guard steps[name]?.isStandalone != true else { return nil }
-        let runs: [RunRecord] = try await withStore { store async throws(StoreError) in
-            var filter = RunFilter()
-            filter.job = first.uid
-            return try await store.runs(filter)
-        }
+        let runs = try await convertingErrors { try await store.runs(.matching(job: first.uid)) }
         guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
         if let lost = try await lostScheduledTime(of: last.name, after: last.claimedAt) {
             return lost
@@ -55,7 +51,7 @@ extension RunService {
         after start: Instant
     ) async throws(Problem) -> Instant? {
         let (record, job) = try await editor.job(key.name, tenant: key.tenant)
-        let skips = try await withStore { store async throws(StoreError) in
+        let skips = try await convertingErrors {
             try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
         }
         let timeline = try await editor.timeline(of: record, job)
@@ -73,7 +69,7 @@ extension RunService {
         at scheduledTime: Instant
     ) async throws(Problem) -> [String: FlowStep] {
         let members = graph.members.sorted { $0.key < $1.key }
-        let steps = try await withStore { store async throws(StoreError) in
+        let steps = try await convertingErrors {
             try await store.steps(
                 of: members.map { RunKey(job: $1.uid, scheduledTime: scheduledTime) }
             )

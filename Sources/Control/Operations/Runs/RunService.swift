@@ -119,9 +119,7 @@ package struct RunService: OperationService {
         try caller.require(.cancelStarts)
         let record = try await editor.record(caller.job(name))
         try expectation.check(record)
-        return try await withStore { store async throws(StoreError) in
-            try await store.waitingTriggers(of: record.uid)
-        }
+        return try await convertingErrors { try await store.waitingTriggers(of: record.uid) }
     }
 
     /// Cancels one pending start, by the `id` shown in listings.
@@ -133,7 +131,7 @@ package struct RunService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> [Trigger] {
         try caller.require(.cancelStarts)
-        let all = try await withStore { store async throws(StoreError) in
+        let all = try await convertingErrors {
             try await store.waitingTriggers(in: caller.tenant, limit: .max)
         }
         let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
@@ -155,7 +153,7 @@ package struct RunService: OperationService {
         try await requireApprover(before: [record], caller)
         try await requireQueueCapacity(of: record)
         let job = record.key
-        let trigger = try await withStore { store async throws(StoreError) in
+        let trigger = try await convertingErrors {
             try await store.trigger(
                 job,
                 id: id,
@@ -184,7 +182,7 @@ package struct RunService: OperationService {
                 by: caller,
                 diff: ["instant: \(trigger.key.scheduledTime)"]
             )
-            let found = try await withStore { store async throws(StoreError) in
+            let found = try await convertingErrors {
                 try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)
             }
             if let found { cancelled.append(found) }

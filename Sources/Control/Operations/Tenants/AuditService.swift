@@ -60,7 +60,7 @@ package struct AuditService: OperationService {
         var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
-            let found = try await withStore { store async throws(StoreError) in
+            let found = try await convertingErrors {
                 try await store.audit(after: lowerBound, before: before, limit: 500)
             }
             for (number, entry) in found {

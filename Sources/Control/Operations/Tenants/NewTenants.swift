@@ -25,12 +25,7 @@ package final class NewTenants: Sendable {
     package func observe<Answer: Sendable>(
         _ work: () async throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
-        let outcome: Result<Answer, Problem> = await Self.current.withValue(self) {
-            do throws(Problem) { return .success(try await work()) } catch {
-                return .failure(error)
-            }
-        }
-        return try outcome.get()
+        try await convertingErrors { try await Self.current.withValue(self) { try await work() } }
     }
 
     /// Reports that the current operation creates the tenant `name`.

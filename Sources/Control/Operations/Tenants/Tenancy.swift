@@ -93,7 +93,7 @@ package struct Tenancy: Sendable {
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
         let removalRevision = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
-            let found = try await withStore { () async throws(StoreError) in
+            let found = try await convertingErrors {
                 try await store.objects(of: kind, in: name, limit: 1) {
                     $0.revision > removalRevision
                 }
@@ -117,7 +117,7 @@ package struct Tenancy: Sendable {
     ) async throws(Problem) -> [ObjectRecord] {
         guard kind.owner != .cluster else { return [] }
         let namespace = kind.owner == .namedInBody ? "system" : name
-        return try await withStore { () async throws(StoreError) in
+        return try await convertingErrors {
             try await store.objects(of: kind, in: namespace, limit: limit) {
                 !$0.isDeleted && ObjectKind.tenant(of: $0.key, body: $0.body) == name
             }
@@ -160,13 +160,6 @@ package struct Tenancy: Sendable {
     private func finishRemoval(of name: String, stored: Value?) async throws(Problem) {
         guard let stored, !TenantRemoval(stored).isFinished else { return }
         try await TenantSweep(tenancy: self, tenant: name, begun: stored).run()
-    }
-
-    /// Calls the store, converting its errors to `Problem`.
-    func withStore<Answer>(
-        _ body: () async throws(StoreError) -> Answer
-    ) async throws(Problem) -> Answer {
-        do throws(StoreError) { return try await body() } catch { throw Problem(error) }
     }
 }
 

@@ -58,24 +58,21 @@ extension Tenancy {
 
     /// The run `id`, if it belongs to `tenant` and not to a removed tenant with the same name.
     package func run(_ id: RunID, of tenant: String) async throws(Problem) -> RunRecord? {
-        let run = try await withStore { () async throws(StoreError) in try await store.anyRun(id) }
+        let run = try await convertingErrors { try await store.anyRun(id) }
         guard let run, run.name.tenant == tenant else { return nil }
         return try await excludingRemoved([run], of: tenant).first
     }
 
     /// The runs that match `filter`, excluding those of a removed tenant with the filter's name.
     package func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        let runs = try await withStore { () async throws(StoreError) in try await store.runs(filter)
-        }
+        let runs = try await convertingErrors { try await store.runs(filter) }
         guard let tenant = filter.tenant else { return runs }
         return try await excludingRemoved(runs, of: tenant)
     }
 
     /// The object `key` or its tombstone, unless the tombstone belongs to a removed tenant.
     package func objectOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
-        let record = try await withStore { () async throws(StoreError) in
-            try await store.object(key)
-        }
+        let record = try await convertingErrors { try await store.object(key) }
         guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {
             return record
         }

@@ -22,10 +22,11 @@ struct TenantSweep {
     let begun: Value
 
     private var store: any LeaseStore { tenancy.store }
+    private var ledger: Ledger { tenancy.ledger }
     private var removalKey: String { LedgerKind.removal.key(tenant) }
 
     func run() async throws(Problem) {
-        let jobs = try await tenancy.withStore { () async throws(StoreError) in
+        let jobs = try await convertingErrors {
             // Aggregate now, or the totals of the tenant's last runs would be written after the
             // sweep.
             try await store.addUpRuns()
@@ -33,13 +34,11 @@ struct TenantSweep {
         }
         do throws(Problem) {
             for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
-            let notifier = try await tenancy.ledger.value(MessageKeys.notifier)
+            let notifier = try await ledger.value(MessageKeys.notifier)
             if let notifier, NotifierRecord.forgetting(tenant, in: notifier) != notifier {
                 try await post([], of: .notifier)
             }
-            let end = try await tenancy.withStore { () async throws(StoreError) in
-                try await TenantRemoval(endingIn: store)
-            }
+            let end = try await convertingErrors { try await TenantRemoval(endingIn: store) }
             try await post([.put(removalKey, JSON.bytes(end.value))], of: .removal)
         } catch {
             guard error == Self.finishedElsewhere else { throw error }
@@ -80,30 +79,19 @@ struct TenantSweep {
     // MARK: Finding
 
     private func keys(under prefix: String) async throws(Problem) -> [String] {
-        try await tenancy.withStore { () async throws(StoreError) in
-            try await store.ledger(under: prefix).map(\.key)
-        }
+        try await convertingErrors { try await store.ledger(under: prefix).map(\.key) }
     }
 
     private func keysNamingTenant(of kind: LedgerKind) async throws(Problem) -> [String] {
-        try await tenancy.ledger.values(under: kind.prefix)
+        try await ledger.values(under: kind.prefix)
             .filter { $0.value.text("tenant") == tenant }.map { kind.key($0.name) }
-    }
-
-    private func page(
-        in range: LedgerRange,
-        limit: Int = TenantSweep.pageSize
-    ) async throws(Problem) -> [LedgerEntry] {
-        try await tenancy.withStore { () async throws(StoreError) in
-            try await store.ledger(in: range, limit: limit)
-        }
     }
 
     /// The days for which any tenant has an entry, at one read per day.
     private func days(of kind: LedgerKind) async throws(Problem) -> [String] {
         var days: [String] = []
         var range = LedgerRange(under: kind.prefix)
-        while let first = try await page(in: range, limit: 1).first {
+        while let first = try await ledger.entries(in: range, limit: 1).first {
             let day = String(first.key.dropFirst(kind.prefix.count).prefix { $0 != "/" })
             days.append(day)
             range.after = LedgerRange(under: kind.key(day)).before
@@ -115,7 +103,9 @@ struct TenantSweep {
         _ visit: ([String]) async throws(Problem) -> Void
     ) async throws(Problem) {
         var range = LedgerRange(under: MessageKeys.log(of: tenant))
-        while case let lines = try await page(in: range), let last = lines.last {
+        while case let lines = try await ledger.entries(in: range, limit: Self.pageSize),
+            let last = lines.last
+        {
             try await visit(lines.map { String(decoding: $0.value, as: UTF8.self) })
             range.after = last.key
         }
@@ -124,31 +114,31 @@ struct TenantSweep {
     // MARK: Removing
 
     private func clear(_ kind: LedgerKind, keys suffixes: [String]) async throws(Problem) {
-        for start in stride(from: 0, to: suffixes.count, by: Self.pageSize) {
-            let keys = suffixes[start...].prefix(Self.pageSize).map(kind.key)
-            let found = try await tenancy.withStore { () async throws(StoreError) in
-                try await store.ledger(keys: keys)
-            }
+        for page in suffixes.slices(ofAtMost: Self.pageSize) {
+            let keys = page.map { kind.key($0) }
+            let found = try await convertingErrors { try await store.ledger(keys: keys) }
             try await remove(found.keys.sorted(), of: kind)
         }
     }
 
     private func clear(_ kind: LedgerKind, under rest: String) async throws(Problem) {
         let range = LedgerRange(under: kind.key(rest))
-        while case let entries = try await page(in: range), !entries.isEmpty {
+        while case let entries = try await ledger.entries(in: range, limit: Self.pageSize),
+            !entries.isEmpty
+        {
             try await remove(entries.map(\.key), of: kind)
         }
     }
 
     private func remove(_ keys: [String], of kind: LedgerKind) async throws(Problem) {
-        for start in stride(from: 0, to: keys.count, by: Self.pageSize) {
-            try await post(keys[start...].prefix(Self.pageSize).map { .remove($0) }, of: kind)
+        for page in keys.slices(ofAtMost: Self.pageSize) {
+            try await post(page.map { .remove($0) }, of: kind)
         }
     }
 
     private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
-            let found = try await tenancy.ledger.values([removalKey, MessageKeys.notifier])
+            let found = try await ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }
             var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]
             // A notifier whose record has changed commits nothing more, and reads the store afresh.
@@ -157,7 +147,7 @@ struct TenantSweep {
                     .with(["turn": .string(RequestID.random.text)])
                 guards += LedgerWrite.replace(MessageKeys.notifier, record, by: next)
             }
-            try await tenancy.ledger.post(guards + writes)
+            try await ledger.post(guards + writes)
         }
     }
 }

@@ -132,10 +132,9 @@ final class TimerBatcher: Sendable {
             .change(changes, revision: key.revision, capacity: capacity),
             of: key.job
         )
-        let outcome: TimerOutcome
-        do throws(StoreError) {
-            outcome = try await editor.store.timers(order, posting: writes)
-        } catch { throw Problem(error) }
+        let outcome = try await convertingErrors {
+            try await editor.store.timers(order, posting: writes)
+        }
         capacities.withLock { $0[key.tenant]?.count -= outcome.added }
         if let hint = TimerHint(outcome.dueSoon, of: key.job) { await editor.fleet.announce(hint) }
         return outcome.responses

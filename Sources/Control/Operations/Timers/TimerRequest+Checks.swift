@@ -17,12 +17,7 @@ extension TimerRequest {
 
     /// Whether its time and its data are within the limits of a timer of a job with `spec`.
     package func fitsTimer(ofJob spec: Value, at now: Instant) -> Bool {
-        do {
-            _ = try setting(of: "", JobSpec(lenient: spec), stamp: 0, at: now)
-            return true
-        } catch {
-            return false
-        }
+        ifValid { try setting(of: "", JobSpec(lenient: spec), stamp: 0, at: now) } != nil
     }
 
     /// Validates the request against the job `name` and converts it; errors point into the request.

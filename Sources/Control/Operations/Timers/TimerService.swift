@@ -102,9 +102,7 @@ package struct TimerService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> TimerRecord {
         let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
-        let timer = try await withStore { store async throws(StoreError) in
-            try await store.timer(id)
-        }
+        let timer = try await convertingErrors { try await store.timer(id) }
         guard let timer else { throw Problems.timers.noSuchTimer(name, key) }
         return timer
     }
@@ -121,9 +119,7 @@ package struct TimerService: OperationService {
         var after = start
         while true {
             let query = TimerQuery.page(job, state, after: after, limit: Self.timerPageSize)
-            let page = try await withStore { store async throws(StoreError) in
-                try await store.timers(query)
-            }
+            let page = try await convertingErrors { try await store.timers(query) }
             guard page.allSatisfy(accept) else { return false }
             guard page.count == Self.timerPageSize else { return true }
             after = page.last?.position
@@ -197,11 +193,7 @@ package struct TimerService: OperationService {
     ///
     /// Only a webhook ever sees the error; other callers fall back to the store.
     private func replicaRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        do throws(ReplicaError) {
-            if let record = try await editor.replica.record(key), !record.isDeleted {
-                return record
-            }
-        } catch { throw Problems.edits.listUnavailable(error.description) }
+        if let record = try await editor.replica.object(key), !record.isDeleted { return record }
         throw Problems.timers.noSuchHook()
     }
 }

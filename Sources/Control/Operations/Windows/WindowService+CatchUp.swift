@@ -86,9 +86,7 @@ extension WindowService {
 
     /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
     private func requireExists(_ window: MaintenanceWindow) async throws(Problem) {
-        let kept = try await withStore { store async throws(StoreError) in
-            try await store.ledger(window.key)
-        }
+        let kept = try await convertingErrors { try await store.ledger(window.key) }
         if kept == nil { throw .concurrentChange }
     }
 
@@ -207,11 +205,8 @@ extension WindowService {
     }
 
     private func hasWork(_ job: UID, dueBefore end: Instant) async throws(Problem) -> Bool {
-        try await withStore { store async throws(StoreError) in
-            var filter = RunFilter()
-            filter.job = job
-            filter.states = [.open]
-            filter.through = end
+        try await convertingErrors {
+            let filter = RunFilter.matching(job: job, states: [.open], through: end)
             // Read triggers twice: between reads a trigger can become a run, and a run a retry
             // trigger.
             var keys = try await store.waitingTriggers(of: job).map(\.key)

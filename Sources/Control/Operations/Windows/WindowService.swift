@@ -71,9 +71,8 @@ package struct WindowService: OperationService {
             throw .noSuch("window", id.truncated(to: 40).sanitized)
         }
         guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
-        let names = try await jobNames(of: window)
-        for start in stride(from: 0, to: names.count, by: 500) {
-            try await release(names[start...].prefix(500), from: window, as: caller)
+        for names in try await jobNames(of: window).slices(ofAtMost: 500) {
+            try await release(names, from: window, as: caller)
         }
         let now = clock.now
         let ends = window.silences.map { LedgerWrite.remove(Silence.key($0)) }

@@ -1,0 +1,30 @@
+// Helpers for building requests to the store.
+
+package import LockLease
+package import Vocabulary
+
+extension RunFilter {
+    /// The filter for the runs that match all the given criteria.
+    package static func matching(
+        tenant: String? = nil,
+        job: UID? = nil,
+        states: Set<RunState> = [],
+        from: Instant? = nil,
+        through: Instant? = nil,
+        before: RunID? = nil,
+        limit: Int = RunFilter().limit
+    ) -> Self {
+        var filter = Self()
+        (filter.tenant, filter.job, filter.states) = (tenant, job, states)
+        (filter.from, filter.through) = (from, through)
+        (filter.before, filter.limit) = (before, limit)
+        return filter
+    }
+}
+
+extension Array {
+    /// Consecutive slices of at most `size` elements, which keep their indices.
+    package func slices(ofAtMost size: Int) -> [ArraySlice<Element>] {
+        stride(from: 0, to: count, by: size).map { self[$0...].prefix(size) }
+    }
+}
