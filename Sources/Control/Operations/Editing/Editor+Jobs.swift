@@ -5,7 +5,6 @@ internal import Fields
 internal import Gossip
 internal import LockLease
 internal import Manifests
-internal import Messages
 package import Vocabulary
 
 extension Editor {
@@ -67,83 +66,7 @@ extension Editor {
 
     /// Refuses edits that use a feature which some member's release does not support.
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
-        try requireSupport(
-            "{{json.…}}",
-            from: fleet.lacking(.jsonNames),
-            whoCannot: "fill",
-            in: steps
-        ) {
-            $0.hasJSONNames
-        }
-        let outdated = fleet.lacking(.attachedFiles)
-        try requireSupport("a script or files", from: outdated, whoCannot: "read", in: steps) {
-            !$0.attached.isEmpty
-        }
-        let older = fleet.lacking(.serialChains)
-        try requireSupport(
-            "serial",
-            from: older,
-            whoCannot: "read",
-            in: steps,
-            isUsed: \.flow.isSerial
-        )
-        try requireSupport(
-            "a reference to the results of all shards",
-            from: older,
-            whoCannot: "fill",
-            in: steps
-        ) {
-            $0.hasShardResults
-        }
-        try requireSupport("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
-            $0.timers != nil
-        }
-        try requireSupport(
-            "fallbacks",
-            from: fleet.lacking(.fallbacks),
-            whoCannot: "read",
-            in: steps
-        ) {
-            $0.hasFallbacks
-        }
-        try requireSupport(
-            "first_day, last_day or cooldown",
-            from: fleet.lacking(.boundsAndCooldowns),
-            whoCannot: "read",
-            in: steps,
-            isUsed: \.hasBoundsOrCooldown
-        )
-        try requireSupport(
-            #"\b or *?"#,
-            from: fleet.lacking(.extendedPatterns),
-            whoCannot: "read",
-            in: steps
-        ) {
-            $0.hasNewerPatterns
-        }
-        try requireSupport(
-            "a container or a Pod",
-            from: fleet.lacking(.containers),
-            whoCannot: "read",
-            in: steps,
-            isUsed: { $0.hasContainer || $0.pod != nil }
-        )
-        try requireSupport(
-            FlowSpec.name(of: \.outageGrace),
-            from: fleet.lacking(.outageGrace),
-            whoCannot: "read",
-            in: steps,
-            isUsed: ClusterFeature.outageGrace.isNeeded
-        )
-        try requireSupport(
-            "a cycle or an anchor",
-            from: fleet.lacking(.cycles),
-            whoCannot: "read",
-            in: steps
-        ) { $0.hasCycleOrAnchor }
-        try requireNewNameSupport(in: steps)
-        try requireSetSupport(in: steps)
-        try requireChannelFieldSupport(in: steps)
+        for feature in GatedFeature.all { try feature.check(steps, in: fleet) }
         try await requireSecretSupport(in: steps)
     }
 
@@ -185,75 +108,6 @@ extension Editor {
             outdated.append(member)
         }
         guard outdated.isEmpty else { throw Problems.edits.releaseLacksSecrets(outdated) }
-    }
-
-    /// Refuses to add an object to a set while a member is too old; one already in a set may stay.
-    private func requireSetSupport(in steps: [Replacement]) throws(Problem) {
-        let outdated = fleet.lacking(.applySets)
-        guard !outdated.isEmpty else { return }
-        for (edit, former) in steps
-        where edit.body.flatMap(ObjectDocument.applySet) != nil
-            && (former?.body).flatMap(ObjectDocument.applySet) == nil
-        {
-            throw Problems.edits.releaseLacksFeature(
-                edit.key.name,
-                "an apply set",
-                outdated,
-                "read"
-            )
-        }
-    }
-
-    /// Refuses channel fields that a member is too old for, unless the channel already has one.
-    private func requireChannelFieldSupport(in steps: [Replacement]) throws(Problem) {
-        func isNew(_ body: [UInt8]?) -> Bool {
-            body.flatMap { JSON.parseIfValid($0)?["spec"] }.flatMap { Channel($0) }?.needsRelease3
-                == true
-        }
-        let outdated = fleet.lacking(.channelFields)
-        guard !outdated.isEmpty else { return }
-        for (edit, former) in steps
-        where edit.key.kind == .channel && isNew(edit.body) && !isNew(former?.body) {
-            let feature = "authorities, replicas, or a new form of address"
-            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, outdated, "read")
-        }
-    }
-
-    private func requireNewNameSupport(in steps: [Replacement]) throws(Problem) {
-        func isNew(_ body: [UInt8]?) -> Bool {
-            let texts = body.flatMap { JSON.parseIfValid($0) }?.allStrings ?? []
-            return texts.compactMap { text in ifValid { try MessageTemplate.parse(text) } }
-                .flatMap(\.runVariables).contains(where: \.isNewInMessages)
-        }
-        let outdated = fleet.lacking(.extendedPlaceholders)
-        guard !outdated.isEmpty else { return }
-        let feature = "fill_names, the local time in a template, or a timer in a message"
-        try requireSupport(
-            feature,
-            from: outdated,
-            whoCannot: "fill",
-            in: steps,
-            isUsed: \.hasNewerNames
-        )
-        for (edit, former) in steps
-        where edit.key.kind == .template && isNew(edit.body) && !isNew(former?.body) {
-            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, outdated, "fill")
-        }
-    }
-
-    /// Refuses to add `feature` to a job while `members` lack it; a job that has it may keep it.
-    private func requireSupport(
-        _ feature: String,
-        from members: [NodeName],
-        whoCannot verb: String,
-        in steps: [Replacement],
-        isUsed: (JobSpec) -> Bool
-    ) throws(Problem) {
-        guard !members.isEmpty else { return }
-        for (edit, former) in steps
-        where (edit.job?.spec).map(isUsed) == true && (former?.jobSpec).map(isUsed) != true {
-            throw Problems.edits.releaseLacksFeature(edit.key.name, feature, members, verb)
-        }
     }
 }
 

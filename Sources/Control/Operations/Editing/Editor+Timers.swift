@@ -26,7 +26,7 @@ extension Editor {
     /// - Complexity: One read of the store if a job loses its timers, and one for each job whose
     ///   parameters or payload requirement change.
     func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
-        try requireRateSupport(in: steps)
+        try GatedFeature.poolRate.check(steps, in: fleet)
         // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
         for (edit, former) in steps where caller.role != .worker {
             try await checkWaitingTimers(of: former, against: edit)
@@ -66,17 +66,6 @@ extension Editor {
     /// How many timers each job of the cluster has.
     package func timerSummary() async throws(Problem) -> TimerSummary {
         try await convertingErrors { try await store.timerSummary() }
-    }
-
-    private func requireRateSupport(in steps: [Replacement]) throws(Problem) {
-        let outdated = fleet.lacking(.timers)
-        guard !outdated.isEmpty else { return }
-        for (edit, former) in steps
-        where edit.key.kind == .pool && PoolSpec(body: edit.body)?.rate != nil
-            && PoolSpec(body: former?.body)?.rate == nil
-        {
-            throw Problems.edits.releaseLacksFeature(edit.key.name, "a rate", outdated, "obey")
-        }
     }
 }
 
