@@ -1,6 +1,5 @@
 // One node's term as the notifier: read, decide, commit, and only then send.
 
-internal import Documents
 internal import Gossip
 internal import LockLease
 internal import Messages
@@ -179,8 +178,7 @@ struct NotifierTerm {
         var changes: [LedgerChange] = []
         for change in alerts.takeChanges() {
             let key = MessageKeys.incidents + change.id
-            let write: LedgerWrite =
-                change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
+            let write = LedgerWrite.setting(key, to: change.incident?.value)
             changes.append(LedgerChange(tenant: change.tenant, writes: [write]))
             guard let incident = change.incident, incident.isAudienceFull else { continue }
             let reason = Reasons.notifierFailures.tooManyRecipients(incident.topic.subject)

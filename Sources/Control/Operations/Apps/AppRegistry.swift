@@ -22,13 +22,9 @@ package struct AppRegistry: OperationService {
 
     package let editor: Editor
 
-    static func drainKey(_ tenant: String, _ host: String = "") -> String {
-        LedgerKind.workerDrain.key(host, in: tenant)
-    }
-
     /// The hosts and processes that take no runs of `tenant`.
     package func drained(in tenant: String) async throws(Problem) -> Set<String> {
-        Set(try await ledger.values(under: Self.drainKey(tenant)).map(\.name))
+        Set(try await ledger.values(under: LedgerKind.workerDrain.key(in: tenant)).map(\.name))
     }
 
     /// Registers an executor with the `token` that it expects, or removes it if `token` is `nil`.
@@ -50,17 +46,14 @@ package struct AppRegistry: OperationService {
         guard token == nil || others.count - stale.count < 1_000 else {
             throw Problems.apps.tooManyExecutors("\(app)")
         }
-        let entry = token.map {
-            JSON.bytes([
+        let entry = token.map { token -> Value in
+            [
                 "app": .string(app), "address": .string(address), "seen": .of(now),
-                "token": .string(fleet.vault.seal(Array($0.utf8), for: address)),
-            ])
-        }
-        try await ledger.post(
-            stale.prefix(20).map { .remove(prefix + $0.name) } + [
-                entry.map { .put(prefix + address, $0) } ?? .remove(prefix + address)
+                "token": .string(fleet.vault.seal(Array(token.utf8), for: address)),
             ]
-        )
+        }
+        let removals = stale.prefix(20).map { LedgerWrite.remove(prefix + $0.name) }
+        try await ledger.post(removals + [.setting(prefix + address, to: entry)])
     }
 
     private static func isStale(_ executor: Value, at now: Instant) -> Bool {
@@ -113,10 +106,7 @@ package struct AppRegistry: OperationService {
         let manualGroups = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
         guard !manualGroups.isEmpty else { return registered }
         try await editor.catchUp()
-        var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
-        let token = try await decryptor.decrypt([ExecutorGroup.tokenSecret], of: tenant).values
-            .first?
-            .value
+        let token = try await editor.secret(ExecutorGroup.tokenSecret, of: tenant)
         let entered = manualGroups.flatMap { app, group in
             group.addresses.map { address in
                 registered.first { $0.app == app && [address, address + "/"].contains($0.address) }

@@ -54,7 +54,7 @@ extension AppService {
         for (record, job) in found.jobs {
             let changed = job.setting(.ofApp(app), to: isPaused, at: moment)
             guard changed != job else { continue }
-            let edit = Editor.put(changed, as: record.key, expecting: .version(record.version))
+            let edit = Editor.put(changed, over: record)
             let bytes = edit.body?.count ?? 0
             if !budget.spend(bytes, replacing: record) {
                 _ = try await editor.change(edits, as: caller, .once)
@@ -87,7 +87,7 @@ extension AppService {
             }
             try TenantLimit.drains.requireCapacity(beside: drained.count, in: caller.tenant)
         }
-        let key = AppRegistry.drainKey(caller.tenant, host)
+        let key = LedgerKind.workerDrain.key(host, in: caller.tenant)
         try await ledger.post(
             [isDrained ? .put(key, JSON.bytes(true)) : .remove(key)]
                 + audit(isDrained ? "worker.drain" : "worker.undrain", host, by: caller)

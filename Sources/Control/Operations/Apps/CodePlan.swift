@@ -125,7 +125,7 @@ struct CodePlan {
             results.append(Outcome(name, .pause))
         }
         if changed != job {
-            edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))
+            edits.append(Editor.put(changed, over: record))
         }
     }
 }

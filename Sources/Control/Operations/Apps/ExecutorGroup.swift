@@ -70,18 +70,14 @@ extension AppRegistry {
             try TenantLimit.executors.requireCapacity(beside: count - 1, in: caller.tenant)
         }
         try await Ledger.retrying { () async throws(Problem) in
-            var writes: [LedgerWrite] = [
-                group.map { .put(key, JSON.bytes($0.encoded)) } ?? .remove(key)
-            ]
+            var writes = [LedgerWrite.setting(key, to: group?.encoded)]
             let numbersKey = LedgerKind.executorGroups.key(caller.tenant)
             if group == nil, let numbers = try await ledger.value(numbersKey) {
                 let rest = (numbers.object ?? [:]).filter { $0.key != app }
                 writes += LedgerWrite.replace(numbersKey, numbers, by: .object(rest))
             }
-            try await ledger.post(
-                writes
-                    + audit(group == nil ? "group.delete" : "group.save", app, by: caller)
-            )
+            writes += audit(group == nil ? "group.delete" : "group.save", app, by: caller)
+            try await ledger.post(writes)
         }
     }
 }

@@ -29,7 +29,7 @@ package struct ForeignJobService: OperationService {
     ///   - password: A new value for the job's ``URLSecret``, written in the same commit.
     ///   - caller: The author of the edit.
     /// - Returns: The job after the commit.
-    /// - Throws: As ``addJob(_:_:as:_:)``.
+    /// - Throws: As ``JobService/add(_:_:as:_:)``.
     package func putForeignJob(
         _ name: String,
         _ value: Value,
@@ -71,22 +71,10 @@ package struct ForeignJobService: OperationService {
                 if !leftOut.isEmpty {
                     origin[Self.leftOutKey] = .of(leftOut.prefix(20).map(\.forDisplay))
                 }
-                let originKey = Editor.originKey(key)
-                _ = try await editor.change(
-                    secret + [
-                        Editor.put(
-                            job,
-                            as: key,
-                            expecting: present.map { .version($0.version) } ?? .absent
-                        )
-                    ],
-                    as: caller,
-                    .once,
-                    posting: [
-                        origin.isEmpty
-                            ? .remove(originKey) : .put(originKey, JSON.bytes(.object(origin)))
-                    ]
-                )
+                let edits = secret + [Editor.put(job, as: key, expecting: .unchanged(present))]
+                let document = origin.isEmpty ? nil : Value.object(origin)
+                let write = LedgerWrite.setting(Editor.originKey(key), to: document)
+                _ = try await editor.change(edits, as: caller, .once, posting: [write])
                 return (try await editor.record(key), job)
             }
         }

@@ -180,12 +180,8 @@ extension Editor {
             else {
                 throw Problems.apps.uuidTaken(edit.key.name)
             }
-            writes.append(
-                .put(
-                    Self.uuids + digits,
-                    JSON.bytes(["tenant": .string(edit.key.tenant), "name": .string(edit.key.name)])
-                )
-            )
+            let job: Value = ["tenant": .string(edit.key.tenant), "name": .string(edit.key.name)]
+            writes.append(.setting(Self.uuids + digits, to: job))
         }
         return writes
     }

@@ -45,6 +45,12 @@ package enum ObjectExpectation: Equatable, Sendable {
         }
     }
 
+    /// The edit that deletes `record` under this precondition.
+    func deletion(of record: ObjectRecord) throws(Problem) -> ObjectEdit {
+        let version = try edit(of: record.key, on: record)
+        return Editor.delete(record, expecting: requiresExactState ? version ?? .any : .any)
+    }
+
     /// Checks the version at once, for actions that don't write `present`, such as starting a run.
     package func check(_ present: ObjectRecord) throws(Problem) {
         guard case .versions(let versions) = self, !versions.contains(present.version),

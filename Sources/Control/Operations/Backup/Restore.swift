@@ -27,18 +27,8 @@ package struct Restore: OperationService {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
             try await requireEmptyCluster()
-            let edit = ObjectEdit(
-                key: Self.key,
-                expecting: .absent,
-                uid: Editor.newUID(),
-                change: .put(body: JSON.bytes(backup.value), gate: nil)
-            )
-            _ = try await editor.commit(
-                [edit],
-                id: .random,
-                author: caller.name,
-                posting: audit("restore.begin", backup.id)
-            )
+            let edit = Editor.put(JSON.bytes(backup.value), as: Self.key, expecting: .absent)
+            try await commit(edit, auditing: "restore.begin", backup.id)
         }
         try await convertingErrors {
             // Accepting twice would lose the runs of jobs that are already restored.
@@ -101,8 +91,13 @@ package struct Restore: OperationService {
         }
     }
 
-    private func audit(_ action: String, _ id: String) -> [LedgerWrite] {
-        [.audit(AuditEntry(action, id, by: caller.source, at: clock.now))]
+    private func commit(
+        _ edit: ObjectEdit,
+        auditing action: String,
+        _ id: String
+    ) async throws(Problem) {
+        let entry = AuditEntry(action, id, by: caller.source, at: clock.now)
+        _ = try await editor.commit([edit], as: caller, posting: [.audit(entry)])
     }
 
     /// Commits the `objects` that the cluster does not have yet, in one revision.
@@ -134,7 +129,7 @@ package struct Restore: OperationService {
         // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do throws(Problem) {
             if !edits.isEmpty {
-                _ = try await editor.commit(edits, id: .random, author: caller.name)
+                _ = try await editor.commit(edits, as: caller)
             }
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
@@ -216,13 +211,8 @@ package struct Restore: OperationService {
     package func finish(_ id: String) async throws(Problem) -> Revision {
         if let (marker, record) = try await editor.unfinishedRestore() {
             guard marker.id == id else { throw .unfinished(marker) }
-            let edit = Editor.delete(record, expecting: .version(record.version))
-            _ = try await editor.commit(
-                [edit],
-                id: .random,
-                author: caller.name,
-                posting: audit("restore.finish", id)
-            )
+            let edit = Editor.delete(record)
+            try await commit(edit, auditing: "restore.finish", id)
         }
         _ = await editor.tailer.catchUp()
         return try await editor.storeRevision()
@@ -240,7 +230,7 @@ extension Editor {
     /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupIdentity, record: ObjectRecord)?
     {
-        let record = try await convertingErrors { try await store.object(Restore.key) }
+        let record = try await recordOrTombstone(Restore.key)
         guard let record, let body = JSON.parseIfValid(record.body),
             let marker = BackupIdentity(body)
         else { return nil }

@@ -33,7 +33,7 @@ extension Editor {
         in tenant: String,
         commit: ([Replacement], [LedgerWrite]) async throws(Problem) -> ChangeBatch
     ) async throws(Problem) -> ChangeBatch {
-        if edits.contains(where: { $0.body != nil }) { try requireUpdatedFleet() }
+        if edits.contains(where: { $0.body != nil }) { try requireSupport(for: .flows) }
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let guardValue = try await ledger.value(key)
@@ -63,11 +63,10 @@ extension Editor {
         }
     }
 
-    func requireUpdatedFleet() throws(Problem) {
-        let outdated = fleet.lacking(.flows)
-        guard outdated.isEmpty else {
-            throw Problems.edits.releaseLacksEdit(outdated)
-        }
+    /// Refuses an edit that needs `feature` while a member lacks it.
+    func requireSupport(for feature: ClusterFeature) throws(Problem) {
+        let outdated = fleet.lacking(feature)
+        guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
     }
 
     private func link(
@@ -201,26 +200,17 @@ private struct EditedJob {
     /// Whether the job is new, gets a longer spec, or gains a job in `after`.
     var grows: Bool {
         guard let spec = job?.spec else { return false }
-        guard let old = former?.member?.job.spec else { return true }
+        guard let old = former?.jobSpec else { return true }
         let size = { (spec: JobSpec) in JSON.bytes(JobDocument.encodeSpec(spec)).count }
         return size(spec) > size(old) || spec.flow.after.keys.contains { old.flow.after[$0] == nil }
     }
-}
-
-extension ObjectRecord {
-    fileprivate var member: JobGraph.Member? { JobDocument.salvage(body).map { (uid, $0.job) } }
 }
 
 extension ObjectEdit {
     var job: Job? { key.kind == .job ? body.flatMap(JobDocument.salvage)?.job : nil }
 
     fileprivate init(_ member: JobGraph.Member, as key: ObjectKey, expecting: EditExpectation) {
-        self.init(
-            key: key,
-            expecting: expecting,
-            uid: member.uid,
-            change: .put(body: JobDocument.encodeBody(member.job), gate: JobGate(member.job))
-        )
+        self.init(key: key, expecting: expecting, uid: member.uid, change: .storing(member.job))
     }
 }
 

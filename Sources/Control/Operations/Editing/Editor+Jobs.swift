@@ -50,12 +50,8 @@ extension Editor {
             var followers: [String] = []
             for name in old.links.followers.keys.sorted() where code?["jobs"]?[name] != nil {
                 let other = ObjectKey(tenant: key.tenant, kind: .job, name: name)
-                let follower: JobSpec?
-                if let step = steps.first(where: { $0.0.key == other }) {
-                    follower = step.0.job?.spec
-                } else {
-                    follower = try await current(other)?.jobSpec
-                }
+                let edited = steps.first { $0.0.key == other }?.0
+                let follower = edited == nil ? try await current(other)?.jobSpec : edited?.job?.spec
                 guard let follower, follower.task.app == app else { continue }
                 if follower.flow.after[key.name] != nil { followers.append(name) }
             }
@@ -88,16 +84,9 @@ extension Editor {
     func inCompatibleForm(_ edits: [ObjectEdit]) -> [ObjectEdit] {
         guard !fleet.lacking(.pauseOwners).isEmpty else { return edits }
         return edits.map { edit in
-            guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
-                let job = JSON.parseIfValid(body)
+            guard edit.key.kind == .job, let body = edit.body, let job = JSON.parseIfValid(body)
             else { return edit }
-            let legacy = JSON.bytes(JobDocument.removingNewerFields(from: job))
-            return ObjectEdit(
-                key: edit.key,
-                expecting: edit.expecting,
-                uid: edit.uid,
-                change: .put(body: legacy, gate: gate)
-            )
+            return edit.mappingBody { _ in JSON.bytes(JobDocument.removingNewerFields(from: job)) }
         }
     }
 

@@ -1,5 +1,6 @@
 // Checks edits that refer to other objects, or delete objects that are referred to.
 
+internal import Gossip
 internal import Documents
 internal import Fields
 internal import JobList
@@ -19,7 +20,7 @@ extension Editor {
                 let spec = JSON.parseIfValid(body)?["spec"]
             else { continue }
             if kind.isMessageRule || spec["mailto"] != nil || spec["worker"] != nil {
-                try requireUpdatedFleet()
+                try requireSupport(for: .flows)
             }
             // A job's calendars, pool and neighbours are checked elsewhere, in more detail.
             let fields = [

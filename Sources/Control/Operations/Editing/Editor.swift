@@ -37,26 +37,24 @@ package struct Editor: Sendable {
     ) async throws(Problem) -> ChangeBatch {
         let edits = inCompatibleForm(edits)
         var budget = CommitBudget()
-        var former: [ObjectRecord?] = []
+        var steps: [Replacement] = []
         for edit in edits {
             let record = try await replaced(by: edit)
             try budget.add(edit.body?.count ?? 0, replacing: record)
-            former.append(record)
+            steps.append((edit, record))
         }
         try Self.check(edits, tolerating: known)
-        try await checkApp(Array(zip(edits, former)), of: caller)
-        try await checkReleases(Array(zip(edits, former)))
-        try checkJitter(Array(zip(edits, former)))
-        try await checkTimers(Array(zip(edits, former)), by: caller)
-        try await checkReferences(Array(zip(edits, former)))
-        for (edit, old) in zip(edits, former) {
-            try Self.checkCredentials(of: edit, replacing: old)
-        }
-        guard zip(edits, former).contains(where: Self.touchesFlows) else {
+        try await checkApp(steps, of: caller)
+        try await checkReleases(steps)
+        try checkJitter(steps)
+        try await checkTimers(steps, by: caller)
+        try await checkReferences(steps)
+        for (edit, old) in steps { try Self.checkCredentials(of: edit, replacing: old) }
+        guard steps.contains(where: Self.touchesFlows) else {
             try await requireUnused(after: edits)
-            return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
+            return try await change(steps, guarded: writes, as: caller, intent)
         }
-        try await checkHandovers(Array(zip(edits, former)))
+        try await checkHandovers(steps)
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
             try Self.checkFollowersOfTimers(linked)
             return try await change(
@@ -69,7 +67,7 @@ package struct Editor: Sendable {
     }
 
     private func change(
-        _ steps: [(ObjectEdit, ObjectRecord?)],
+        _ steps: [Replacement],
         guarded ownGuards: [LedgerWrite],
         as caller: Caller,
         _ intent: Intent
@@ -87,22 +85,13 @@ package struct Editor: Sendable {
             let origins = try await originalWrites(for: steps, besides: ownGuards)
             let guards = try await admit(edits) + ownGuards + additions + origins
             do throws(Problem) {
-                return try await commit(
-                    edits,
-                    id: id,
-                    author: caller.name,
-                    posting: guards + writes
-                )
+                return try await commit(edits, id: id, as: caller, posting: guards + writes)
             } catch {
                 // etcd allows 1.5 MiB per request; an edit must not fail for its trail's size
                 // alone.
                 guard error.kind == .tooLarge else { throw error }
-                return try await commit(
-                    edits,
-                    id: id,
-                    author: caller.name,
-                    posting: guards + trail.summary(of: edits)
-                )
+                let summary = trail.summary(of: edits)
+                return try await commit(edits, id: id, as: caller, posting: guards + summary)
             }
         }
         // A caller that passes its own guards does its own retries.
@@ -140,14 +129,18 @@ package struct Editor: Sendable {
     /// response is lost, the commit is attempted up to five times.
     func commit(
         _ edits: [ObjectEdit],
-        id: RequestID,
-        author: String,
+        id: RequestID = .random,
+        as caller: Caller,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
-        if edits.contains(where: \.createsJob) { try clock.requireAccurateClock() }
+        if edits.contains(where: {
+            $0.key.kind == .job && $0.expecting == .absent && $0.body != nil
+        }) {
+            try clock.requireAccurateClock()
+        }
         let batch = try await retryingUnknownOutcome {
-            try await store.commit(edits, id: id, author: author, posting: writes)
+            try await store.commit(edits, id: id, author: caller.name, posting: writes)
         }
         await publish(batch)
         return batch
@@ -196,57 +189,55 @@ package struct Editor: Sendable {
 // MARK: - What an edit is made of
 
 extension Editor {
-    /// The edit that makes `body` the state of `key`.
-    static func put(
-        _ body: CalendarBody,
-        as key: ObjectKey,
-        expecting: EditExpectation
-    ) -> ObjectEdit {
-        ObjectEdit(
-            key: key,
-            expecting: expecting,
-            uid: newUID(),
-            change: .put(body: CalendarDocument.encodeBody(body), gate: nil)
-        )
+    /// The edit that makes `body` the state of `key`, which is not a job.
+    static func put(_ body: [UInt8], as key: ObjectKey, expecting: EditExpectation) -> ObjectEdit {
+        let change = ObjectEdit.Change.put(body: body, gate: nil)
+        return ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: change)
     }
 
     /// The edit that makes `job` the state of `key`.
-    static func put(
-        _ job: Job,
-        as key: ObjectKey,
-        expecting: EditExpectation
-    ) -> ObjectEdit {
-        put(job, JobDocument.encodeBody(job), as: key, expecting: expecting)
+    static func put(_ job: Job, as key: ObjectKey, expecting: EditExpectation) -> ObjectEdit {
+        ObjectEdit(key: key, expecting: expecting, uid: newUID(), change: .storing(job))
     }
 
-    /// The edit that stores `job` with an explicit `body`, which holds more than `job` does.
+    /// The edit that replaces `record` by `job`, by default only if it has not changed.
     static func put(
         _ job: Job,
-        _ body: [UInt8],
-        as key: ObjectKey,
-        expecting: EditExpectation
+        over record: ObjectRecord,
+        expecting: EditExpectation? = nil
     ) -> ObjectEdit {
-        ObjectEdit(
-            key: key,
-            expecting: expecting,
-            uid: newUID(),
-            change: .put(body: body, gate: JobGate(job))
-        )
+        put(job, as: record.key, expecting: expecting ?? .unchanged(record))
     }
 
-    static func delete(_ record: ObjectRecord, expecting: EditExpectation) -> ObjectEdit {
-        ObjectEdit(key: record.key, expecting: expecting, uid: record.uid, change: .delete)
+    /// The edit that deletes `record`, by default only if it has not changed.
+    static func delete(_ record: ObjectRecord, expecting: EditExpectation? = nil) -> ObjectEdit {
+        let expecting = expecting ?? .unchanged(record)
+        return ObjectEdit(key: record.key, expecting: expecting, uid: record.uid, change: .delete)
     }
 
     /// Generates the uid for a new object.
     package static func newUID() -> UID { UID(RequestID.random.text) }
 }
 
+extension EditExpectation {
+    /// The object is still at the version of `record`, or still absent if that is `nil`.
+    static func unchanged(_ record: ObjectRecord?) -> Self {
+        record.map { .version($0.version) } ?? .absent
+    }
+}
+
+extension ObjectEdit.Change {
+    static func storing(_ job: Job) -> Self {
+        .put(body: JobDocument.encodeBody(job), gate: JobGate(job))
+    }
+}
+
 extension ObjectEdit {
-    /// Whether the edit creates a new job.
-    fileprivate var createsJob: Bool {
-        guard case .put = change else { return false }
-        return key.kind == .job && expecting == .absent
+    /// The same edit with its body rewritten; a deletion is returned unchanged.
+    func mappingBody(_ transform: ([UInt8]) -> [UInt8]) -> Self {
+        guard case .put(let body, let gate) = change else { return self }
+        let rewritten = Change.put(body: transform(body), gate: gate)
+        return Self(key: key, expecting: expecting, uid: uid, change: rewritten)
     }
 }
 

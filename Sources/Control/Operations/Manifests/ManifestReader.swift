@@ -165,36 +165,22 @@ struct ManifestReader {
         if old?.spec == spec, pause == nil {
             return ManifestStep(.job, key.name, .unchanged, warnings: ignored, edit: nil)
         }
-        guard let present else {
-            let job = Job(spec: spec, pause: pause)
-            let edit = Editor.put(job, as: key, expecting: .absent)
-            var step = ManifestStep(
-                .job,
-                key.name,
-                .create,
-                warnings: spec.warnings + ignored + editor.notesOnTask(of: spec),
-                edit: edit
-            )
-            step.preview = try await preview(of: job, uid: edit.uid)
-            return step
+        var job = Job(spec: spec, pause: pause)
+        if let present {
+            job = Editor.job(present, replacedBy: spec, at: moment)
+            if let pause { job = job.paused(by: pause.parts, at: moment) }
         }
-        var edited = Editor.job(present, replacedBy: spec, at: moment)
-        if let pause {
-            edited = edited.paused(by: pause.parts, at: moment)
-        }
+        let edit = Editor.put(job, as: key, expecting: .unchanged(present))
         var step = ManifestStep(
             .job,
-            key.name,
-            .update,
-            diff: SpecDiff.lines(
-                from: ObjectDocument.spec(of: present) ?? [:],
-                to: JobDocument.encodeSpec(spec)
-            ) + (pause.map { ["paused: \($0.summary)"] } ?? []),
-            warnings: spec.warnings(ofJob: present.uid) + ignored
-                + editor.notesOnTask(of: spec),
-            edit: Editor.put(edited, as: key, expecting: .version(present.version))
+            edit,
+            from: present.map(Self.spec),
+            to: JobDocument.encodeSpec(spec),
+            noting: pause.map { ["paused: \($0.summary)"] } ?? []
         )
-        step.preview = try await preview(of: edited, uid: present.uid)
+        let warnings = present.map { spec.warnings(ofJob: $0.uid) } ?? spec.warnings
+        step.warnings = warnings + ignored + editor.notesOnTask(of: spec)
+        step.preview = try await preview(of: job, uid: present?.uid ?? edit.uid)
         return step
     }
 
@@ -227,23 +213,24 @@ struct ManifestReader {
             ifValid { try CalendarDocument.decodeBody(record.body) }
         }
         if old?.spec == spec { return ManifestStep(.calendar, key.name, .unchanged, edit: nil) }
-        guard let present else {
-            let edit = Editor.put(CalendarBody(spec: spec), as: key, expecting: .absent)
-            return ManifestStep(.calendar, key.name, .create, edit: edit)
+        if present != nil {
+            let periods = "\(pointer)/spec/periods"
+            try await editor.calendarCache.checkPeriods(
+                of: spec,
+                key,
+                besides: jobs,
+                pointer: periods
+            )
         }
-        let periods = "\(pointer)/spec/periods"
-        try await editor.calendarCache.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
         let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
-        return ManifestStep(
-            .calendar,
-            key.name,
-            .update,
-            diff: SpecDiff.lines(
-                from: ObjectDocument.spec(of: present) ?? [:],
-                to: CalendarDocument.encodeSpec(spec)
-            ),
-            edit: Editor.put(body, as: key, expecting: .version(present.version))
-        )
+        let bytes = CalendarDocument.encodeBody(body)
+        let edit = Editor.put(bytes, as: key, expecting: .unchanged(present))
+        let former = present.map(Self.spec)
+        return ManifestStep(.calendar, edit, from: former, to: CalendarDocument.encodeSpec(spec))
+    }
+
+    private static func spec(of record: ObjectRecord) -> Value {
+        ObjectDocument.spec(of: record) ?? [:]
     }
 
     /// The step for an object that consists only of its spec.
@@ -287,23 +274,10 @@ struct ManifestReader {
         if old == spec, unseen.isEmpty {
             return ManifestStep(kind, key.name, .unchanged, warnings: warnings, edit: nil)
         }
-        let edit = ObjectEdit(
-            key: key,
-            expecting: present.map { .version($0.version) } ?? .absent,
-            uid: Editor.newUID(),
-            change: .put(body: split.body, gate: nil)
-        )
-        guard let old else {
-            return ManifestStep(kind, key.name, .create, warnings: warnings, edit: edit)
-        }
-        return ManifestStep(
-            kind,
-            key.name,
-            .update,
-            diff: SpecDiff.lines(from: old, to: spec) + unseen,
-            warnings: warnings,
-            edit: edit
-        )
+        let edit = Editor.put(split.body, as: key, expecting: .unchanged(present))
+        var step = ManifestStep(kind, edit, from: old, to: spec, noting: unseen)
+        step.warnings = warnings
+        return step
     }
 
     /// Refuses a change if the object is not at the `version` that the manifest expects.

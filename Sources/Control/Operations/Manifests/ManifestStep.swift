@@ -22,16 +22,27 @@ package struct ManifestStep: Equatable, Sendable {
         _ kind: ManifestKind,
         _ name: String,
         _ action: Manifest.Action,
-        diff: [String] = [],
         warnings: [Reason] = [],
         edit: ObjectEdit?
     ) {
         subject = .object(kind)
         self.name = name
         self.action = action
-        self.diff = diff
+        diff = []
         self.warnings = warnings
         self.edit = edit
+    }
+
+    /// Creates the step that updates the spec `old`, or creates the object if that is `nil`.
+    init(
+        _ kind: ManifestKind,
+        _ edit: ObjectEdit,
+        from old: Value?,
+        to new: @autoclosure () -> Value,
+        noting notes: [String] = []
+    ) {
+        self.init(kind, edit.key.name, old == nil ? .create : .update, edit: edit)
+        if let old { diff = SpecDiff.lines(from: old, to: new()) + notes }
     }
 
     /// Creates the step for a tenant's settings, which are not an object in the job list.
@@ -68,7 +79,7 @@ package struct ManifestStep: Equatable, Sendable {
             diff.append("set: \(old ?? "(none)") → \(new ?? "(none)")")
             edit = edit ?? ObjectEdit(keeping: present)
         }
-        edit = edit?.putting(into: new)
+        edit = edit?.mappingBody { ObjectDocument.body($0, in: new) }
     }
 
     /// Makes the step also rename `job` to `key`, which may be the only change.
@@ -96,11 +107,5 @@ extension ObjectEdit {
             uid: record.uid,
             change: .put(body: record.body, gate: job.map { JobGate($0) })
         )
-    }
-
-    fileprivate func putting(into applySet: String?) -> Self {
-        guard case .put(let body, let gate) = change else { return self }
-        let marked = Change.put(body: ObjectDocument.body(body, in: applySet), gate: gate)
-        return Self(key: key, expecting: expecting, uid: uid, change: marked)
     }
 }

@@ -65,25 +65,15 @@ package struct CalendarService: OperationService {
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.editCalendar)
         let record = try await editor.record(caller.key(.calendar, name))
-        let version = try expectation.edit(of: record.key, on: record)
         // The check must see every edit that has been committed so far.
         try await editor.catchUp()
         let users = try await editor.calendarCache.jobs(using: record.key).map(\.name)
         guard users.isEmpty else {
             let named = Array(users.prefix(Self.listedJobLimit))
-            let more = users.count - min(users.count, Self.listedJobLimit)
-            throw Problems.edits.calendarInUse(
-                record.key.name,
-                named,
-                more > 0 ? more : nil,
-                users[0]
-            )
+            let more = users.count > named.count ? users.count - named.count : nil
+            throw Problems.edits.calendarInUse(record.key.name, named, more, users[0])
         }
-        let edit = Editor.delete(
-            record,
-            expecting: expectation.requiresExactState ? version ?? .any : .any
-        )
-        return try await editor.change(edit, as: caller, intent)
+        return try await editor.change(expectation.deletion(of: record), as: caller, intent)
     }
 
     private func put(
@@ -100,11 +90,9 @@ package struct CalendarService: OperationService {
             ifValid { try CalendarDocument.decodeBody(record.body) }
         }
         let moment = await clock.timestamp()
-        let edit = Editor.put(
-            old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec),
-            as: key,
-            expecting: expecting ?? present.map { .version($0.version) } ?? .absent
-        )
+        let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
+        let expecting = expecting ?? .unchanged(present)
+        let edit = Editor.put(CalendarDocument.encodeBody(body), as: key, expecting: expecting)
         let record = try await editor.change(edit, as: caller, intent)
         return WrittenObject(record: record, isNew: present == nil)
     }

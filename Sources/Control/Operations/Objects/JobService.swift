@@ -74,11 +74,7 @@ package struct JobService: OperationService {
             let merged = MergePatch.apply(patch, to: job.spec)
             let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
             let edited = job.edited(with: spec, at: await clock.timestamp())
-            let edit = Editor.put(
-                edited,
-                as: record.key,
-                expecting: expecting ?? .version(record.version)
-            )
+            let edit = Editor.put(edited, over: record, expecting: expecting)
             return try await editor.change(edit, as: caller, intent)
         }
     }
@@ -96,12 +92,7 @@ package struct JobService: OperationService {
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.editJob)
         let record = try await editor.record(caller.job(name))
-        let version = try expectation.edit(of: record.key, on: record)
-        let edit = Editor.delete(
-            record,
-            expecting: expectation.requiresExactState ? version ?? .any : .any
-        )
-        return try await editor.change(edit, as: caller, intent)
+        return try await editor.change(expectation.deletion(of: record), as: caller, intent)
     }
 
     /// Creates or replaces a job; if `value` restores a `former` version, no defaults are added.
@@ -116,9 +107,7 @@ package struct JobService: OperationService {
         let key = caller.job(name)
         let present = try await editor.current(key)
         if present == nil { try ObjectName.check(name) }
-        let expecting =
-            try expectation.edit(of: key, on: present)
-            ?? present.map { .version($0.version) } ?? .absent
+        let expecting = try expectation.edit(of: key, on: present) ?? .unchanged(present)
         let value =
             former != nil
             ? JobDocument.keepingTimes(of: value)

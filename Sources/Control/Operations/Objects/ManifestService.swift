@@ -102,11 +102,7 @@ package struct ManifestService: OperationService {
         try caller.require(.applyManifests)
         let record = try await editor.record(caller.key(kind, name))
         try expectation.check(record)
-        return try await editor.change(
-            Editor.delete(record, expecting: .version(record.version)),
-            as: caller,
-            intent
-        )
+        return try await editor.change(Editor.delete(record), as: caller, intent)
     }
 
     /// Plans the deletion of the objects of `kinds` that `kept` does not name, dependents first.
@@ -132,7 +128,7 @@ package struct ManifestService: OperationService {
                 guard names[.object(kind)]?.contains(record.key.name) != true,
                     marking.prunes(objectIn: ObjectDocument.applySet(of: record.body))
                 else { return }
-                let edit = Editor.delete(record, expecting: .version(record.version))
+                let edit = Editor.delete(record)
                 let open = timers[record.uid]?.unsettled ?? 0
                 let warnings = open > 0 ? [Reasons.warnings.timersAlsoDeleted(open)] : []
                 steps.append(

@@ -38,7 +38,9 @@ package struct PauseService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.pauseJob)
-        if let end { try requireFuture(end) }
+        if let end, end <= clock.now {
+            throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
+        }
         if let start, start > clock.now {
             guard let end, end > start else {
                 throw .field("until", Problems.starts.plannedPauseNeedsEnd(start))
@@ -49,26 +51,23 @@ package struct PauseService: OperationService {
         // of an existing window, or of the job's app, must then go back to that owner.
         let ofWindows =
             end == nil ? [] : try await editor.windows(in: caller.tenant).flatMap(\.pause.parts)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
-            let moment = await clock.timestamp()
-            do throws(Problem) {
-                return try await editPause(of: name, expectation, caller, intent) {
-                    job throws(Problem) in
-                    let ofApp = job.spec.task.app.map {
-                        [Pause.Part.ofApp($0), .undeclared(by: $0)]
-                    }
-                    let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
-                    var part = owned ?? Pause.Part(reason: reason)
-                    part.until = end
-                    guard let start, start > moment else {
-                        return job.paused(by: [part], at: moment)
-                    }
-                    let pause = Pause([part], since: start)
-                    return try job.admitting(pause, as: name, at: moment)
+        do throws(Problem) {
+            return try await editPause(of: name, expectation, caller, intent) {
+                (job, moment) throws(Problem) in
+                let ofApp = job.spec.task.app.map {
+                    [Pause.Part.ofApp($0), .undeclared(by: $0)]
                 }
-            } catch {
-                throw error.rebased(from: "#/pause", to: "#")
+                let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
+                var part = owned ?? Pause.Part(reason: reason)
+                part.until = end
+                guard let start, start > moment else {
+                    return job.paused(by: [part], at: moment)
+                }
+                let pause = Pause([part], since: start)
+                return try job.admitting(pause, as: name, at: moment)
             }
+        } catch {
+            throw error.rebased(from: "#/pause", to: "#")
         }
     }
 
@@ -85,12 +84,9 @@ package struct PauseService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.resumeJob)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
-            let moment = await clock.timestamp()
-            return try await editPause(of: name, expectation, caller, intent) { job in
-                job.pause == nil && !job.isPaused(at: moment)
-                    ? nil : job.resumed(from: reason, at: moment)
-            }
+        return try await editPause(of: name, expectation, caller, intent) { job, moment in
+            job.pause == nil && !job.isPaused(at: moment)
+                ? nil : job.resumed(from: reason, at: moment)
         }
     }
 
@@ -104,12 +100,9 @@ package struct PauseService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> Pause? {
         try caller.require(isDisabled ? .pauseJob : .resumeJob)
-        let record = try await editor.retryingConflicts(.anything) { () async throws(Problem) in
-            let moment = await clock.timestamp()
-            return try await editPause(of: name, .anything, caller, .once) { job in
-                let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
-                return changed == job ? nil : changed
-            }
+        let record = try await editPause(of: name, .anything, caller, .once) { job, moment in
+            let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
+            return changed == job ? nil : changed
         }
         return try Editor.salvage(record).0.pause(at: clock.now)
     }
@@ -126,13 +119,10 @@ package struct PauseService: OperationService {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.require(.resumeJob)
-        return try await editor.retryingConflicts(expectation) { () async throws(Problem) in
-            let moment = await clock.timestamp()
-            return try await editPause(of: name, expectation, caller, intent) { job in
-                let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
-                let futureCount = job.plannedPauses.count { $0.since > moment }
-                return rest.plannedPauses.count == futureCount ? nil : rest
-            }
+        return try await editPause(of: name, expectation, caller, intent) { job, moment in
+            let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
+            let futureCount = job.plannedPauses.count { $0.since > moment }
+            return rest.plannedPauses.count == futureCount ? nil : rest
         }
     }
 
@@ -172,17 +162,11 @@ package struct PauseService: OperationService {
                 guard let step, step.isSkippedByPause else { return nil }
                 // The store's clock may differ slightly from the clock that stamped the edit.
                 let time = step.pausedAt ?? clock.now
-                let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
+                let near = (time - .seconds(1))...(time + .seconds(1))
                 return span.overlaps(near) && !others.contains { $0.contains(time) }
                     ? scheduledTime : nil
             }
         }
-    }
-
-    /// Throws unless the pause's `end` is in the future.
-    private func requireFuture(_ end: Instant) throws(Problem) {
-        guard end <= clock.now else { return }
-        throw Problems.edits.pauseInPast(end).at("#/until", Problems.edits.futureTimeRequired())
     }
 
     /// Edits a job's pause state, even if this member cannot parse its spec.
@@ -193,27 +177,28 @@ package struct PauseService: OperationService {
         _ expectation: ObjectExpectation,
         _ caller: Caller,
         _ intent: Intent,
-        _ change: (Job) throws(Problem) -> Job?
+        _ change: (Job, _ moment: Instant) throws(Problem) -> Job?
     ) async throws(Problem) -> ObjectRecord {
-        let record = try await editor.record(caller.job(name))
-        let (job, errors) = try Editor.salvage(record)
-        guard let changed = try change(job) else {
-            try expectation.check(record)
-            return record
+        try await editor.retryingConflicts(expectation) { () async throws(Problem) in
+            let moment = await clock.timestamp()
+            let record = try await editor.record(caller.job(name))
+            let (job, errors) = try Editor.salvage(record)
+            guard let changed = try change(job, moment) else {
+                try expectation.check(record)
+                return record
+            }
+            let expecting = try expectation.edit(of: record.key, on: record)
+            let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
+            let edit = Editor.put(changed, over: record, expecting: expecting)
+                .mappingBody { body ?? $0 }
+            // Pauses and eras are rewritten, so only errors in other fields are tolerated.
+            let known = errors.filter { fieldError in
+                !["#/pause", "#/planned_pauses", "#/eras"].contains {
+                    fieldError.pointer.hasPrefix($0)
+                }
+            }
+            return try await editor.change(edit, as: caller, intent, tolerating: known)
         }
-        let expecting = try expectation.edit(of: record.key, on: record)
-        let body = errors.isEmpty ? nil : JobDocument.encodeBody(changed, over: record.body)
-        let edit = Editor.put(
-            changed,
-            body ?? JobDocument.encodeBody(changed),
-            as: record.key,
-            expecting: expecting ?? .version(record.version)
-        )
-        // Pauses and eras are rewritten, so only errors in other fields are tolerated.
-        let known = errors.filter { fieldError in
-            !["#/pause", "#/planned_pauses", "#/eras"].contains { fieldError.pointer.hasPrefix($0) }
-        }
-        return try await editor.change(edit, as: caller, intent, tolerating: known)
     }
 }
 

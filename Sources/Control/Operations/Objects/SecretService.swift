@@ -69,6 +69,14 @@ package struct SecretService: OperationService {
     }
 }
 
+extension Editor {
+    /// The value of one secret in this member's replica, if it can be decrypted.
+    func secret(_ name: String, of tenant: String) async throws(Problem) -> String? {
+        var decryptor = SecretDecryptor(replica, vault: fleet.vault)
+        return try await decryptor.decrypt([name], of: tenant).values[name]
+    }
+}
+
 extension JobDefinition {
     fileprivate var lacksSecrets: Bool { secrets.values.count < spec.secrets.storedNames.count }
 }

@@ -52,15 +52,12 @@ extension Editor {
         do { job.spec = try JobDocument.decodeSpec(document, zones: zones) } catch {
             throw Problems.renames.followerInvalid(follower.key.name, Problem(error).reason)
         }
-        return ManifestStep(
-            .job,
-            follower.key.name,
-            .update,
-            diff: SpecDiff.lines(from: JobDocument.encodeSpec(old), to: document),
-            warnings: job.applySet.map { [Problems.renames.followerInSet(follower.key.name, $0)] }
-                ?? [],
-            edit: Self.put(job, as: follower.key, expecting: .version(follower.version))
-        )
+        let edit = Self.put(job, over: follower)
+        var step = ManifestStep(.job, edit, from: JobDocument.encodeSpec(old), to: document)
+        if let set = job.applySet {
+            step.warnings = [Problems.renames.followerInSet(follower.key.name, set)]
+        }
+        return step
     }
 }
 

@@ -62,8 +62,7 @@ package struct RenameService: OperationService {
         guard !renames.newNames.isEmpty else { return }
         // A name decides which app a job and its logs belong to.
         guard caller.app == nil else { throw Problems.renames.byAppToken() }
-        let outdated = fleet.lacking(.renames)
-        guard outdated.isEmpty else { throw Problems.edits.releaseLacksEdit(outdated) }
+        try editor.requireSupport(for: .renames)
         let users = try await nameReferences(in: caller.tenant, after: edits)
         var followers: Set<String> = []
         for index in steps.indices {
@@ -103,13 +102,12 @@ package struct RenameService: OperationService {
         var policies: [String: [UInt8]] = [:]
         try await editor.replica.forEach(.policy, in: tenant) { policies[$0.key.name] = $0.body }
         for edit in edits where edit.key.kind == .policy { policies[edit.key.name] = edit.body }
-        let log = MessageLog(store)
         return try await JobNameReferences(
             policies: policies.compactMapValues {
                 PolicySpec(lenient: JSON.parseIfValid($0)?[Manifest.Key.spec] ?? .null).jobs
             },
-            silences: log.silences(at: clock.now).filter { $0.tenant == tenant },
-            incidents: log.incidents(in: tenant),
+            silences: messageLog.silences(at: clock.now).filter { $0.tenant == tenant },
+            incidents: messageLog.incidents(in: tenant),
             windows: editor.windows(in: tenant)
         )
     }

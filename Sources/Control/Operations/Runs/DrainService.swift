@@ -47,15 +47,8 @@ package struct DrainService: OperationService {
         if case .version? = version, present == nil {
             throw Problems.edits.nodeNeverDrained(name)
         }
-        let edit = ObjectEdit(
-            key: key,
-            expecting: version ?? .any,
-            uid: Editor.newUID(),
-            change: .put(
-                body: NodeDocument.body(isDraining: isDraining, deadline: deadline),
-                gate: nil
-            )
-        )
+        let body = NodeDocument.body(isDraining: isDraining, deadline: deadline)
+        let edit = Editor.put(body, as: key, expecting: version ?? .any)
         return try await editor.change(edit, as: caller, intent)
     }
 

@@ -88,7 +88,7 @@ extension TenantService {
         guard !objects.isEmpty else { return try await ledger.post(writes) }
         let edits = objects.map { Editor.delete($0, expecting: .any) }
         do throws(Problem) {
-            _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)
+            _ = try await editor.commit(edits, as: caller, posting: writes)
         } catch {
             // One of the objects was deleted concurrently.
             throw error.kind == .notFound ? .concurrentChange : error

@@ -62,7 +62,7 @@ package struct TokenService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> [ObjectRecord] {
         let tokens = try await tokens(createdBy: name, as: caller)
-        let edits = tokens.map { Editor.delete($0, expecting: .version($0.version)) }
+        let edits = tokens.map { Editor.delete($0) }
         if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
         return tokens
     }
@@ -85,10 +85,6 @@ package struct TokenService: OperationService {
             }
             throw .noSuch("token", id.sanitized)
         }
-        return try await editor.change(
-            Editor.delete(record, expecting: .version(record.version)),
-            as: caller,
-            .once
-        )
+        return try await editor.change(Editor.delete(record), as: caller, .once)
     }
 }

@@ -14,33 +14,25 @@ extension TimerService {
         to job: ObjectKey
     ) async throws(Problem) -> TimerResponse? {
         var source: RefusedRequests.Source?
+        func report(_ problem: Problem, from source: RefusedRequests.Source) {
+            rejections.recordRefusal(problem, from: source, for: job.name, in: job.tenant)
+        }
         do throws(Problem) {
             let response = try await changeTimers(of: job) { spec async throws(Problem) in
                 guard let hook = spec.hook else { throw Problems.timers.noSuchHook() }
                 source = .unverifiedWebhook
-                var decryptor = SecretDecryptor(editor.replica, vault: fleet.vault)
-                guard
-                    let secret = try await decryptor.decrypt([hook.secret], of: job.tenant).values[
-                        hook.secret
-                    ]
+                guard let secret = try await editor.secret(hook.secret, of: job.tenant)
                 else { throw Problems.timers.hookSecretMissing() }
                 try delivery.verify(by: hook, secret: secret, at: clock.now)
                 source = .webhook
                 return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
             }.first
             if response?.result == .overQuota {
-                rejections.recordRefusal(
-                    Problems.timers.tooManyTimers(job.tenant),
-                    from: .webhook,
-                    for: job.name,
-                    in: job.tenant
-                )
+                report(Problems.timers.tooManyTimers(job.tenant), from: .webhook)
             }
             return response
         } catch {
-            if let source {
-                rejections.recordRefusal(error, from: source, for: job.name, in: job.tenant)
-            }
+            if let source { report(error, from: source) }
             throw [.notFound, .conflict].contains(error.kind) ? Problems.timers.noSuchHook() : error
         }
     }

@@ -114,7 +114,7 @@ package struct WindowService: OperationService {
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
             let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
-            edits.append(Editor.put(paused, as: record.key, expecting: .version(record.version)))
+            edits.append(Editor.put(paused, over: record))
         }
         let silences = try await silences(for: window)
         if intent != .dryRun {
@@ -200,9 +200,7 @@ package struct WindowService: OperationService {
                         let free = window.releasing(job, at: moment)
                     else { continue }
                     try budget.add(record.body.count, replacing: record)
-                    edits.append(
-                        Editor.put(free, as: record.key, expecting: .version(record.version))
-                    )
+                    edits.append(Editor.put(free, over: record))
                 }
                 if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
             }
