@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// Selects the first jobs after a cursor, out of all jobs that are added; pure.
 package struct JobSelection {
-    private struct Place {
+    private struct SortKey {
         let time: Int64
         let key: ObjectKey
     }
@@ -14,9 +14,9 @@ package struct JobSelection {
     private let sort: String
     private let isDescending: Bool
     private let limit: Int
-    private var after: Place?
+    private var after: SortKey?
     /// The first jobs so far, up to one more than the limit.
-    private var first: [Place] = []
+    private var first: [SortKey] = []
     /// The number of jobs added.
     package private(set) var total = 0
 
@@ -31,7 +31,7 @@ package struct JobSelection {
         guard parts.count == 4, parts[0] == sort, let time = Int64(parts[1]) else {
             throw Problems.search.cursorOfOtherOrder()
         }
-        after = Place(
+        after = SortKey(
             time: time,
             key: ObjectKey(tenant: String(parts[3]), kind: .job, name: String(parts[2]))
         )
@@ -56,7 +56,7 @@ package struct JobSelection {
             case .last: facts.last?.claimed
             case .updated: facts.job.updated
             }
-        let sortKey = Place(
+        let sortKey = SortKey(
             time: time?.unixMilliseconds ?? (isDescending ? .min : .max),
             key: facts.job.key
         )
@@ -67,7 +67,7 @@ package struct JobSelection {
         if first.count > limit + 1 { first.removeLast() }
     }
 
-    private func precedes(_ one: Place, _ other: Place) -> Bool {
+    private func precedes(_ one: SortKey, _ other: SortKey) -> Bool {
         let (low, high) = isDescending ? (other, one) : (one, other)
         return (low.time, low.key.tenant, low.key.name) < (
             high.time, high.key.tenant, high.key.name

@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// Counts the starts of jobs in intervals of equal length.
 package struct LoadTable {
-    package struct Part: Equatable {
+    package struct Interval: Equatable {
         package let span: Range<Instant>
         package var starts = 0
         /// The first few jobs that start in it.
@@ -14,7 +14,7 @@ package struct LoadTable {
 
     private static let namedJobs = 5
 
-    package private(set) var intervals: [Part]
+    package private(set) var intervals: [Interval]
     private let start: Instant
     private let step: Duration
 
@@ -23,7 +23,7 @@ package struct LoadTable {
         self.start = start
         self.step = step
         intervals = (0..<count).map {
-            Part(span: start.advanced(by: step * $0)..<start.advanced(by: step * ($0 + 1)))
+            Interval(span: (start + step * $0)..<(start + step * ($0 + 1)))
         }
     }
 

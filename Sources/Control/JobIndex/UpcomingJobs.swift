@@ -177,23 +177,22 @@ package actor UpcomingJobs {
     /// Indexes a record; returns `false` and leaves the job stale if its calendars cannot be read.
     @discardableResult
     private func put(_ record: ObjectRecord, at now: Instant) async -> Bool {
+        let (tenant, name) = (record.key.tenant, record.key.name)
         guard record.key.kind == .job else {
-            tables[record.key.tenant]?.invalidateCalendarJobs()
+            tables[tenant]?.invalidateCalendarJobs()
             return true
         }
         guard let job = ifValid({ try Editor.decode(record) }) else {
-            unreadable[record.key.tenant, default: []].insert(record.key.name)
-            let name = record.key.name
-            summaries[record.key.tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
-            tables[record.key.tenant, default: UpcomingTable()]
-                .put(name, due: nil, hasCalendar: false)
+            unreadable[tenant, default: []].insert(name)
+            summaries[tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
+            tables[tenant, default: UpcomingTable()].put(name, due: nil, hasCalendar: false)
             return true
         }
-        unreadable[record.key.tenant]?.remove(record.key.name)
+        unreadable[tenant]?.remove(name)
         if job.spec.flow.shards == nil {
-            shardedJobs[record.key.tenant]?.remove(record.key.name)
+            shardedJobs[tenant]?.remove(name)
         } else {
-            shardedJobs[record.key.tenant, default: []].insert(record.key.name)
+            shardedJobs[tenant, default: []].insert(name)
         }
         let known = zoneUpdateCount
         var schedule: Schedule?
@@ -202,28 +201,25 @@ package actor UpcomingJobs {
         // The time zone rules may have changed during the `await`.
         let due =
             isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
-        summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
-            record,
-            job,
-            next: due
-        )
-        tables[record.key.tenant, default: UpcomingTable()].put(
-            record.key.name,
+        summaries[tenant, default: [:]][name] = JobSummary(record, job, next: due)
+        tables[tenant, default: UpcomingTable()].put(
+            name,
             due: due,
             hasCalendar: job.spec.rules.calendar != nil,
-            terms: JobRequirements(of: job.spec, in: record.key.tenant)
+            terms: JobRequirements(of: job.spec, in: tenant)
         )
         return isRead
     }
 
     private func remove(_ record: ObjectRecord) {
+        let (tenant, name) = (record.key.tenant, record.key.name)
         if record.key.kind == .job {
-            tables[record.key.tenant]?.remove(record.key.name)
-            summaries[record.key.tenant]?[record.key.name] = nil
-            shardedJobs[record.key.tenant]?.remove(record.key.name)
-            unreadable[record.key.tenant]?.remove(record.key.name)
+            tables[tenant]?.remove(name)
+            summaries[tenant]?[name] = nil
+            shardedJobs[tenant]?.remove(name)
+            unreadable[tenant]?.remove(name)
         } else {
-            tables[record.key.tenant]?.invalidateCalendarJobs()
+            tables[tenant]?.invalidateCalendarJobs()
         }
     }
 

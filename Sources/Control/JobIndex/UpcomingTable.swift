@@ -147,26 +147,25 @@ package struct UpcomingTable: Sendable {
     ///
     /// Jobs whose due time has passed or was invalidated are left out, as their next one is
     /// unknown.
-    func inOrder(after now: Instant) -> Order { Order(heap: heap, table: self, after: now) }
+    func inOrder(after now: Instant) -> Order { Order(table: self, after: now) }
 
     private func isCurrent(_ entry: Entry) -> Bool { slots[Int(entry.slot)].due == entry.due }
 
     /// Iterates over a heap without changing it, by a frontier of the visited entries' children.
     package struct Order: Sendable {
-        fileprivate let heap: [Entry]
         fileprivate let table: UpcomingTable
         private var frontier: [Int] = []
         private let now: Instant
         private var last: Entry?
 
-        fileprivate init(heap: [Entry], table: UpcomingTable, after now: Instant) {
-            self.heap = heap
+        fileprivate init(table: UpcomingTable, after now: Instant) {
             self.table = table
             self.now = now
-            frontier = heap.isEmpty ? [] : [0]
+            frontier = table.heap.isEmpty ? [] : [0]
         }
 
         package mutating func next() -> DueJob? {
+            let heap = table.heap
             while let position = frontier.popLast() {
                 for child in [2 * position + 1, 2 * position + 2] where child < heap.count {
                     // The frontier is short, and sorted with the soonest entry last.

@@ -26,17 +26,8 @@ extension OperationService {
         by caller: Caller,
         diff: [String] = []
     ) -> [LedgerWrite] {
-        [
-            .audit(
-                AuditEntry(
-                    action,
-                    subject,
-                    in: caller.tenant,
-                    by: caller.source,
-                    at: clock.now,
-                    diff: diff
-                )
-            )
-        ]
+        let (tenant, now) = (caller.tenant, clock.now)
+        let entry = AuditEntry(action, subject, in: tenant, by: caller.source, at: now, diff: diff)
+        return [.audit(entry)]
     }
 }

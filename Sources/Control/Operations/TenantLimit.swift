@@ -29,7 +29,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
         }
     }
 
-    /// Throws if `tenant`, which has `present` items, has no room for another.
+    /// Throws if `tenant`, which has `present` items, has no capacity for another.
     func requireCapacity(beside present: Int, in tenant: String) throws(Problem) {
         guard present >= count else { return }
         throw Problems.tenants.overLimit(tenant, count, rawValue, hint)

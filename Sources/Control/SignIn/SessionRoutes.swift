@@ -11,6 +11,9 @@ internal import Vocabulary
 
 /// `/v1/sessions` and `/v1/whoami`.
 struct SessionRoutes: Sendable {
+    /// A request without path or query parameters.
+    private typealias Request<Body> = APIRequest<Nothing, Nothing, Body>
+
     private static let signInBytes = 8_192
 
     let sessions: Sessions
@@ -48,7 +51,7 @@ struct SessionRoutes: Sendable {
     }
 
     private func signIn(
-        _ request: APIRequest<Nothing, Nothing, SignInRequest>
+        _ request: Request<SignInRequest>
     ) async throws(Problem) -> Reply<CallerView> {
         let http = request.call.request
         let secret = try await sessions.open(by: request.body, http)
@@ -57,9 +60,7 @@ struct SessionRoutes: Sendable {
         return .other(.json(caller.value, status: 201).settingSession(secret))
     }
 
-    private func list(
-        _ request: APIRequest<Nothing, Nothing, Nothing>
-    ) async throws(Problem) -> SessionListing {
+    private func list(_ request: Request<Nothing>) async throws(Problem) -> SessionListing {
         let login = try await sessions.accounts.state(of: try account(request.call)).login
         return Listing(all: login.sessions.map(\.view))
     }
@@ -78,9 +79,7 @@ struct SessionRoutes: Sendable {
     /// Creates a sign-in link for the caller's token.
     ///
     /// Sessions are refused: a stolen one could use a link to outlive its expiry or set a password.
-    private func link(
-        _ request: APIRequest<Nothing, Nothing, Nothing>
-    ) async throws(Problem) -> LinkView {
+    private func link(_ request: Request<Nothing>) async throws(Problem) -> LinkView {
         let call = request.call
         guard let token = call.principal.token, call.principal.session == nil else {
             throw Problems.signIn.linkNeedsToken()
@@ -93,23 +92,19 @@ struct SessionRoutes: Sendable {
         return LinkView { $0.link = sessions.site.link(code, for: call.request) }
     }
 
-    private func show(
-        _ request: APIRequest<Nothing, Nothing, Nothing>
-    ) async throws(Problem) -> CallerView {
+    private func show(_ request: Request<Nothing>) async throws(Problem) -> CallerView {
         try await view(request.call.principal, in: request.call.tenant)
     }
 
     private func setProfile(
-        _ request: APIRequest<Nothing, Nothing, ProfileRequest>
+        _ request: Request<ProfileRequest>
     ) async throws(Problem) -> CallerView {
         let call = request.call
         try await sessions.operations.users.setProfile(request.body, as: try user(call))
         return try await view(call.principal, in: call.tenant)
     }
 
-    private func setPassword(
-        _ request: APIRequest<Nothing, Nothing, PasswordRequest>
-    ) async throws(Problem) -> Nothing {
+    private func setPassword(_ request: Request<PasswordRequest>) async throws(Problem) -> Nothing {
         let call = request.call
         let user = try user(call)
         do throws(Problem) {

@@ -40,23 +40,16 @@ package struct BlockerFinder {
     /// The reason why a job's due timers are waiting, or the error that prevented finding it.
     package mutating func waitReason(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason?
     {
-        do { return try await findWaitReason(ofTimersOf: key, at: later) } catch {
-            return error.reason
-        }
-    }
-
-    private mutating func findWaitReason(
-        ofTimersOf key: ObjectKey,
-        at later: Instant?
-    ) async throws(Problem) -> Reason? {
-        guard let job = try await job(key)?.job else { return nil }
-        if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
-        // For a future time, only pauses are known.
-        guard later == nil else { return nil }
-        if let full = try await timerShare(of: key.tenant) { return full }
-        if let blocker = try await blocker(of: key) { return blocker.waitReason }
-        return try await rate(of: job.spec, in: key.tenant)?.waitReason
-            ?? Reasons.waits.awaitsNode()
+        do throws(Problem) {
+            guard let job = try await job(key)?.job else { return nil }
+            if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
+            // For a future time, only pauses are known.
+            guard later == nil else { return nil }
+            if let full = try await timerShare(of: key.tenant) { return full }
+            if let blocker = try await blocker(of: key) { return blocker.waitReason }
+            return try await rate(of: job.spec, in: key.tenant)?.waitReason
+                ?? Reasons.waits.awaitsNode()
+        } catch { return error.reason }
     }
 
     /// Whether a start that the store does not offer yet is waiting only behind other starts.

@@ -44,7 +44,7 @@ package struct WhyQuestion: Equatable, Sendable {
     /// The range of times that `requested` may refer to.
     package static func matchRange(of requested: Instant) -> ClosedRange<Instant> {
         guard requested.unixMilliseconds % 1_000 == 0 else { return requested...requested }
-        return requested...requested.advanced(by: tolerance)
+        return requested...(requested + tolerance)
     }
 
     private static func resolve(

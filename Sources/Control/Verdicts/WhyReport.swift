@@ -15,7 +15,7 @@ package struct WhyReport: Equatable, Sendable {
     package private(set) var lateness: Duration?
     /// The setting that prevented a run, as in `overlap=forbid`.
     package private(set) var setting: String?
-    /// Suggested commands that change the behavior or make up for the run.
+    /// Suggested commands that change the behavior or catch up the run.
     package private(set) var remedies: [VerdictView.Remedy] = []
     package private(set) var entries: [VerdictView.Line] = []
     /// Whether the job's handler is gone, in which case no remedy that starts the job is suggested.
@@ -69,6 +69,20 @@ package struct WhyReport: Equatable, Sendable {
         entries.append(VerdictView.Line(topic, reason))
     }
 
+    /// Sets the verdict, and adds the line that explains it.
+    private mutating func conclude(
+        _ verdict: WhyVerdict,
+        _ topic: VerdictView.Line.Topic,
+        _ reason: Reason
+    ) {
+        self.verdict = verdict
+        add(topic, reason)
+    }
+
+    private mutating func suggest(_ command: String, _ effect: Reason? = nil) {
+        remedies.append(VerdictView.Remedy(.look, command, effect))
+    }
+
     private static func due(_ facts: WhyFacts) -> Reason {
         if let first = facts.chainRoot?.name {
             return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.upstreamJobs, first)
@@ -109,7 +123,7 @@ package struct WhyReport: Equatable, Sendable {
                     ? texts.nextTimerDue(first) : texts.oldestTimerDue(first, facts.timerWait)
             )
         }
-        remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
+        suggest("rota timer list \(facts.name)", Reasons.remedies.seeTimers())
     }
 
     // MARK: The verdict
@@ -117,9 +131,8 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.waiting.contains { $0.key.scheduledTime == facts.at }
         if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
-            verdict = .paused
-            add(.notRun, Reasons.why.caughtUpLater(window))
-            return remedies.append(.init(.look, "rota window show \(window)"))
+            conclude(.paused, .notRun, Reasons.why.caughtUpLater(window))
+            return suggest("rota window show \(window)")
         }
         // A skip range may span times that a calendar or an edit removed.
         let skip: SkipRange? =
@@ -153,8 +166,7 @@ package struct WhyReport: Equatable, Sendable {
         switch facts.dueStatus {
         case .excluded: verdict = .calendar
         case .withdrawn(let editedAt):
-            verdict = .skipped
-            add(.skipped, Reasons.why.withdrawnByEdit(editedAt))
+            conclude(.skipped, .skipped, Reasons.why.withdrawnByEdit(editedAt))
         case .noSchedule, .notDue: explainNotDue(facts)
         case .due: explainUndecided(facts)
         }
@@ -173,18 +185,20 @@ package struct WhyReport: Equatable, Sendable {
         if facts.step?.isFinished == true {
             explainPruned(facts)
         } else if first.hasBegun || facts.step != nil {
-            verdict = .waiting
-            add(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil))
+            conclude(
+                .waiting,
+                .waiting,
+                Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil)
+            )
             if facts.updatedAt > facts.at {
                 remedies.append(
                     .init(.retry, "rota run retry RUN --graph", Reasons.remedies.continueAsEdited())
                 )
             }
         } else {
-            verdict = .skipped
-            add(.notRun, Reasons.why.chainNotBegun(first.name))
+            conclude(.skipped, .notRun, Reasons.why.chainNotBegun(first.name))
             let command = "rota why \(first.name) --at \(facts.at)"
-            remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
+            suggest(command, Reasons.remedies.seeWhy())
         }
         return true
     }
@@ -192,8 +206,7 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainNotDue(_ facts: WhyFacts) {
         verdict = .notDue
         if facts.isDeleted {
-            verdict = .deleted
-            add(.deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
+            conclude(.deleted, .deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
             return
         }
         if facts.timers != nil, facts.dueStatus == .noSchedule { return }
@@ -206,8 +219,7 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .pruned
             return explainPrunedBackfill(facts)
         }
-        verdict = .unborn
-        add(.notRun, Reasons.why.jobCreatedLater(facts.createdAt))
+        conclude(.unborn, .notRun, Reasons.why.jobCreatedLater(facts.createdAt))
         if facts.dueStatus == .due { remedies.append(facts.backfill) }
     }
 
@@ -221,8 +233,7 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .toCome
             // A downstream job has its first job's schedule, but its own pauses.
             if facts.effective.isPaused || facts.job.isPaused(at: facts.at) {
-                verdict = .paused
-                add(.notRun, Reasons.why.unlessResumed())
+                conclude(.paused, .notRun, Reasons.why.unlessResumed())
                 remedies.append(facts.resuming())
             }
             explainPlacement(facts)
@@ -231,19 +242,17 @@ package struct WhyReport: Equatable, Sendable {
         if facts.at <= facts.createdAt { return explainBeforeCreation(facts) }
         if let cursor = facts.cursor, facts.at <= cursor { return explainPruned(facts) }
         if facts.effective.isPaused {
-            verdict = .paused
-            add(.notRun, Reasons.why.skippedOnResume())
+            conclude(.paused, .notRun, Reasons.why.skippedOnResume())
             return
         }
         if facts.job.isPaused(at: facts.now) {
-            verdict = .paused
-            add(.notRun, Reasons.why.unclaimedAtPause())
+            conclude(.paused, .notRun, Reasons.why.unclaimedAtPause())
             add(.more, Reasons.why.decidedOnResume())
             remedies.append(facts.resuming())
             return
         }
-        verdict = .pending
-        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now).roundedForDisplay))
+        let age = facts.at.duration(to: facts.now).roundedForDisplay
+        conclude(.pending, .pending, Reasons.why.notClaimedYet(age))
         explainPlacement(facts)
     }
 
@@ -270,8 +279,7 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Reports a time that became due after the cursor passed it; pruning cannot explain the gap.
     private mutating func explainPassedByCursor(_ facts: WhyFacts) {
-        verdict = .missed
-        add(.missed, Reasons.why.passedByClock())
+        conclude(.missed, .missed, Reasons.why.passedByClock())
         guard !facts.isDeleted else { return }
         remedies.append(facts.backfillAgain)
     }
@@ -322,13 +330,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         if Self.isLost(last, facts) { verdict = .lost }
         if last.ending.lateState == .succeeded, !last.cause.isShard {
-            remedies.append(
-                .init(
-                    .look,
-                    "rota run mark \(last.id) succeeded",
-                    Reasons.remedies.acceptLateSuccess()
-                )
-            )
+            suggest("rota run mark \(last.id) succeeded", Reasons.remedies.acceptLateSuccess())
         }
         if verdict == .late, let rankingReason = Self.rankingReason(first, facts) {
             add(.turn, rankingReason)

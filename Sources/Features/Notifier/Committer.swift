@@ -32,7 +32,7 @@ struct Committer {
     /// A commit whose outcome is not known yet.
     private struct Commit {
         let changes: ArraySlice<LedgerChange>
-        let checkpoint: NotifierRecord.Place
+        let checkpoint: NotifierRecord.Checkpoint
         let record: [UInt8]
 
         var size: Int { changes.reduce(0) { $0 + $1.size } }
@@ -58,7 +58,7 @@ struct Committer {
 
     /// Returns the next commit, which always writes the record and is repeated until decided.
     ///
-    /// `turn` distinguishes it from every other commit of any notifier.
+    /// `commitID` distinguishes it from every other commit of any notifier.
     mutating func writes(commitID: String) -> [LedgerWrite] {
         let commit = open ?? prepare(commitID: commitID)
         open = commit
@@ -78,7 +78,7 @@ struct Committer {
         )
     }
 
-    /// Handles the store's response to ``writes(turn:)``.
+    /// Handles the store's response to ``writes(commitID:)``.
     ///
     /// Retries never stop, because recent provider responses are recorded nowhere else. A change
     /// that is too large by itself is set aside, and this is reported to its tenant.
@@ -108,7 +108,7 @@ struct Committer {
     }
 
     /// Queues `changes` to be stored together with the position of the events that caused them.
-    mutating func move(to checkpoint: NotifierRecord.Place, with changes: [LedgerChange]) {
+    mutating func move(to checkpoint: NotifierRecord.Checkpoint, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
             pending.add(
                 together: changes + [LedgerChange(tenant: "", writes: [], checkpoint: checkpoint)]

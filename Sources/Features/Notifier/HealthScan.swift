@@ -142,13 +142,7 @@ struct HealthScan {
         if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
         if job.hasNode, job.due != nil { lastHadNode[job.uid] = now }
         for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
-            updateWait(
-                isWaiting: since != nil,
-                job.topic(kind),
-                isPaused: job.isPaused,
-                &alerts,
-                at: now
-            )
+            updateWait(kind, of: job, isWaiting: since != nil, &alerts, at: now)
         }
         for var incident in startIncidents(of: job, alerts.rules, at: now) {
             if !job.hasNode { incident.cause = cause }
@@ -186,18 +180,19 @@ struct HealthScan {
 
     /// Closes the incident of a start that is no longer waiting but never began.
     private mutating func updateWait(
+        _ kind: Incident.Kind,
+        of job: JobSnapshot,
         isWaiting: Bool,
-        _ topic: Incident.Topic,
-        isPaused: Bool,
         _ alerts: inout AlertMachine,
         at now: Instant
     ) {
+        let topic = job.topic(kind)
         guard !isWaiting, let incident = alerts[topic], incident.healthySince == nil else {
             lapsed.remove(topic)
             return
         }
-        guard isPaused || !lapsed.insert(topic).inserted else { return }
-        alerts.close(topic, as: isPaused ? .paused : .ended, at: now)
+        guard job.isPaused || !lapsed.insert(topic).inserted else { return }
+        alerts.close(topic, as: job.isPaused ? .paused : .ended, at: now)
     }
 
     /// Records that a job needs `app`, which has no worker, and returns the incident's topic.

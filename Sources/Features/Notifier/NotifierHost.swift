@@ -1,5 +1,6 @@
 // The notifier's interface to its member, and the sending of a message from that member.
 
+internal import Verdicts
 package import CronEval
 package import Gossip
 package import JobList
@@ -37,6 +38,10 @@ package protocol NotifierHost: SendingHost {
 }
 
 extension SendingHost {
+    func blockerFinder(_ editor: Editor, among members: [Member]) -> BlockerFinder {
+        BlockerFinder(store: store, replica: replica, editor: editor, members: members)
+    }
+
     /// Makes one delivery attempt, after resolving the channel's encrypted and referenced secrets.
     package func send(_ order: Delivery, _ rules: MessageRules) async -> Attempt {
         var message = order.message
@@ -52,10 +57,10 @@ extension SendingHost {
         }
         // Use the stored spec: a decrypted value is a literal, even if it looks like a reference.
         let names = rules.channels[key]?.spec.secretReferences.storedNames ?? []
-        var opener = SecretDecryptor(replica, vault: vault)
+        var decryptor = SecretDecryptor(replica, vault: vault)
         let secrets: DecryptedSecrets
         do throws(Problem) {
-            secrets = try await opener.decrypt(names, of: key.tenant)
+            secrets = try await decryptor.decrypt(names, of: key.tenant)
         } catch { return Attempt(.later, error.detail) }
         if let name = names.first(where: { secrets.values[$0] == nil }) {
             return Attempt(.later, DecryptedSecrets.missingValueMessage(of: name))

@@ -10,7 +10,7 @@ package import Vocabulary
 /// Acquires leadership, tracks incidents and sends messages, without clocks, I/O or randomness.
 ///
 /// It has at most one store request in flight, and any number of channel requests. When idle, it
-/// wakes once per ``beat``.
+/// wakes once per ``tickInterval``.
 package struct NotifierMachine {
     /// The origin of a channel request, used to route its response.
     package enum Sender: Equatable, Sendable {
@@ -149,7 +149,7 @@ package struct NotifierMachine {
         return exchange(&actions, with: []) + logEvents.map(Action.log)
     }
 
-    // MARK: Hearing
+    // MARK: Handling events
 
     private mutating func wake(_ members: [Member], _ rules: MessageRules?, at now: Moment) {
         self.members = members
@@ -249,7 +249,7 @@ package struct NotifierMachine {
         leaderTerm?.deliveries = []
     }
 
-    // MARK: Doing
+    // MARK: Choosing actions
 
     private mutating func proceed(at now: Moment) {
         guard leaderTerm != nil else {

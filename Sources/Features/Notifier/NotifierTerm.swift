@@ -33,7 +33,7 @@ struct NotifierTerm {
     /// The failed checks from the last successful read, so that a failed read is not a recovery.
     private var failedChecks: [FailedCheck]?
     /// The position up to which events were processed; `committer` tracks the stored position.
-    private var checkpoint: NotifierRecord.Place
+    private var checkpoint: NotifierRecord.Checkpoint
 
     /// Starts a term whose first commit takes the leadership from the holder of `record`.
     init(on node: NodeName, after record: [UInt8]?, timings: Timings, at now: Instant) {

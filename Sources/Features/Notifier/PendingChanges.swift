@@ -10,7 +10,7 @@ struct LedgerChange: Equatable {
     /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
     /// The event position reached once this change is committed.
-    var checkpoint: NotifierRecord.Place?
+    var checkpoint: NotifierRecord.Checkpoint?
     /// Whether this change belongs in the same commit as the next.
     fileprivate(set) var isContinued = false
 

@@ -18,7 +18,7 @@ package struct RecoveredState: Sendable {
 
 /// The notifier's request for the input of one round.
 package struct RoundRequest: Sendable {
-    package let checkpoint: NotifierRecord.Place
+    package let checkpoint: NotifierRecord.Checkpoint
     /// The jobs that have an incident.
     package let watched: Set<ObjectKey>
     /// The incidents whose subjects to check, or `nil` if the round has no scan.
@@ -33,11 +33,11 @@ package struct RoundInput: Sendable {
     package struct Batch: Sendable {
         package let facts: [RunFact]
         /// The event position after this batch.
-        package let checkpoint: NotifierRecord.Place
+        package let checkpoint: NotifierRecord.Checkpoint
 
         package init(_ facts: [RunFact], position: EventPosition, at time: Instant) {
             self.facts = facts
-            checkpoint = NotifierRecord.Place(position: position, readUntil: time)
+            checkpoint = NotifierRecord.Checkpoint(position: position, readUntil: time)
         }
     }
 

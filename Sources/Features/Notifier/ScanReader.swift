@@ -37,7 +37,7 @@ struct ScanReader: Sendable {
     /// The obligations from the last scan, whose jobs and runs are rechecked out of turn.
     private var obligations: [Obligation] = []
     /// When the last round that audits each job's latest run began, and whether this is that round.
-    private var audit: (began: MonotonicInstant, goesOn: Bool)?
+    private var audit: (began: MonotonicInstant, isCurrent: Bool)?
 
     init(_ host: any NotifierHost, schedules: JobSchedules, facts: FactFinder) {
         self.host = host
@@ -114,7 +114,7 @@ struct ScanReader: Sendable {
         )
         obligations = try await finder.obligations(in: snapshot)
         snapshot.obligations = obligations
-        if audit?.goesOn == true { snapshot.failures = try await lastFailures(of: page) }
+        if audit?.isCurrent == true { snapshot.failures = try await lastFailures(of: page) }
         return snapshot
     }
 
@@ -285,7 +285,8 @@ struct ScanReader: Sendable {
                 let start = max(cursor, record.updatedAt, job.pauseEnd(by: now) ?? cursor)
                 unclaimed = try await schedules.schedule(of: record, job)?.next(after: start)
             }
-            let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)
+            let pings = PingDeadlines(of: record.uid, job, zones: host.zones, in: host.store)
+            let ping = try await pings?.nextPing()
             var cooledAt = Instant.epoch
             if let length = job.spec.flow.cooldown,
                 starts[record.uid]?.contains(where: { $0.notBefore < now }) == true
@@ -306,18 +307,8 @@ struct ScanReader: Sendable {
                 at: now
             )
             snapshot.cursor = cursors[record.uid]
-            snapshot.isPingMissing = try await host.store.isPingMissing(
-                of: record.uid,
-                job,
-                zones: host.zones,
-                by: now
-            )
-            snapshot.pingDeadline = try await host.store.pingDeadline(
-                of: record.uid,
-                job,
-                zones: host.zones,
-                at: now
-            )
+            snapshot.isPingMissing = try await pings?.isMissed(by: now) ?? false
+            snapshot.pingDeadline = try await pings?.earliest(at: now)
             snapshot.timers = timers[record.key]
             if snapshot.due != nil || watched.contains(record.key) {
                 snapshot.checkPlacement(among: members)

@@ -3,16 +3,16 @@
 internal import Messages
 internal import Vocabulary
 
-/// Counts the notifier's beats during which a store request has gone unanswered; performs no I/O.
+/// Counts the notifier's ticks during which a store request has gone unanswered; performs no I/O.
 ///
-/// It counts beats rather than seconds, so that a stalled process does not blame the store.
+/// It counts ticks rather than seconds, so that a stalled process does not blame the store.
 struct StoreHealth {
-    /// The timeout in beats, which is at least ten seconds.
+    /// The timeout in ticks, which is at least ten seconds.
     private static let timeoutTicks = 6
 
     private var readTicks: Int?
     private var writeTicks: Int?
-    /// The number of beats for which no node has had a session, so none can be the notifier.
+    /// The number of ticks for which no node has had a session, so none can be the notifier.
     private var sessionlessTicks: Int?
     private var refusal: String?
 

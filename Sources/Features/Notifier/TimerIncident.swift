@@ -96,12 +96,7 @@ extension TimerIncident {
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = summary.clock - lateness
         let explained = explainedJobs(among: jobs)
-        var blockers = BlockerFinder(
-            store: host.store,
-            replica: host.replica,
-            editor: editor,
-            members: host.members
-        )
+        var blockers = host.blockerFinder(editor, among: host.members)
         var incidents: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
             let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff

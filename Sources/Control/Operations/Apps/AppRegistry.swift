@@ -8,7 +8,7 @@ package import Vocabulary
 
 /// Reads and writes the ledger's entries about applications.
 package struct AppRegistry: OperationService {
-    /// An XXL-JOB executor that has registered within the last 90 s, or was entered by hand.
+    /// An XXL-JOB executor that has registered within the last 90 s, or was entered manually.
     package struct Executor: Sendable {
         package let app: String
         package let address: String

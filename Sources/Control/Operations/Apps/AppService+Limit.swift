@@ -21,7 +21,7 @@ extension AppService {
         while true {
             let entries = try await ledger.entries(in: range, limit: Self.appsAtOnce)
             count += entries.count
-            for entry in entries where isSilent(ifValid({ try JSON.parse(entry.value) })) {
+            for entry in entries where isSilent(JSON.parseIfValid(entry.value)) {
                 silent.append(String(entry.key.dropFirst(prefix.count)))
             }
             guard entries.count == Self.appsAtOnce, let last = entries.last else { break }

@@ -99,8 +99,14 @@ package struct AppService: OperationService {
         let defended = sets.specsToKeep(present, against: specs, at: now)
         let kept = code.isOnlyWorker ? [:] : defended
         let contested = sets.contested(since: cutoff)
-        var plan = CodePlan(app: app, lastDeclared: lastDeclared, moment: await clock.timestamp())
-        try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
+        var plan = CodePlan(
+            app: app,
+            lastDeclared: lastDeclared,
+            moment: await clock.timestamp(),
+            editor: editor,
+            caller: caller
+        )
+        try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names)
         let next: Value = [
             "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared),
         ]
@@ -122,12 +128,8 @@ package struct AppService: OperationService {
         }
         // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
-            rejections.recordRefusal(
-                Problems.apps.jobContested(job),
-                from: .declaration,
-                for: app,
-                in: caller.tenant
-            )
+            let conflict = Problems.apps.jobContested(job)
+            rejections.recordRefusal(conflict, from: .declaration, for: app, in: caller.tenant)
         }
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }

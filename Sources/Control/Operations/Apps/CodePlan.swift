@@ -16,6 +16,8 @@ struct CodePlan {
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
     var lastDeclared: [String: Value]
     let moment: Instant
+    let editor: Editor
+    let caller: Caller
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
 
@@ -35,9 +37,7 @@ struct CodePlan {
     /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
     mutating func planEdits(
         _ specs: [String: Value],
-        sparing named: Set<String>,
-        _ editor: Editor,
-        _ caller: Caller
+        sparing named: Set<String>
     ) async throws(Problem) {
         let names = Set(specs.keys).union(lastDeclared.keys).sorted()
         var present: [String: (record: ObjectRecord, job: Job)] = [:]
@@ -49,7 +49,7 @@ struct CodePlan {
         let appPause = Pause.Part.ofApp(app)
         for name in names where specs[name] != nil || !named.contains(name) {
             if let (record, job) = present[name] {
-                try await planChange(job, record, to: specs[name], editor, caller)
+                try await planChange(job, record, to: specs[name])
             } else if let spec = specs[name] {
                 guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec]
                 else {
@@ -71,9 +71,7 @@ struct CodePlan {
     private mutating func planChange(
         _ job: Job,
         _ record: ObjectRecord,
-        to spec: Value?,
-        _ editor: Editor,
-        _ caller: Caller
+        to spec: Value?
     ) async throws(Problem) {
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {

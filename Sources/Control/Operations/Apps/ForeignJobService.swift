@@ -10,7 +10,7 @@ package import Vocabulary
 package struct ForeignJobService: OperationService {
     package let editor: Editor
 
-    var manifestService: ManifestService { ManifestService(editor: editor) }
+    var manifests: ManifestService { ManifestService(editor: editor) }
 
     /// The most bytes by which a job's original document may exceed the spec converted from it.
     package static let ignoredBytesLimit = 64 << 10
@@ -133,9 +133,7 @@ package struct ForeignJobService: OperationService {
         let manifest: Value = [
             "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
         ]
-        return try await manifestService.apply([manifest], as: caller, .dryRun).steps.compactMap(
-            \.edit
-        )
+        return try await manifests.apply([manifest], as: caller, .dryRun).steps.compactMap(\.edit)
     }
 
     private func removalOfPassword(

@@ -39,20 +39,15 @@ package struct PingService: OperationService {
     ) async throws(Problem) {
         try caller.require(.startJob)
         try await Ledger.retrying { () async throws(Problem) in
-            try await record(
-                signal,
-                id,
-                body,
-                of: job,
-                after: ledger.value(PingState.prefix + job.uid.text)
-            )
+            let former = try await ledger.value(PingState.prefix + job.uid.text)
+            try await record(signal, id: id, body: body, of: job, after: former)
         }
     }
 
     /// Creates a failed run for each job whose pings have stopped; any member may call this.
     package func recordMissedPings() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
-            let state = ifValid { try JSON.parse(entry.value) }
+            let state = JSON.parseIfValid(entry.value)
             guard
                 let found = try await editor.replica.record(
                     uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
@@ -66,7 +61,7 @@ package struct PingService: OperationService {
                 )
             else { return }
             do throws(Problem) {
-                try await record(.silence(why), "", "", of: found, after: state)
+                try await record(.silence(why), of: found, after: state)
             } catch {
                 // A ping or another member may be faster, or the job may be busy or gone by now.
                 if error.kind.status >= 500, error != .concurrentChange { throw error }
@@ -76,8 +71,8 @@ package struct PingService: OperationService {
 
     private func record(
         _ signal: PingState.Signal,
-        _ id: String,
-        _ body: String,
+        id: String = "",
+        body: String = "",
         of job: ObjectRecord,
         after former: Value?
     ) async throws(Problem) {
@@ -103,43 +98,37 @@ extension LeaseStore {
     package func pingState(of uid: UID) async throws(Problem) -> PingState {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }
+}
 
-    /// The earliest time at which a ping of the job can be missing, whatever arrives after `now`.
-    package func pingDeadline(
-        of uid: UID,
-        _ job: Job,
-        zones: ZoneCatalog,
-        at now: Instant
-    ) async throws(Problem) -> Instant? {
+/// Reads when the pings of one job are due; each call reads the store.
+package struct PingDeadlines {
+    private let store: any LeaseStore
+    private let uid: UID
+    private let job: Job
+    private let task: PingTask
+    private let zones: ZoneCatalog
+
+    /// Returns `nil` if the job expects no pings.
+    package init?(of uid: UID, _ job: Job, zones: ZoneCatalog, in store: any LeaseStore) {
         guard case .ping(let task) = job.spec.task else { return nil }
-        let state = try await pingState(of: uid)
+        (self.store, self.uid, self.job, self.task, self.zones) = (store, uid, job, task, zones)
+    }
+
+    /// The earliest time at which a ping can be missing, whatever arrives after `now`.
+    package func earliest(at now: Instant) async throws(Problem) -> Instant? {
+        let state = try await store.pingState(of: uid)
         let origins = [now, state.started, state.due(task, of: job, zones: zones)]
         return origins.compactMap { $0?.advanced(by: task.grace) }.filter { $0 >= now }.min()
     }
 
-    /// Whether a ping of the job was missing by `time`, and no run has been started for that.
-    package func isPingMissing(
-        of uid: UID,
-        _ job: Job,
-        zones: ZoneCatalog,
-        by time: Instant
-    ) async throws(Problem) -> Bool {
-        guard case .ping(let task) = job.spec.task else { return false }
-        return try await pingState(of: uid).downReason(task, of: job, zones: zones, at: time) != nil
+    /// Whether a ping was missing by `time`, and no run has been started for that.
+    package func isMissed(by time: Instant) async throws(Problem) -> Bool {
+        try await store.pingState(of: uid).downReason(task, of: job, zones: zones, at: time) != nil
     }
 
-    /// When a job expects its next ping; `nil` if it expects none, or is down already.
-    package func nextPing(
-        of uid: UID,
-        _ job: Job,
-        zones: ZoneCatalog
-    ) async throws(Problem) -> Instant? {
-        guard case .ping(let task) = job.spec.task else { return nil }
-        return try await pingState(of: uid).due(
-            task,
-            of: job,
-            zones: zones
-        )
+    /// When the job expects its next ping; `nil` if it expects none, or is down already.
+    package func nextPing() async throws(Problem) -> Instant? {
+        try await store.pingState(of: uid).due(task, of: job, zones: zones)
     }
 }
 

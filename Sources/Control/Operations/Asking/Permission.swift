@@ -11,7 +11,7 @@ package enum Permission: CaseIterable, Sendable {
     case cancelStarts
     case killRun
     case retryRun
-    /// Marking a step as done by hand.
+    /// Marking a step as done manually.
     case markRun
     case approveRun
     /// Setting, cancelling and retrying timers.
@@ -25,7 +25,7 @@ package enum Permission: CaseIterable, Sendable {
     case backUpCluster
     case restoreCluster
     case editTenant
-    /// Making and removing tenants, and setting their quotas.
+    /// Creating and removing tenants, and setting their quotas.
     case governTenants
     case manageUsers
     case manageTokens

@@ -100,7 +100,7 @@ package struct DroppedWork: Document {
 }
 
 extension BackupService {
-    /// Each tenant's unacknowledged losses from restores; empty while a restore is under way.
+    /// Each tenant's unacknowledged losses from restores; empty while a restore is in progress.
     package func droppedWork() async throws(Problem) -> [String: Reason] {
         let all = try await ledger.values(under: LedgerKind.droppedWork.prefix).compactMap {
             DroppedWork(complete: $0.value)

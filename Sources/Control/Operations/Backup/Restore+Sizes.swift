@@ -35,7 +35,7 @@ extension Restore {
     ///
     /// Nothing is restored.
     ///
-    /// - Throws: If the cluster is not empty and no restore is under way.
+    /// - Throws: If the cluster is not empty and no restore is in progress.
     package func oversized(
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]

@@ -207,7 +207,7 @@ package struct Restore: OperationService {
         }
     }
 
-    /// Ends the restore of backup `id` if it is under way, and returns the job list's revision.
+    /// Ends the restore of backup `id` if it is in progress, and returns the job list's revision.
     package func finish(_ id: String) async throws(Problem) -> Revision {
         if let (marker, record) = try await editor.unfinishedRestore() {
             guard marker.id == id else { throw .unfinished(marker) }

@@ -9,7 +9,6 @@ package import Vocabulary
 /// Provides decoded calendars for computing due times, and finds the jobs that use a calendar.
 package actor CalendarCache {
     private static let limit = 1_000
-    private static let pageSize = 1_000
     /// The bytes that appear in the body of every job that uses a calendar.
     private static let calendarMarker = Array("\"calendar\"".utf8)
 
@@ -61,24 +60,15 @@ package actor CalendarCache {
         using key: ObjectKey
     ) async throws(Problem) -> [(name: String, use: CalendarUse)] {
         var users: [(name: String, use: CalendarUse)] = []
-        var after: ObjectKey?
-        while true {
-            let page = try await replica.page(
-                of: .job,
-                in: key.tenant,
-                after: after,
-                limit: Self.pageSize
-            )
-            for record in page where record.body.contains(Self.calendarMarker) {
-                // An unreadable job may still name the calendar that it uses.
-                guard let use = JobDocument.salvage(record.body)?.job.spec.rules.calendar,
-                    use.names.contains(key.name)
-                else { continue }
-                users.append((record.key.name, use))
-            }
-            guard let last = page.last else { return users }
-            after = last.key
+        try await replica.forEach(.job, in: key.tenant) { record in
+            // An unreadable job may still name the calendar that it uses.
+            guard record.body.contains(Self.calendarMarker),
+                let use = record.jobSpec?.rules.calendar,
+                use.names.contains(key.name)
+            else { return }
+            users.append((record.key.name, use))
         }
+        return users
     }
 }
 

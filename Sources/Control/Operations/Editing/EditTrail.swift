@@ -72,20 +72,11 @@ package struct EditTrail {
 
     /// A single audit entry for all `edits`, which belong to one tenant.
     func summary(of edits: [ObjectEdit]) -> [LedgerWrite] {
-        guard let first = edits.first?.key else { return [] }
+        guard let tenant = edits.first?.key.tenant else { return [] }
         let names = edits.map { "\($0.key.kind.rawValue) \($0.key.name)" }
-        return [
-            .audit(
-                AuditEntry(
-                    "list.apply",
-                    "\(edits.count) objects",
-                    in: first.tenant,
-                    by: source,
-                    at: now,
-                    diff: names
-                )
-            )
-        ]
+        let subject = "\(edits.count) objects"
+        let entry = AuditEntry("list.apply", subject, in: tenant, by: source, at: now, diff: names)
+        return [.audit(entry)]
     }
 
     /// What differs in the specs, pauses and sets of two objects.

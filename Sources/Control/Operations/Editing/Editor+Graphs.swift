@@ -1,4 +1,4 @@
-// Edits of jobs that are tied to others, by `after` or by a pool.
+// Edits of jobs that are linked to others, by `after` or by a pool.
 
 internal import Documents
 internal import Fields

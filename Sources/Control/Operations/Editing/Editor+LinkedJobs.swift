@@ -1,4 +1,4 @@
-// Finding the jobs that `after` ties together, without holding their tasks.
+// Finding the jobs that `after` links, without holding their tasks.
 
 internal import LockLease
 internal import Manifests

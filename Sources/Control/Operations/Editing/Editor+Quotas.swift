@@ -7,8 +7,6 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
-    static let tenants = LedgerKind.settings.prefix
-
     /// Reads a tenant's settings, with one read of the store.
     package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
         try await ledger.tenant(name).spec

@@ -55,12 +55,7 @@ extension Editor {
             if reference.kind == .channel, let spec = JSON.parseIfValid(body)?["spec"],
                 let validationError = reference.errorInRecipients(byChannel: spec)
             {
-                throw Problem(
-                    .fieldInvalid,
-                    Reasons.validation.singleError(
-                        Reasons.validation.atField(title, .relaying(validationError))
-                    )
-                )
+                throw Problem(invalid: title, .relaying(validationError))
             }
         }
         guard !missing.isEmpty else { return }
@@ -112,5 +107,13 @@ extension Editor {
             used.name,
             user.kind == .policy
         )
+    }
+}
+
+extension Problem {
+    /// The error for a document whose only mistake is in `field`.
+    init(invalid field: String, _ reason: Reason) {
+        let located = Reasons.validation.atField(field, reason)
+        self.init(.fieldInvalid, Reasons.validation.singleError(located))
     }
 }

@@ -27,7 +27,7 @@ package struct Editor: Sendable {
     /// It refuses edits that cannot be read back, are too large, reach beyond the caller's app or
     /// exceed a quota, and writes the audit log, so that no operation can forget any of these.
     ///
-    /// `known` lists the faults that the stored object already has, which are tolerated.
+    /// `known` lists the errors that the stored object already has, which are tolerated.
     func change(
         _ edits: [ObjectEdit],
         as caller: Caller,

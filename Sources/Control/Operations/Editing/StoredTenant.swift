@@ -6,26 +6,27 @@ internal import Vocabulary
 
 /// A tenant's settings, split over two entries because release 0.2.0 refuses unknown quotas.
 struct StoredTenant {
-    static let laterQuotas = LedgerKind.laterQuotas.prefix
+    private static let settings = LedgerKind.settings.prefix
+    private static let laterQuotas = LedgerKind.laterQuotas.prefix
 
     let name: String
     let spec: TenantSpec
     private let entries: [String: Value]
 
-    static func keys(of name: String) -> [String] { [Editor.tenants + name, laterQuotas + name] }
+    static func keys(of name: String) -> [String] { [settings + name, laterQuotas + name] }
 
     /// Decodes the settings from the ledger's `entries` under ``keys(of:)``.
     init(_ name: String, among entries: [String: Value]) throws(Problem) {
         self.name = name
         self.entries = entries
         spec = try TenantSpec(
-            stored: entries[Editor.tenants + name],
+            stored: entries[Self.settings + name],
             newerQuotas: entries[Self.laterQuotas + name]
         )
     }
 
     /// Whether the tenant has stored settings.
-    var exists: Bool { entries[Editor.tenants + name] != nil }
+    var exists: Bool { entries[Self.settings + name] != nil }
 
     /// The compare-and-set writes that replace the settings with `new`; `nil` removes them.
     func writes(replacingBy new: TenantSpec?) -> [LedgerWrite] {

@@ -47,7 +47,7 @@ struct ManifestReader {
 
     /// The step for each manifest, in order; each is read after the kinds that it may depend on.
     ///
-    /// - Throws: All faults at once, each with its location in `#/items`, or a size limit error.
+    /// - Throws: All errors at once, each with its location in `#/items`, or a size limit error.
     mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
         let indices = Dictionary(grouping: items.indices) {
             Manifest.Subject(of: items[$0]) ?? .standard

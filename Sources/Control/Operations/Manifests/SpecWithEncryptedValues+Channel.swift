@@ -56,17 +56,12 @@ extension SpecWithEncryptedValues {
             throw Self.refusal(of: name, Problems.messages.inlineSecretWithStoredURL(), at: pointer)
         }
         if let validationError = Channel(written.with(hidden))?.errorInHost {
+            let (field, reason) = (validationError.field, Reason.relaying(validationError.detail))
             // An unchanged channel must not block the rest of an export.
             guard spec == body["spec"], !isChanged else {
-                throw Self.refusal(
-                    of: validationError.field,
-                    .relaying(validationError.detail),
-                    at: pointer
-                )
+                throw Self.refusal(of: field, reason, at: pointer)
             }
-            warnings = [
-                Reasons.validation.atField(validationError.field, .relaying(validationError.detail))
-            ]
+            warnings = [Reasons.validation.atField(field, reason)]
         }
         if !hidden.isEmpty {
             encrypted = EncryptedValues.encrypt(hidden, for: key, by: vault)
@@ -93,12 +88,6 @@ extension SpecWithEncryptedValues {
     }
 
     private static func refusal(of field: String, _ reason: Reason, at pointer: String) -> Problem {
-        Problem(
-            .fieldInvalid,
-            Reasons.validation.singleError(Reasons.validation.atField(field, reason))
-        ).at(
-            "\(pointer)/\(field)",
-            reason
-        )
+        Problem(invalid: field, reason).at("\(pointer)/\(field)", reason)
     }
 }

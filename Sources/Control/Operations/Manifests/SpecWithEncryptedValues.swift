@@ -18,8 +18,6 @@ struct SpecWithEncryptedValues {
     /// Warnings about what must still be set before the object can be used.
     var warnings: [Reason] = []
 
-    init(spec: Value) { self.spec = spec }
-
     /// The body to store in the job list.
     var body: [UInt8] {
         var members = [Manifest.Key.spec.rawValue: spec]

@@ -57,7 +57,7 @@ extension LeaseStore {
         present: Set<NodeName>,
         at now: Instant
     ) async throws(Problem) -> [FailedCheck] {
-        let oldest = now.advanced(by: .seconds(-60)).unixMilliseconds
+        let oldest = (now - .seconds(60)).unixMilliseconds
         return try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
             .filter { present.contains(NodeName($0.name)) || $0.value["at"]?.integer ?? 0 > oldest }
             .flatMap { name, report in

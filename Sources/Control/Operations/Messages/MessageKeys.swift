@@ -44,7 +44,7 @@ package enum MessageKeys {
     /// The writes that store a new message and its line in the log, which is sorted newest first.
     package static func writes(adding message: Message, keep: Duration?) -> [LedgerWrite] {
         let line = log(of: message.tenant, at: message.created) + "-\(message.id)"
-        let end = message.created.advanced(by: keep ?? Channel.sendmail.keep)
+        let end = message.created + (keep ?? Channel.sendmail.keep)
         return [
             .put(state(message.id), JSON.bytes(message.value)),
             .put(document(message.id), JSON.bytes(message.document.value)),

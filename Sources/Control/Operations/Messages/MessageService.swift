@@ -13,7 +13,7 @@ package import Vocabulary
 package struct MessageService: OperationService {
     package let editor: Editor
 
-    var runService: RunService { RunService(editor: editor) }
+    var runs: RunService { RunService(editor: editor) }
 
     /// The message rules of the caller's tenant, including every committed edit.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
@@ -101,7 +101,7 @@ package struct MessageService: OperationService {
 
     /// The incident that the run `id` would open if it were a failure.
     package func incident(about id: RunID, _ caller: Caller) async throws(Problem) -> Incident {
-        let run = try await runService.run(id, of: caller)
+        let run = try await runs.run(id, of: caller)
         return Incident(
             run.topic(run.state == .lost ? .lost : .failed),
             since: run.finishedAt ?? run.claimedAt,
@@ -142,11 +142,8 @@ package struct MessageService: OperationService {
     ) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
         try await editor.tenancy.requireTenant(of: caller)
-        guard
-            let topic = try await (seen + messageLog.incidents(in: caller.tenant)).first(where: {
-                $0.id == id
-            })?.topic
-        else {
+        let open = try await seen + messageLog.incidents(in: caller.tenant)
+        guard let topic = open.first(where: { $0.id == id })?.topic else {
             throw Problems.messages.noOpenIncident(id.truncated(to: 40).sanitized)
         }
         return try await addSilence(
@@ -179,18 +176,9 @@ package struct MessageService: OperationService {
             try editor.requirePlannable(start, for: subject)
             silence.start = start
         }
-        return try await addSilence(
-            silence,
-            time,
-            reason,
-            audit(
-                "silence.create",
-                subject,
-                by: caller,
-                diff: silence.start.map { ["from: \($0)"] } ?? []
-            ),
-            caller
-        )
+        let diff = silence.start.map { ["from: \($0)"] } ?? []
+        let entry = audit("silence.create", subject, by: caller, diff: diff)
+        return try await addSilence(silence, time, reason, entry, caller)
     }
 
     private func addSilence(
@@ -218,11 +206,8 @@ package struct MessageService: OperationService {
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
         try caller.require(.silenceIncidents)
-        guard
-            let silence = try await messageLog.silences(at: clock.now).first(where: {
-                $0.id == id && $0.tenant == caller.tenant
-            })
-        else {
+        let all = try await messageLog.silences(at: clock.now)
+        guard let silence = all.first(where: { $0.id == id && $0.tenant == caller.tenant }) else {
             throw .noSuch("silence", id.truncated(to: 40).sanitized)
         }
         try await ledger.post(audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))])

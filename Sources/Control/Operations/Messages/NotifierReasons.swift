@@ -6,7 +6,7 @@ extension Reasons {
     package static let notifier = NotifierReasons()
 }
 
-/// The trouble that the age of the notifier's record shows.
+/// The problem that the age of the notifier's record shows.
 package final class NotifierReasons: Catalogue {
     package let eventsLost = Sentence<Instant>(
         "events-lost",

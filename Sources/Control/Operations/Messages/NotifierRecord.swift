@@ -9,7 +9,7 @@ package import Vocabulary
 /// The value under ``MessageKeys/notifier``.
 package struct NotifierRecord: Sendable {
     /// How far the notifier has processed the events.
-    package struct Place: Equatable, Sendable {
+    package struct Checkpoint: Equatable, Sendable {
         /// The position after the last processed event; `nil` if unknown.
         package var position: EventPosition?
         /// The time up to which all events were processed.
@@ -23,12 +23,12 @@ package struct NotifierRecord: Sendable {
 
     /// The record's age at which the notifier counts as stalled; a working one writes every 10 s.
     package static let stallTimeout = Duration.seconds(30)
-    /// How long an omission is shown to the tenant that it affected.
+    /// How long a failure is shown to the tenant that it affected.
     private static let tenantFailureLifetime = Duration.seconds(3_600)
     private static let tenantFailureLimit = 20
     /// How long a node is not given a channel on which it has failed.
     private static let hostFailureLifetime = Duration.seconds(6 * 3_600)
-    /// The most channels with recorded faults, in total and for one tenant.
+    /// The most channels with recorded errors, in total and for one tenant.
     private static let hostFailureLimit = 100
     private static let hostFailuresPerTenant = 10
     private static let failureSentences = StoredSentences(
@@ -41,7 +41,7 @@ package struct NotifierRecord: Sendable {
     )
 
     package var node = ""
-    package var checkpoint = Place(position: nil, readUntil: .epoch)
+    package var checkpoint = Checkpoint(position: nil, readUntil: .epoch)
     /// How fast each channel was written to.
     package var sendRates: [String: Value] = [:]
     /// When the notifier last read the store and then committed; release 0.2.0 does not set it.
@@ -61,7 +61,7 @@ package struct NotifierRecord: Sendable {
 
     /// Decodes a stored record; `nil` or invalid bytes give an empty record.
     package init(_ bytes: [UInt8]?) {
-        self.init(lenient: ifValid { try JSON.parse(bytes ?? []) } ?? .null)
+        self.init(lenient: JSON.parseIfValid(bytes ?? []) ?? .null)
     }
 
     /// Encodes the record for storing; `nonce` makes each commit unique.
@@ -71,7 +71,7 @@ package struct NotifierRecord: Sendable {
         return JSON.bytes(record.encoded)
     }
 
-    /// Records an omission for `tenant`, evicting the oldest one if there are too many.
+    /// Records a failure for `tenant`, evicting the oldest one if there are too many.
     package mutating func record(failure what: Reason, in tenant: String, at now: Instant) {
         tenantFailures[tenant] = NotifierFailure(what: what.text, time: now).encoded
         guard tenantFailures.count > Self.tenantFailureLimit,
@@ -127,7 +127,7 @@ package struct NotifierRecord: Sendable {
         String(StableHash.of(tenant), radix: 36) + "."
     }
 
-    /// Removes the omission of `tenant` from a stored record, leaving the rest unchanged.
+    /// Removes the failure of `tenant` from a stored record, leaving the rest unchanged.
     static func forgetting(_ tenant: String, in stored: Value) -> Value {
         var tenantFailures = Self(lenient: stored).tenantFailures
         guard tenantFailures.removeValue(forKey: tenant) != nil else { return stored }

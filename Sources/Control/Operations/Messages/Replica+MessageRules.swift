@@ -24,7 +24,7 @@ extension Replica {
                     for record in page {
                         rules.add(
                             record.key,
-                            body: ifValid { try JSON.parse(record.body) } ?? .null,
+                            body: JSON.parseIfValid(record.body) ?? .null,
                             created: record.createdAt
                         )
                     }

@@ -14,7 +14,7 @@ package struct CalendarService: OperationService {
 
     /// Creates or replaces the calendar `name`, with immediate effect on the jobs that use it.
     ///
-    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    /// - Throws: The errors in the name or spec, each located under `#/name` or `#/spec`, or an
     ///   error if `expectation` is not met.
     /// - Complexity: One read of the store and one commit; O(jobs of the tenant) if it has periods.
     package func put(

@@ -21,7 +21,7 @@ package struct JobService: OperationService {
     ///
     /// `spec` is what users write under `spec`. Nothing that was due before now is run.
     ///
-    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    /// - Throws: The errors in the name or spec, each located under `#/name` or `#/spec`, or an
     ///   error if the name is taken.
     /// - Complexity: One read of the store for the job and one for each calendar that it names, and
     ///   one commit.
@@ -79,7 +79,7 @@ package struct JobService: OperationService {
         }
     }
 
-    /// Deletes a job; runs under way continue, and those that wait for a node do not start.
+    /// Deletes a job; runs in progress continue, and those that wait for a node do not start.
     ///
     /// - Returns: The job's tombstone.
     /// - Throws: If the job does not exist, or does not meet `expectation`.

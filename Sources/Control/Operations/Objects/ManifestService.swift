@@ -17,8 +17,8 @@ package struct AppliedManifests: Equatable, Sendable {
 package struct ManifestService: OperationService {
     package let editor: Editor
 
-    var renameService: RenameService { RenameService(editor: editor) }
-    var tenantService: TenantService { TenantService(editor: editor) }
+    var renames: RenameService { RenameService(editor: editor) }
+    var tenants: TenantService { TenantService(editor: editor) }
 
     /// Applies manifests to the caller's tenant in one atomic commit.
     ///
@@ -51,7 +51,7 @@ package struct ManifestService: OperationService {
             var steps = try await reader.steps(of: manifests)
             steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
             try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
-            try await renameService.completeRenames(in: &steps, as: caller)
+            try await renames.completeRenames(in: &steps, as: caller)
             let edits = steps.compactMap(\.edit)
             let revision = try await commit(edits, reader.settings, as: caller, intent)
             return AppliedManifests(revision: revision, steps: steps)
@@ -73,11 +73,7 @@ package struct ManifestService: OperationService {
             guard caller.maySetTenant else {
                 throw Problems.apps.tokenOnlyForApp(caller.name)
             }
-            writes = try tenantService.writes(
-                replacing: settings.stored,
-                by: settings.new,
-                as: caller
-            )
+            writes = try tenants.writes(replacing: settings.stored, by: settings.new, as: caller)
             // The editor admits a tenant that gets a new object.
             let names = Set([caller.tenant]).subtracting(edits.growingTenants)
             switch intent {

@@ -138,7 +138,7 @@ package struct PauseService: OperationService {
         let starts = [.startOfTime] + periods.map(\.through)
         let spans = Array(zip(starts, periods))
         let paused = spans.last { $1.isPaused && $0 < now }
-        // One pause may span several stretches.
+        // One pause may span several periods.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
         return try await scheduledTimes(
             of: record.uid,

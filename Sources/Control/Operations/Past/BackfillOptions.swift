@@ -37,7 +37,7 @@ package struct BackfillOptions: Equatable, Sendable {
     package init(_ request: BackfillRequest) throws(Problem) {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
-            throw Self.fieldError(name, Problems.starts.backfillTimeInvalid(name))
+            throw .invalid(Problems.starts.backfillTimeInvalid(name), at: "#/\(name)")
         }
         self.init(from: from, to: to, limit: request.limit, isAgain: request.isRerun)
         isParallel = request.isParallel
@@ -47,18 +47,13 @@ package struct BackfillOptions: Equatable, Sendable {
     /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {
-            throw Self.fieldError("to", Problems.starts.toBeforeFrom(to, from))
+            throw .invalid(Problems.starts.toBeforeFrom(to, from), at: "#/to")
         }
         guard to <= now else {
-            throw Self.fieldError("to", Problems.starts.toInFuture(to, now))
+            throw .invalid(Problems.starts.toInFuture(to, now), at: "#/to")
         }
         guard limit.map((1...Self.maximumLimit).contains) ?? true else {
-            throw Self.fieldError("limit", Problems.starts.backfillLimitWrong(Self.maximumLimit))
+            throw .invalid(Problems.starts.backfillLimitWrong(Self.maximumLimit), at: "#/limit")
         }
-    }
-
-    /// A validation error for the field `name`.
-    private static func fieldError(_ name: String, _ fieldError: Reason) -> Problem {
-        .invalid(fieldError, at: "#/\(name)")
     }
 }

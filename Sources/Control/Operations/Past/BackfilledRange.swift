@@ -56,9 +56,7 @@ struct BackfilledRange {
     func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
         let shift = timeline.delay(at: scheduledTimes.lowerBound) - delay
         guard shift != .zero else { return nil }
-        return scheduledTimes.lowerBound.advanced(
-            by: shift
-        )...scheduledTimes.upperBound.advanced(by: shift)
+        return (scheduledTimes.lowerBound + shift)...(scheduledTimes.upperBound + shift)
     }
 }
 

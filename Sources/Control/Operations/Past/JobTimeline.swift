@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// A job's past and present schedules, as one timeline.
 package struct JobTimeline: Sendable {
-    /// A stretch of time in which neither the job nor its calendars changed.
+    /// A period of time in which neither the job nor its calendars changed.
     package struct Span: Sendable {
         package let period: JobPeriod
         /// The exclusive start of the span.
@@ -111,7 +111,9 @@ package struct JobTimeline: Sendable {
     }
 
     /// The first scheduled time after `instant`, paused or not, under the schedule in effect then.
-    package func instant(after instant: Instant) -> Instant? {
+    package func instant(after instant: Instant) -> Instant? { first(after: instant, in: spans) }
+
+    private func first(after instant: Instant, in spans: some Sequence<Span>) -> Instant? {
         for span in spans where span.through > instant {
             let start = max(instant, span.after)
             if let due = span.schedule?.next(after: start), due <= span.through { return due }
@@ -154,11 +156,7 @@ package struct JobTimeline: Sendable {
 
     /// The first scheduled time after `instant` that is not paused.
     package func next(after instant: Instant) -> Instant? {
-        for span in spans where span.through > instant && !span.period.isPaused {
-            let start = max(instant, span.after)
-            if let due = span.schedule?.next(after: start), due <= span.through { return due }
-        }
-        return nil
+        first(after: instant, in: spans.lazy.filter { !$0.period.isPaused })
     }
 
     /// The latest scheduled time up to `limit` that was due to start by `end`, if an edit removed

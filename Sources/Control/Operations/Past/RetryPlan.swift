@@ -46,18 +46,12 @@ package struct RetryPlan: Equatable, Sendable {
                 && (attempt != nil || needs.isEmpty || steps[name]?.isStandalone == true)
             outcomes[name] = .skipped
             guard isMet || !isDownstream else { continue }
-            guard passesPause || !graph.isPaused(name, at: now) else {
+            guard passesPause || !job.isPaused(at: now) else {
                 paused.append(name)
                 continue
             }
             outcomes[name] = .succeeded
             if isDownstream { following.append(name) } else { jobs.append(name) }
         }
-    }
-}
-
-extension JobGraph {
-    fileprivate func isPaused(_ name: String, at now: Instant) -> Bool {
-        members[name]?.job.isPaused(at: now) == true
     }
 }

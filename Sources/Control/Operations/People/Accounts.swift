@@ -127,7 +127,9 @@ package struct Accounts: Sendable {
         by issuer: Issuer,
         lasting lifetime: Duration = linkLifetime
     ) throws(Problem) -> LoginSecret {
-        if let user = state.user, user.subject != nil { throw .managedByProvider(user.name) }
+        if let user = state.user, user.subject != nil {
+            throw Problems.people.userOfProvider(user.name)
+        }
         let code = LoginSecret(for: account)
         state.login.link = Login.Credential(
             id: code.id,
@@ -165,9 +167,5 @@ extension User {
 extension Problem {
     static func noUser(_ name: String) -> Self {
         .noSuch("user", name.sanitized)
-    }
-
-    static func managedByProvider(_ name: String) -> Self {
-        Problems.people.userOfProvider(name)
     }
 }

@@ -26,7 +26,7 @@ package struct NameHistory: Sendable {
         guard spans.count > 1 else { return Set(spans.map(\.name)) }
         let start = Instant(unixSeconds: day.daysSinceEpoch * 86_400)
         let earliest = start - Self.margin
-        let latest = start.advanced(by: .seconds(86_400) + Self.margin)
+        let latest = start + .seconds(86_400) + Self.margin
         let ends = spans.dropFirst().map(\.since) + [.endOfTime]
         return Set(zip(spans, ends).filter { $0.since < latest && $1 >= earliest }.map(\.0.name))
     }

@@ -39,7 +39,7 @@ extension BackfillService {
         return progress
     }
 
-    /// Cancels the starts of a backfill that have not begun; those under way continue.
+    /// Cancels the starts of a backfill that have not begun; those in progress continue.
     ///
     /// - Complexity: One commit for each 500 scheduled times.
     package func cancelBackfill(
@@ -54,7 +54,7 @@ extension BackfillService {
             + [record.cancelling(by: caller.name)]
         // Cancel from the end, so that no later start moves up and begins meanwhile.
         for starts in record.starts.slices(ofAtMost: BackfillOrder.limit).reversed() {
-            _ = try await runService.submit(.cancelStarts(Array(starts)), of: name, posting: writes)
+            _ = try await runs.submit(.cancelStarts(Array(starts)), of: name, posting: writes)
         }
         return try await backfill(id, as: caller)
     }

@@ -35,7 +35,7 @@ package struct Backfill: Equatable, Sendable {
 package struct BackfillService: OperationService {
     package let editor: Editor
 
-    var runService: RunService { RunService(editor: editor) }
+    var runs: RunService { RunService(editor: editor) }
 
     /// The job of a backfill.
     private struct BackfillTarget {
@@ -70,7 +70,7 @@ package struct BackfillService: OperationService {
         try options.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
-        try await runService.requireApprover(before: [record], caller)
+        try await runs.requireApprover(before: [record], caller)
         guard !options.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Problems.starts.parallelOfSerial(name))
         }
@@ -81,7 +81,7 @@ package struct BackfillService: OperationService {
         // A node of an earlier release would start the next scheduled time anyway.
         options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
-        try await runService.requireQueueCapacity(of: record, for: scheduledTimes.count) {
+        try await runs.requireQueueCapacity(of: record, for: scheduledTimes.count) {
             () throws(Problem) in
             try await write(scheduledTimes, of: subject, options, nil, caller, .dryRun).count(
                 where: \.isStart

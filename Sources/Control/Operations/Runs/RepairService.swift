@@ -10,7 +10,7 @@ package import Vocabulary
 package struct RepairService: OperationService {
     package let editor: Editor
 
-    var runService: RunService { RunService(editor: editor) }
+    var runs: RunService { RunService(editor: editor) }
 
     /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
     ///
@@ -31,13 +31,13 @@ package struct RepairService: OperationService {
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
         try caller.require(.retryRun)
-        let run = try await runService.run(run, of: caller)
+        let run = try await runs.run(run, of: caller)
         let requestKey = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
         if let attempt = try await ledger.value(requestKey)?.integer {
             return try await start(ofAttempt: Int(attempt), after: run, caller)
         }
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
-        try await runService.requireQueueCapacity(of: job)
+        try await runs.requireQueueCapacity(of: job)
         order.attempt = plan.attempt
         let isInChain =
             run.cause.isShard || ifValid { try Editor.decode(job) }?.links.isEmpty == false
@@ -51,7 +51,7 @@ package struct RepairService: OperationService {
                 .expire(requestKey, at: clock.now + .seconds(900)),
             ]
         guard
-            let attempt = try await runService.submit(
+            let attempt = try await runs.submit(
                 .rerun(order),
                 of: run.name.name,
                 run: run.id,
@@ -71,28 +71,16 @@ package struct RepairService: OperationService {
         as caller: Caller
     ) async throws(Problem) -> RetryPlan {
         try caller.require(.retryRun)
-        let run = try await runService.run(id, of: caller)
+        let run = try await runs.run(id, of: caller)
         let outcome: FlowOutcome
         if isWholeChain {
-            let first = try await runService.chain(of: id, caller).first
-            try await runService.requireApprover(
-                toRetry: run.key.scheduledTime,
-                from: first.name,
-                caller
-            )
-            let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-            try await runService.requireNotOvertaken(
-                for: order,
-                from: run.name.name,
-                at: run.key.scheduledTime,
-                caller
-            )
-            outcome = try await runService.submit(.dryRun(order), of: run.name.name, run: id)
+            let order = try await runs.retryOrder(forChainOf: id, caller).order
+            outcome = try await runs.submit(.dryRun(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
         }
-        let graph = try await runService.graph(around: run.name.name, as: caller)
-        let steps = try await runService.steps(in: graph, at: run.key.scheduledTime)
+        let graph = try await runs.graph(around: run.name.name, as: caller)
+        let steps = try await runs.steps(in: graph, at: run.key.scheduledTime)
         return RetryPlan(outcome, at: run.key.scheduledTime, in: graph, steps, now: clock.now)
     }
 
@@ -112,27 +100,22 @@ package struct RepairService: OperationService {
     ) async throws(Problem) -> RunRecord {
         try caller.require(.markRun)
         try options.check()
-        let run = try await runService.run(id, of: caller)
+        let run = try await runs.run(id, of: caller)
         try Self.refuse(ofTimer: run)
         let name = options.job ?? run.name.name
         _ = try await job(of: run)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
-        let graph = try await runService.graph(around: run.name.name, as: caller)
+        let graph = try await runs.graph(around: run.name.name, as: caller)
         guard graph.chainRoots[name] == graph.chainRoots[run.name.name] else {
             throw Problems.starts.jobNotInChain(name, id)
         }
         if case .approval = job.spec.task { throw Problems.starts.approvalNotMarked(name, id) }
         if case .ping = job.spec.task { throw Problems.starts.pingNotStarted(name) }
         let scheduledTime = run.key.scheduledTime
-        try await runService.requireApprover(before: [record], caller)
-        try await runService.requireApprover(
-            toRepeatAfter: [name],
-            in: graph,
-            at: scheduledTime,
-            caller
-        )
+        try await runs.requireApprover(before: [record], caller)
+        try await runs.requireApprover(toRepeatAfter: [name], in: graph, at: scheduledTime, caller)
         if !options.isForced, !job.links.followers.isEmpty,
-            let later = try await runService.overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runs.overtakingTime(of: name, at: scheduledTime, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
@@ -153,13 +136,13 @@ package struct RepairService: OperationService {
             + (options.why.isEmpty ? [] : ["reason: \(options.why)"])
             + (options.isForced ? ["force: true"] : [])
             + options.results.map { "result.\($0): \($1)" }.sorted()
-        _ = try await runService.submit(
+        _ = try await runs.submit(
             .mark(mark),
             of: name,
             run: id,
             posting: audit("run.mark", name, by: caller, diff: diff)
         )
-        return try await runService.run(markID, of: caller)
+        return try await runs.run(markID, of: caller)
     }
 
     /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
@@ -189,25 +172,25 @@ package struct RepairService: OperationService {
             // Any caller may request an approval again, because downstream jobs wait for the
             // decision.
             let isApproval = if case .approval = job.spec.task { true } else { false }
-            try await runService.requireApprover(
+            try await runs.requireApprover(
                 before: [record],
                 unlessGivenAt: isApproval ? scheduledTime : nil,
                 caller
             )
             let graph =
                 isAgain
-                ? try await runService.graph(around: name, as: caller)
+                ? try await runs.graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await runService.requireApprover(
+            try await runs.requireApprover(
                 toRepeatAfter: [name],
                 in: graph,
                 at: scheduledTime,
                 caller
             )
         }
-        let plan = try await runService.submit(.dryRun(.rerun(order)), of: name, run: run.id)
+        let plan = try await runs.submit(.dryRun(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.shards != nil,
-            let later = try await runService.overtakingTime(of: name, at: scheduledTime, caller)
+            let later = try await runs.overtakingTime(of: name, at: scheduledTime, caller)
         {
             throw Problems.starts.timeOvertaken(later, name)
         }
@@ -230,16 +213,13 @@ package struct RepairService: OperationService {
         let waiting = try await convertingErrors {
             try await store.waitingTriggers(of: run.key.job)
         }
+        let key = RunKey(job: run.key.job, scheduledTime: run.key.scheduledTime, attempt: attempt)
         return waiting.first {
-            $0.key.scheduledTime == run.key.scheduledTime && $0.key.attempt == attempt
+            $0.key.scheduledTime == key.scheduledTime && $0.key.attempt == attempt
         }
             ?? Trigger(
                 id: TriggerID(0),
-                key: RunKey(
-                    job: run.key.job,
-                    scheduledTime: run.key.scheduledTime,
-                    attempt: attempt
-                ),
+                key: key,
                 name: run.name,
                 cause: .manual(by: caller.name),
                 notBefore: clock.now

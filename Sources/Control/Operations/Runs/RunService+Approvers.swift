@@ -57,10 +57,7 @@ extension RunService {
         let steps = try await steps(in: graph, at: scheduledTime)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
-        let chain = graph.followers(of: first).filter {
-            graph.chainRoots[$0] == graph.chainRoots[first]
-        }
-        for name in [first] + chain {
+        for name in [first] + graph.followersInChain(of: first) {
             guard let spec = graph.members[name]?.job.spec,
                 steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
             else { continue }
@@ -87,11 +84,7 @@ extension RunService {
         _ caller: Caller
     ) async throws(Problem) {
         guard graph.hasApproval(closedTo: caller) else { return }
-        let downstream = Set(
-            names.flatMap { name in
-                graph.followers(of: name).filter { graph.chainRoots[$0] == graph.chainRoots[name] }
-            }
-        )
+        let downstream = Set(names.flatMap(graph.followersInChain))
         let steps = try await steps(in: graph, at: scheduledTime)
         var repeated: [ObjectRecord] = []
         // A job without a step may have run and been pruned, unless the chain has yet to reach it.
@@ -115,22 +108,18 @@ extension RunService {
         _ job: ObjectRecord,
         at scheduledTime: Instant?
     ) async throws(Problem) -> Bool {
-        guard let scheduledTime, let step = try await flowStep(of: job, at: scheduledTime) else {
-            return false
-        }
-        return step.phase == .ended && step.state == .succeeded
-    }
-
-    private func flowStep(
-        of job: ObjectRecord,
-        at scheduledTime: Instant
-    ) async throws(Problem) -> FlowStep? {
+        guard let scheduledTime else { return false }
         let key = RunKey(job: job.uid, scheduledTime: scheduledTime, attempt: 1)
-        return try await convertingErrors { try await store.steps(of: [key])[0] }
+        let step = try await convertingErrors { try await store.steps(of: [key])[0] }
+        return step?.phase == .ended && step?.state == .succeeded
     }
 }
 
 extension JobGraph {
+    fileprivate func followersInChain(of name: String) -> [String] {
+        followers(of: name).filter { chainRoots[$0] == chainRoots[name] }
+    }
+
     fileprivate func hasApproval(closedTo caller: Caller) -> Bool {
         members.values.contains { member in
             guard case .approval(let task) = member.job.spec.task else { return false }

@@ -10,15 +10,7 @@ extension RunService {
     /// - Returns: The jobs that run again; empty if there was nothing to fix.
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.require(.retryRun)
-        let (run, first) = try await chain(of: id, caller)
-        try await requireApprover(toRetry: run.key.scheduledTime, from: first.name, caller)
-        let order = FlowOrder.retry(first.uid, run.key.scheduledTime, by: caller.name)
-        try await requireNotOvertaken(
-            for: order,
-            from: run.name.name,
-            at: run.key.scheduledTime,
-            caller
-        )
+        let (order, run) = try await retryOrder(forChainOf: id, caller)
         return try await submit(order, "chain.retry", run, caller).jobs
     }
 
@@ -40,16 +32,12 @@ extension RunService {
 
     /// Kills the runs in a run's chain, and stops further starts for the same scheduled time.
     ///
-    /// - Returns: The jobs that were under way.
+    /// - Returns: The jobs that were in progress.
     package func killChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.require(.killRun)
         let (run, first) = try await chain(of: id, caller)
-        return try await submit(
-            .kill(first.uid, run.key.scheduledTime, by: caller.name),
-            "chain.kill",
-            run,
-            caller
-        ).jobs
+        let order = FlowOrder.kill(first.uid, run.key.scheduledTime, by: caller.name)
+        return try await submit(order, "chain.kill", run, caller).jobs
     }
 
     /// Approves or refuses a run that waits for approval; the first answer counts.
@@ -89,37 +77,29 @@ extension RunService {
         guard ended.ending.reason == decision else {
             throw Problems.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
-        // Have the node free the run's slot; if this order is lost, it does so at the deadline.
-        await fleet.send(
-            KillOrder(run: id, author: caller.name, grace: nil, requestedAt: clock.now),
-            to: run.node
-        )
+        await freeSlot(of: run, as: caller)
         return ended
     }
 
     /// Moves a waiting approval to another node, without counting against the approval.
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
         let reason = Reasons.endings.approvalMoved(run.node)
-        _ = try await submit(
-            .forceClose(run.key.job, run.id, .returned, reason: reason),
-            "run.move",
-            run,
-            caller
-        )
-        await fleet.send(
-            KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now),
-            to: run.node
-        )
+        let order = FlowOrder.forceClose(run.key.job, run.id, .returned, reason: reason)
+        _ = try await submit(order, "run.move", run, caller)
+        await freeSlot(of: run, as: caller)
+    }
+
+    /// Has the node free an approval's slot; if this order is lost, it does so at the deadline.
+    private func freeSlot(of run: RunRecord, as caller: Caller) async {
+        let order = KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now)
+        await fleet.send(order, to: run.node)
     }
 
     /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
     private func pendingApproval(after run: RunRecord) async throws(Problem) -> RunRecord {
         guard run.state == .returned || run.state == .lost else { return run }
-        let filter = RunFilter.matching(
-            job: run.key.job,
-            from: run.key.scheduledTime,
-            through: run.key.scheduledTime
-        )
+        let time = run.key.scheduledTime
+        let filter = RunFilter.matching(job: run.key.job, from: time, through: time)
         let later = try await editor.tenancy.runs(filter).filter {
             $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
         }

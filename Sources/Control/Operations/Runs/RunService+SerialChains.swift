@@ -5,6 +5,19 @@ internal import Manifests
 internal import Vocabulary
 
 extension RunService {
+    /// Builds the order that retries the chain of the run `id`, if `caller` may issue it.
+    func retryOrder(
+        forChainOf id: RunID,
+        _ caller: Caller
+    ) async throws(Problem) -> (order: FlowOrder, run: RunRecord) {
+        let (run, first) = try await chain(of: id, caller)
+        let time = run.key.scheduledTime
+        try await requireApprover(toRetry: time, from: first.name, caller)
+        let order = FlowOrder.retry(first.uid, time, by: caller.name)
+        try await requireNotOvertaken(for: order, from: run.name.name, at: time, caller)
+        return (order, run)
+    }
+
     /// Rejects a retry that would resume a chain midway with another scheduled time's data.
     func requireNotOvertaken(
         for order: FlowOrder,

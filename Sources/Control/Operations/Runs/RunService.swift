@@ -36,7 +36,20 @@ package struct RunService: OperationService {
         try expectation.check(record)
         let given = try job.spec.inputs(ofParameters: parameters)
         try await requireAccepted(given.under(InputName.parameterPrefix), downstreamOf: job, caller)
-        return try await start(record, given.merging(inputs) { $1 }, caller, id)
+        guard PingTask(record.body) == nil else {
+            throw Problems.starts.pingNotStarted(record.key.name)
+        }
+        try await requireApprover(before: [record], caller)
+        try await requireQueueCapacity(of: record)
+        let all = given.merging(inputs) { $1 }
+        let diff = all.map { "\($0): \($1)" }.sorted()
+        let key = record.key
+        let entry = audit("job.start", key.name, by: caller, diff: diff)
+        let trigger = try await convertingErrors {
+            try await store.trigger(key, id: id, author: caller.name, inputs: all, posting: entry)
+        }
+        await fleet.announceStarts()
+        return trigger
     }
 
     /// Throws if a downstream job would receive `parameters` that it does not accept.
@@ -139,36 +152,6 @@ package struct RunService: OperationService {
             throw Problems.starts.noSuchStart(id.sanitized, caller.tenant)
         }
         return cancelled
-    }
-
-    private func start(
-        _ record: ObjectRecord,
-        _ inputs: [String: String],
-        _ caller: Caller,
-        _ id: RequestID
-    ) async throws(Problem) -> Trigger {
-        guard PingTask(record.body) == nil else {
-            throw Problems.starts.pingNotStarted(record.key.name)
-        }
-        try await requireApprover(before: [record], caller)
-        try await requireQueueCapacity(of: record)
-        let job = record.key
-        let trigger = try await convertingErrors {
-            try await store.trigger(
-                job,
-                id: id,
-                author: caller.name,
-                inputs: inputs,
-                posting: audit(
-                    "job.start",
-                    job.name,
-                    by: caller,
-                    diff: inputs.map { "\($0): \($1)" }.sorted()
-                )
-            )
-        }
-        await fleet.announceStarts()
-        return trigger
     }
 
     /// Cancels the `triggers` that are still unclaimed.

@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// It is task-local, so operations need not pass it along.
 package final class NewTenants: Sendable {
-    /// Whether an operation may make a tenant.
+    /// Whether an operation may create a tenant.
     package enum Rule: Sendable { case allowed, refused }
 
     private static let current = TaskLocal<NewTenants?>(wrappedValue: nil)

@@ -86,7 +86,13 @@ package struct TenantService: OperationService {
         if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
             throw Problems.tenants.releaseLacksQuota(outdated, "runs")
         }
-        try requireQuotaSupport(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
+        // A member of release 0.2.0 would ignore the quotas that were added later.
+        let changed = Set(new.quotas.filter { old.quotas[$0.key] != $0.value }.keys)
+        let older = fleet.lacking(.extendedQuotas)
+        if !older.isEmpty, let name = changed.subtracting(Quota.legacyQuotas).map(\.rawValue).min()
+        {
+            throw Problems.tenants.releaseLacksQuota(older, name)
+        }
         let entry = audit(
             "tenant.\(stored.exists ? "update" : "create")",
             caller.tenant,
@@ -94,14 +100,5 @@ package struct TenantService: OperationService {
             diff: SpecDiff.lines(from: old.value, to: new.value)
         )
         return stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
-    }
-
-    /// Rejects `quotas` that a member of release 0.2.0 would ignore.
-    private func requireQuotaSupport(to quotas: [Quota: Int]) throws(Problem) {
-        let outdated = fleet.lacking(.extendedQuotas)
-        guard !outdated.isEmpty,
-            let quota = Set(quotas.keys).subtracting(Quota.legacyQuotas).map(\.rawValue).min()
-        else { return }
-        throw Problems.tenants.releaseLacksQuota(outdated, quota)
     }
 }

@@ -48,7 +48,7 @@ package struct TokenService: OperationService {
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
-    /// The unexpired tokens in ``tokens(of:as:)`` that the user `name` created.
+    /// The unexpired tokens in ``list(of:as:)`` that the user `name` created.
     func tokens(createdBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
         try await list(as: caller).filter { record in
             guard let scope = TokenScope(record) else { return false }
@@ -69,7 +69,7 @@ package struct TokenService: OperationService {
 
     /// Revokes a token and its sessions; members reject it once gossip has reached them.
     ///
-    /// - Throws: If `id` is not among ``tokens(of:as:)``.
+    /// - Throws: If `id` is not among ``list(of:as:)``.
     package func remove(
         _ id: String,
         of tenant: String? = nil,

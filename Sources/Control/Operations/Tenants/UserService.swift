@@ -85,7 +85,7 @@ package struct UserService: OperationService {
             state throws(Problem) in
             let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
             if changed.clusterRole != user.clusterRole { try caller.require(.governAccess) }
-            if user.subject != nil { throw .managedByProvider(name) }
+            if user.subject != nil { throw Problems.people.userOfProvider(name) }
             state.user = changed
             let isLockedOut = state.revoked.contains { $0 != "sessions" } && state.login.isLocked
             let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty

@@ -32,19 +32,17 @@ package struct HookDelivery: Sendable {
         let given = headers[name.lowercased()] ?? ""
         var offered = [given]
         var time: String?
+        func signature(of bytes: [UInt8]) -> String {
+            Hashing.hmacSHA256(bytes, key: Array(secret.utf8)).hexadecimal
+        }
         let expected: [String]
         switch hook.scheme {
-        case .github:
-            expected = ["sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal]
+        case .github: expected = ["sha256=" + signature(of: body)]
         case .stripe:
             offered = given.split(separator: ",").map(String.init)
             let stamp = offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? ""
             time = String(stamp)
-            expected = [
-                "v1="
-                    + Hashing.hmacSHA256(Array("\(stamp).".utf8) + body, key: Array(secret.utf8))
-                    .hexadecimal
-            ]
+            expected = ["v1=" + signature(of: Array("\(stamp).".utf8) + body)]
         case .standard:
             offered = given.split(separator: " ").map(String.init)
             let stamp = headers["webhook-timestamp"] ?? ""
@@ -134,7 +132,7 @@ package struct HookDelivery: Sendable {
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
         // Parse again, because `JSON.parseLeniently` has turned the nested numbers into strings.
-        let exact = ifValid { try JSON.parse(json) }.flatMap { self.value(at: path, in: $0) }
+        let exact = JSON.parseIfValid(json).flatMap { self.value(at: path, in: $0) }
         return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
     }
 

@@ -16,7 +16,7 @@ final class TimerBatcher: Sendable {
         let continuation: CheckedContinuation<Result, Never>
     }
 
-    private struct Line: Hashable {
+    private struct QueueKey: Hashable {
         let job: UID
         let revision: Revision
         let tenant: String
@@ -31,7 +31,7 @@ final class TimerBatcher: Sendable {
 
     private let editor: Editor
     /// The queued requests; a key is present as long as its commits are being sent.
-    private let queues = Mutex<[Line: [Request]]>([:])
+    private let queues = Mutex<[QueueKey: [Request]]>([:])
     private let capacities = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
     private let lastRefresh = Mutex<MonotonicInstant?>(nil)
@@ -66,7 +66,7 @@ final class TimerBatcher: Sendable {
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
-        let key = Line(job: job.uid, revision: job.revision, tenant: job.key.tenant)
+        let key = QueueKey(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else { return try await commit(changes, key, posting: writes) }
         let result: Result = await withCheckedContinuation { continuation in
             let isFirst = queues.withLock { queues -> Bool in
@@ -84,7 +84,7 @@ final class TimerBatcher: Sendable {
         return try result.get()
     }
 
-    private func sendAll(_ key: Line) async {
+    private func sendAll(_ key: QueueKey) async {
         while let batch = nextBatch(of: key) {
             do throws(Problem) {
                 var responses = try await commit(batch.flatMap(\.changes), key, posting: [])[...]
@@ -99,7 +99,7 @@ final class TimerBatcher: Sendable {
         }
     }
 
-    private func nextBatch(of key: Line) -> [Request]? {
+    private func nextBatch(of key: QueueKey) -> [Request]? {
         queues.withLock { queues in
             var count = 0
             var bytes = 0
@@ -124,7 +124,7 @@ final class TimerBatcher: Sendable {
 
     private func commit(
         _ changes: [TimerChange],
-        _ key: Line,
+        _ key: QueueKey,
         posting writes: [LedgerWrite]
     ) async throws(Problem) -> [TimerResponse] {
         let capacity = try await capacity(of: key.tenant)

@@ -88,9 +88,7 @@ package struct TimerService: OperationService {
     ///
     /// - Throws: If the job does not exist, or is outside the scope of the caller's app token.
     package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
-        try await accessibleJob(caller.job(name), as: caller) { key async throws(Problem) in
-            try await editor.record(key)
-        }.uid
+        try await accessibleJob(caller.job(name), as: caller).uid
     }
 
     /// Reads the timer `key` of the job `name`.
@@ -142,9 +140,7 @@ package struct TimerService: OperationService {
             let record: ObjectRecord
             let wanted: [TimerChange]
             do throws(Problem) {
-                record = try await accessibleJob(key, as: caller) { key async throws(Problem) in
-                    try await attempt == 0 ? replicaRecord(key) : editor.record(key)
-                }
+                record = try await accessibleJob(key, as: caller, fromReplica: attempt == 0)
                 let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Problems.timers.jobWithoutTimers(key.name) }
                 wanted = Array(try await changes(spec).dropFirst(responses.count))
@@ -176,24 +172,24 @@ package struct TimerService: OperationService {
     private func accessibleJob(
         _ key: ObjectKey,
         as caller: Caller?,
-        by read: (ObjectKey) async throws(Problem) -> ObjectRecord
+        fromReplica: Bool = false
     ) async throws(Problem) -> ObjectRecord {
-        guard let caller, let app = caller.app else { return try await read(key) }
+        func read() async throws(Problem) -> ObjectRecord {
+            guard fromReplica else { return try await editor.record(key) }
+            if let record = try await editor.replica.object(key), !record.isDeleted {
+                return record
+            }
+            // Only a webhook ever sees this error; other callers fall back to the store.
+            throw Problems.timers.noSuchHook()
+        }
+        guard let caller, let app = caller.app else { return try await read() }
         if caller.role != .worker, AppScope(codeOf: app).owns(key.name, nil) {
-            return try await read(key)
+            return try await read()
         }
         do throws(Problem) {
-            let record = try await read(key)
+            let record = try await read()
             if try timerBatcher.job(of: record).spec.task.app == app { return record }
         } catch  where error.kind == .notFound {}
         throw Problems.timers.timersOutsideApp(app, key.name.sanitized)
-    }
-
-    /// Reads a job from the replica.
-    ///
-    /// Only a webhook ever sees the error; other callers fall back to the store.
-    private func replicaRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        if let record = try await editor.replica.object(key), !record.isDeleted { return record }
-        throw Problems.timers.noSuchHook()
     }
 }

@@ -142,7 +142,7 @@ extension WindowService {
         let history = try await history(of: record, in: window)
         for span in history.spans(owedBy: window) {
             let skipped = history.skippedSpans
-            for scheduledTime in try await pauseService.scheduledTimes(
+            for scheduledTime in try await pauses.scheduledTimes(
                 of: record.uid,
                 interruptedIn: span,
                 butNotIn: skipped
@@ -150,7 +150,7 @@ extension WindowService {
                 try await requireUnpaused(record, job)
                 try await requireExists(window)
                 do throws(Problem) {
-                    _ = try await runService.retryChain(
+                    _ = try await runs.retryChain(
                         from: record.key.name,
                         at: scheduledTime,
                         as: caller
@@ -165,7 +165,7 @@ extension WindowService {
         if let overtaken { throw Problems.windows.overtaken(record.key.name, overtaken) }
         let gap = history.gap(in: window)
         if !gap.isEmpty,
-            let first = try await pauseService.scheduledTimes(of: record.uid, interruptedIn: gap)
+            let first = try await pauses.scheduledTimes(of: record.uid, interruptedIn: gap)
                 .first
         {
             throw Problems.windows.interruptionUnexplained(record.key.name, first)
@@ -180,7 +180,7 @@ extension WindowService {
     private func requireUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
         if job.isPaused(at: clock.now) { throw Problems.windows.awaitsPause(record.key.name) }
         guard !job.links.followers.isEmpty else { return }
-        for member in try await backfillService.chain(of: record)
+        for member in try await backfills.chain(of: record)
         where member.job?.pause(at: clock.now)?.until != nil {
             throw Problems.windows.awaitsPause(member.name)
         }
@@ -238,7 +238,7 @@ extension WindowService {
         }
         var deferredProblem: Problem?
         for options in owed + [unexplained].compactMap(\.self) {
-            let dryRun = try await backfillService.backfill(name, options, as: caller, .dryRun)
+            let dryRun = try await backfills.backfill(name, options, as: caller, .dryRun)
             let verdicts = dryRun.items.map(\.verdict)
             guard !verdicts.contains(.isUpcoming) else { return false }
             guard dryRun.next == nil else {
@@ -246,7 +246,7 @@ extension WindowService {
             }
             // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
-                try await backfillService.acceptedAt() >= window.plan.until
+                try await backfills.acceptedAt() >= window.plan.until
                 && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Problems.windows.historyUnknown(name, options.from, options.to)
@@ -258,7 +258,7 @@ extension WindowService {
         for (number, options) in owed.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
             try await requireExists(window)
-            _ = try await backfillService.backfill(name, options, as: caller, .change(id))
+            _ = try await backfills.backfill(name, options, as: caller, .change(id))
         }
         if let deferredProblem { throw deferredProblem }
         return true

@@ -11,7 +11,7 @@ extension WindowService {
         guard starts <= BackfillOptions.defaultLimit else {
             throw Problems.windows.tooManyStarts(job.key.name, starts, BackfillOptions.defaultLimit)
         }
-        if starts > 0 { try await runService.requireApprover(before: [job], caller) }
+        if starts > 0 { try await runs.requireApprover(before: [job], caller) }
     }
 
     /// Warnings about a chain that crosses the boundary of `window` at `job`.
@@ -39,7 +39,7 @@ extension WindowService {
             in: try await editor.timeline(of: head.record, head.job)
         )
         if window.plan.catchesUp {
-            try await runService.requireApprover(before: [record], caller)
+            try await runs.requireApprover(before: [record], caller)
             // In a serial chain, each scheduled time overwrites the data of the previous one.
             let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.interruptionLimit
             guard interruptions <= limit else {

@@ -12,9 +12,9 @@ package import Vocabulary
 package struct WindowService: OperationService {
     package let editor: Editor
 
-    var backfillService: BackfillService { BackfillService(editor: editor) }
-    var pauseService: PauseService { PauseService(editor: editor) }
-    var runService: RunService { RunService(editor: editor) }
+    var backfills: BackfillService { BackfillService(editor: editor) }
+    var pauses: PauseService { PauseService(editor: editor) }
+    var runs: RunService { RunService(editor: editor) }
 
     /// The windows of `tenant` that are not over, earliest first.
     package func list(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {

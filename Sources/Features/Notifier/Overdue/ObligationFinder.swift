@@ -40,12 +40,7 @@ struct ObligationFinder {
         self.listed = listed
         self.now = now
         cutoff = now - host.timings.obligationDelay
-        blockers = BlockerFinder(
-            store: host.store,
-            replica: host.replica,
-            editor: host.operations.editor,
-            members: members
-        )
+        blockers = host.blockerFinder(host.operations.editor, among: members)
     }
 
     /// Returns the obligations of all waiting starts and windows, and of the snapshot's jobs and
