@@ -148,7 +148,7 @@ extension Workshop {
             switch limit {
             case .silences: MessageKeys.silences
             case .windows: LedgerKind.window.key("acme ")
-            case .drains: AppRegistry.drainKey("acme")
+            case .drains: LedgerKind.workerDrain.key(in: "acme")
             case .executors: "local/executor/acme other "
             case .apps: LedgerKind.workerSets.key("acme ")
             }

@@ -1,7 +1,7 @@
 // How each job's newest run ended, without asking the store about every job each time.
 
-internal import Operations
 package import LockLease
+internal import Operations
 package import Vocabulary
 
 /// Caches each job's last run: queries the store once per job, then follows the event feed.

@@ -18,7 +18,7 @@ extension RunService {
     ///
     /// - Parameters:
     ///   - job: The job to start.
-    ///   - most: The number of starts requested.
+    ///   - requested: The number of starts requested.
     ///   - count: Returns how many of them would be queued. It is called only if not all would fit.
     /// - Throws: If the limit would be exceeded.
     /// - Complexity: One read of the store, O(pending starts of the job).

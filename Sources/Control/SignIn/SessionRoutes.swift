@@ -12,7 +12,7 @@ internal import Vocabulary
 /// `/v1/sessions` and `/v1/whoami`.
 struct SessionRoutes: Sendable {
     /// A request without path or query parameters.
-    private typealias Request<Body> = APIRequest<Nothing, Nothing, Body>
+    private typealias Request<Body: Payload> = APIRequest<Nothing, Nothing, Body>
 
     private static let signInBytes = 8_192
 

@@ -69,20 +69,6 @@ package struct WhyReport: Equatable, Sendable {
         entries.append(VerdictView.Line(topic, reason))
     }
 
-    /// Sets the verdict, and adds the line that explains it.
-    private mutating func conclude(
-        _ verdict: WhyVerdict,
-        _ topic: VerdictView.Line.Topic,
-        _ reason: Reason
-    ) {
-        self.verdict = verdict
-        add(topic, reason)
-    }
-
-    private mutating func suggest(_ command: String, _ effect: Reason? = nil) {
-        remedies.append(VerdictView.Remedy(.look, command, effect))
-    }
-
     private static func due(_ facts: WhyFacts) -> Reason {
         if let first = facts.chainRoot?.name {
             return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.upstreamJobs, first)
@@ -123,7 +109,7 @@ package struct WhyReport: Equatable, Sendable {
                     ? texts.nextTimerDue(first) : texts.oldestTimerDue(first, facts.timerWait)
             )
         }
-        suggest("rota timer list \(facts.name)", Reasons.remedies.seeTimers())
+        remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
     }
 
     // MARK: The verdict
@@ -131,8 +117,9 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.waiting.contains { $0.key.scheduledTime == facts.at }
         if let window = facts.window, facts.dueStatus == .due, facts.runs.isEmpty, !isWaiting {
-            conclude(.paused, .notRun, Reasons.why.caughtUpLater(window))
-            return suggest("rota window show \(window)")
+            verdict = .paused
+            add(.notRun, Reasons.why.caughtUpLater(window))
+            return remedies.append(.init(.look, "rota window show \(window)"))
         }
         // A skip range may span times that a calendar or an edit removed.
         let skip: SkipRange? =
@@ -166,7 +153,8 @@ package struct WhyReport: Equatable, Sendable {
         switch facts.dueStatus {
         case .excluded: verdict = .calendar
         case .withdrawn(let editedAt):
-            conclude(.skipped, .skipped, Reasons.why.withdrawnByEdit(editedAt))
+            verdict = .skipped
+            add(.skipped, Reasons.why.withdrawnByEdit(editedAt))
         case .noSchedule, .notDue: explainNotDue(facts)
         case .due: explainUndecided(facts)
         }
@@ -185,20 +173,18 @@ package struct WhyReport: Equatable, Sendable {
         if facts.step?.isFinished == true {
             explainPruned(facts)
         } else if first.hasBegun || facts.step != nil {
-            conclude(
-                .waiting,
-                .waiting,
-                Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil)
-            )
+            verdict = .waiting
+            add(.waiting, Reasons.waits.awaitsJobs(facts.job.spec.flow.upstreamJobs, nil))
             if facts.updatedAt > facts.at {
                 remedies.append(
                     .init(.retry, "rota run retry RUN --graph", Reasons.remedies.continueAsEdited())
                 )
             }
         } else {
-            conclude(.skipped, .notRun, Reasons.why.chainNotBegun(first.name))
+            verdict = .skipped
+            add(.notRun, Reasons.why.chainNotBegun(first.name))
             let command = "rota why \(first.name) --at \(facts.at)"
-            suggest(command, Reasons.remedies.seeWhy())
+            remedies.append(.init(.look, command, Reasons.remedies.seeWhy()))
         }
         return true
     }
@@ -206,7 +192,8 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func explainNotDue(_ facts: WhyFacts) {
         verdict = .notDue
         if facts.isDeleted {
-            conclude(.deleted, .deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
+            verdict = .deleted
+            add(.deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
             return
         }
         if facts.timers != nil, facts.dueStatus == .noSchedule { return }
@@ -219,7 +206,8 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .pruned
             return explainPrunedBackfill(facts)
         }
-        conclude(.unborn, .notRun, Reasons.why.jobCreatedLater(facts.createdAt))
+        verdict = .unborn
+        add(.notRun, Reasons.why.jobCreatedLater(facts.createdAt))
         if facts.dueStatus == .due { remedies.append(facts.backfill) }
     }
 
@@ -233,7 +221,8 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .toCome
             // A downstream job has its first job's schedule, but its own pauses.
             if facts.effective.isPaused || facts.job.isPaused(at: facts.at) {
-                conclude(.paused, .notRun, Reasons.why.unlessResumed())
+                verdict = .paused
+                add(.notRun, Reasons.why.unlessResumed())
                 remedies.append(facts.resuming())
             }
             explainPlacement(facts)
@@ -242,17 +231,19 @@ package struct WhyReport: Equatable, Sendable {
         if facts.at <= facts.createdAt { return explainBeforeCreation(facts) }
         if let cursor = facts.cursor, facts.at <= cursor { return explainPruned(facts) }
         if facts.effective.isPaused {
-            conclude(.paused, .notRun, Reasons.why.skippedOnResume())
+            verdict = .paused
+            add(.notRun, Reasons.why.skippedOnResume())
             return
         }
         if facts.job.isPaused(at: facts.now) {
-            conclude(.paused, .notRun, Reasons.why.unclaimedAtPause())
+            verdict = .paused
+            add(.notRun, Reasons.why.unclaimedAtPause())
             add(.more, Reasons.why.decidedOnResume())
             remedies.append(facts.resuming())
             return
         }
-        let age = facts.at.duration(to: facts.now).roundedForDisplay
-        conclude(.pending, .pending, Reasons.why.notClaimedYet(age))
+        verdict = .pending
+        add(.pending, Reasons.why.notClaimedYet(facts.at.duration(to: facts.now).roundedForDisplay))
         explainPlacement(facts)
     }
 
@@ -279,7 +270,8 @@ package struct WhyReport: Equatable, Sendable {
 
     /// Reports a time that became due after the cursor passed it; pruning cannot explain the gap.
     private mutating func explainPassedByCursor(_ facts: WhyFacts) {
-        conclude(.missed, .missed, Reasons.why.passedByClock())
+        verdict = .missed
+        add(.missed, Reasons.why.passedByClock())
         guard !facts.isDeleted else { return }
         remedies.append(facts.backfillAgain)
     }
@@ -330,7 +322,13 @@ package struct WhyReport: Equatable, Sendable {
         }
         if Self.isLost(last, facts) { verdict = .lost }
         if last.ending.lateState == .succeeded, !last.cause.isShard {
-            suggest("rota run mark \(last.id) succeeded", Reasons.remedies.acceptLateSuccess())
+            remedies.append(
+                .init(
+                    .look,
+                    "rota run mark \(last.id) succeeded",
+                    Reasons.remedies.acceptLateSuccess()
+                )
+            )
         }
         if verdict == .late, let rankingReason = Self.rankingReason(first, facts) {
             add(.turn, rankingReason)

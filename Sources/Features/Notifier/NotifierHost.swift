@@ -1,6 +1,5 @@
 // The notifier's interface to its member, and the sending of a message from that member.
 
-internal import Verdicts
 package import CronEval
 package import Gossip
 package import JobList
@@ -9,6 +8,7 @@ package import Messages
 package import Operations
 package import Platform
 package import Sealing
+internal import Verdicts
 package import Vocabulary
 
 /// A member that can send messages.

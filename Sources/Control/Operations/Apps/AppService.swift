@@ -79,10 +79,10 @@ package struct AppService: OperationService {
         if found.isEmpty { try await ensureAppCapacity(in: caller.tenant) }
         let former = found[key]
         let formerBuild = former?.count("build") ?? 0
-        let lastDeclared = former?["jobs"]?.object ?? [:]
+        let jobs = former?["jobs"]?.object ?? [:]
         let now = clock.now
         var sets = DeclaredSets(found[setsKey])
-        let undropped = lastDeclared.filter { $0.value["dropped"] == nil }
+        let undropped = jobs.filter { $0.value["dropped"] == nil }
         sets.adopt(Set(undropped.keys), of: formerBuild, at: now)
         let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
         let greatest = max(newestLiveBuild, isRecent ? formerBuild : 0)
@@ -99,17 +99,10 @@ package struct AppService: OperationService {
         let defended = sets.specsToKeep(present, against: specs, at: now)
         let kept = code.isOnlyWorker ? [:] : defended
         let contested = sets.contested(since: cutoff)
-        var plan = CodePlan(
-            app: app,
-            lastDeclared: lastDeclared,
-            moment: await clock.timestamp(),
-            editor: editor,
-            caller: caller
-        )
+        let moment = await clock.timestamp()
+        var plan = CodePlan(app: app, jobs: jobs, moment: moment, editor: editor, caller: caller)
         try await plan.planEdits(specs.merging(kept) { $1 }, sparing: sets.names)
-        let next: Value = [
-            "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.lastDeclared),
-        ]
+        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.jobs)]
         let isChanged = former?["jobs"] != next["jobs"] || former?["build"] != next["build"]
         let writes =
             LedgerWrite.replace(key, former, by: next)

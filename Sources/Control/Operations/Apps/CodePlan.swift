@@ -14,7 +14,7 @@ struct CodePlan {
 
     let app: String
     /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
-    var lastDeclared: [String: Value]
+    var jobs: [String: Value]
     let moment: Instant
     let editor: Editor
     let caller: Caller
@@ -39,7 +39,7 @@ struct CodePlan {
         _ specs: [String: Value],
         sparing named: Set<String>
     ) async throws(Problem) {
-        let names = Set(specs.keys).union(lastDeclared.keys).sorted()
+        let names = Set(specs.keys).union(jobs.keys).sorted()
         var present: [String: (record: ObjectRecord, job: Job)] = [:]
         for name in names {
             if let record = try await editor.current(caller.job(name)) {
@@ -51,7 +51,7 @@ struct CodePlan {
             if let (record, job) = present[name] {
                 try await planChange(job, record, to: specs[name])
             } else if let spec = specs[name] {
-                guard lastDeclared.updateValue(["spec": spec], forKey: name) != ["spec": spec]
+                guard jobs.updateValue(["spec": spec], forKey: name) != ["spec": spec]
                 else {
                     results.append(Outcome(name, .unchanged, kept: ["deleted"]))
                     continue
@@ -63,7 +63,7 @@ struct CodePlan {
                 edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
                 results.append(Outcome(name, .create))
             } else {
-                lastDeclared[name] = nil
+                jobs[name] = nil
             }
         }
     }
@@ -75,8 +75,8 @@ struct CodePlan {
     ) async throws(Problem) {
         let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
-            if spec == nil { lastDeclared[name] = lastDeclared[name]?.with(["dropped": true]) }
-            guard lastDeclared[name] != nil else {
+            if spec == nil { jobs[name] = jobs[name]?.with(["dropped": true]) }
+            guard jobs[name] != nil else {
                 throw Problems.apps.jobNotOwnedByApp(name, app)
             }
             return results.append(Outcome(name, .unchanged, kept: ["worker"]))
@@ -92,11 +92,11 @@ struct CodePlan {
             let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var present = job.spec
             // Rota chose the anchor, so do not report it as a user's change.
-            if lastDeclared[name]?["spec"]?[Self.anchorField] == nil {
+            if jobs[name]?["spec"]?[Self.anchorField] == nil {
                 present.rules.bounds.anchor = nil
             }
             var merge = SpecMerge(
-                former: lastDeclared[name]?["spec"] ?? [:],
+                former: jobs[name]?["spec"] ?? [:],
                 next: spec,
                 present: JobDocument.encodeSpec(present),
                 granted: foreign
@@ -113,13 +113,13 @@ struct CodePlan {
             )
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.setting(.undeclared(by: app), to: false, at: moment)
-            lastDeclared[name] = ["spec": spec]
+            jobs[name] = ["spec": spec]
             results.append(
                 Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
             )
-        } else if lastDeclared[name]?["dropped"] == nil {
+        } else if jobs[name]?["dropped"] == nil {
             changed = job.setting(.undeclared(by: app), to: true, at: moment)
-            lastDeclared[name] = lastDeclared[name]?.with(["dropped": true])
+            jobs[name] = jobs[name]?.with(["dropped": true])
             results.append(Outcome(name, .pause))
         }
         if changed != job {

@@ -140,7 +140,7 @@ package struct ForeignJobService: OperationService {
         of job: String,
         as caller: Caller
     ) async throws(Problem) -> [ObjectEdit] {
-        let key = ObjectKey(tenant: caller.tenant, kind: .secret, name: URLSecret.name(of: job))
+        let key = caller.key(.secret, URLSecret.name(of: job))
         return try await editor.current(key).map { [Editor.delete($0, expecting: .any)] } ?? []
     }
 

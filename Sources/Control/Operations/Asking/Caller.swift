@@ -65,11 +65,9 @@ package struct Caller: Equatable, Sendable {
             in: tenant
         )
     }
-}
 
-extension Caller {
     /// The key of the job `name` in the caller's tenant.
-    func job(_ name: String) -> ObjectKey { ObjectKey(tenant: tenant, kind: .job, name: name) }
+    func job(_ name: String) -> ObjectKey { key(.job, name) }
 
     /// The key of the object `name` in the caller's tenant.
     func key(_ kind: ObjectKind, _ name: String) -> ObjectKey {

@@ -43,12 +43,8 @@ package struct Backup: OperationService {
         if let unfinished = try await editor.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
         }
-        let identity = try await convertingErrors { try await store.identify() }
-        return BackupIdentity(
-            id: RequestID.random.text,
-            createdAt: clock.now,
-            revision: identity.head.revision
-        )
+        let revision = try await editor.storeRevision()
+        return BackupIdentity(id: RequestID.random.text, createdAt: clock.now, revision: revision)
     }
 
     /// The objects after `key`, and the key to continue after, which is `nil` at the end.
@@ -58,9 +54,27 @@ package struct Backup: OperationService {
         after key: ObjectKey?,
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        let page = try await objectPage(after: key, since: start)
-        if page.next == nil { try await requireNoRename(since: start) }
-        return page
+        let all = try await convertingErrors {
+            try await store.snapshot(after: key, limit: Self.objectLimit).records
+        }
+        var (page, size) = ([ObjectRecord](), 0)
+        for record in all {
+            size += record.body.count
+            guard page.isEmpty || size <= Self.pageBytes else { break }
+            page.append(record)
+        }
+        // A deleted job still has its runs.
+        let records = page.filter { $0.isDeleted ? $0.key.kind == .job : $0.key.kind.isBackedUp }
+        let jobs = records.filter { $0.key.kind == .job }
+        let cursors = try await convertingErrors { try await store.cursors(of: jobs.map(\.uid)) }
+        let named = try await newReferents(of: records, since: start).filter { referent in
+            !records.contains { $0.key == referent.key }
+        }
+        let objects = (named + records).map {
+            SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
+        }
+        if page.isEmpty { try await requireNoRename(since: start) }
+        return (objects, page.last?.key)
     }
 
     /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
@@ -79,38 +93,11 @@ package struct Backup: OperationService {
         }
     }
 
-    private func objectPage(
-        after key: ObjectKey?,
-        since start: Revision
-    ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
-        try await convertingErrors {
-            var (page, size) = ([ObjectRecord](), 0)
-            for record in try await store.snapshot(after: key, limit: Self.objectLimit).records {
-                size += record.body.count
-                guard page.isEmpty || size <= Self.pageBytes else { break }
-                page.append(record)
-            }
-            // A deleted job still has its runs.
-            let records = page.filter {
-                $0.isDeleted ? $0.key.kind == .job : $0.key.kind.isBackedUp
-            }
-            let jobs = records.filter { $0.key.kind == .job }
-            let cursors = try await store.cursors(of: jobs.map(\.uid))
-            let named = try await newReferents(of: records, since: start).filter { referent in
-                !records.contains { $0.key == referent.key }
-            }
-            let objects = (named + records).map {
-                SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
-            }
-            return (objects, page.last?.key)
-        }
-    }
-
     /// The new objects that `records` edited during the backup refer to, and whose page has passed.
     private func newReferents(
         of records: [ObjectRecord],
         since start: Revision
-    ) async throws(StoreError) -> [ObjectRecord] {
+    ) async throws(Problem) -> [ObjectRecord] {
         var keys: Set<ObjectKey> = []
         for record in records where record.revision > start {
             // Leave out jobs, which would need their cursors and their own references too.
@@ -119,8 +106,8 @@ package struct Backup: OperationService {
         }
         var referents: [ObjectRecord] = []
         for key in keys.sorted() {
-            guard let record = try await store.object(key) else { continue }
-            if !record.isDeleted, record.revision > start { referents.append(record) }
+            guard let record = try await editor.current(key) else { continue }
+            if record.revision > start { referents.append(record) }
         }
         return referents
     }

@@ -75,7 +75,9 @@ extension Editor {
     ) async throws(Problem) -> [Replacement] {
         var linked: [Replacement] = []
         for edit in edits { linked.append((edit, try await current(edit.sourceKey))) }
-        let own = linked.filter { $0.0.key.kind == .job }.map { EditedJob($0.0, replacing: $0.1) }
+        let own = linked.filter { $0.0.key.kind == .job }.map {
+            EditedJob(edit: $0, former: $1, job: $0.job)
+        }
         let stored = try await neighbours(of: own, in: tenant)
         var members = stored.mapValues(\.member)
         for one in own {
@@ -190,12 +192,6 @@ private struct EditedJob {
     let former: ObjectRecord?
     /// The job after the edit; `nil` if it is deleted.
     let job: Job?
-
-    init(_ edit: ObjectEdit, replacing former: ObjectRecord?) {
-        self.edit = edit
-        self.former = former
-        job = edit.job
-    }
 
     /// Whether the job is new, gets a longer spec, or gains a job in `after`.
     var grows: Bool {

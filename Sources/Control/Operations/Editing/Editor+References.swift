@@ -1,8 +1,8 @@
 // Checks edits that refer to other objects, or delete objects that are referred to.
 
-internal import Gossip
 internal import Documents
 internal import Fields
+internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Manifests

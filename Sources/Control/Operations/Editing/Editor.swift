@@ -134,11 +134,10 @@ package struct Editor: Sendable {
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
-        if edits.contains(where: {
+        let createsJob = edits.contains {
             $0.key.kind == .job && $0.expecting == .absent && $0.body != nil
-        }) {
-            try clock.requireAccurateClock()
         }
+        if createsJob { try clock.requireAccurateClock() }
         let batch = try await retryingUnknownOutcome {
             try await store.commit(edits, id: id, author: caller.name, posting: writes)
         }

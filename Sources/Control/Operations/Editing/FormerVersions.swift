@@ -1,8 +1,8 @@
 // The versions of one job that the ledger keeps.
 
-internal import Fields
 internal import API
 internal import Documents
+internal import Fields
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

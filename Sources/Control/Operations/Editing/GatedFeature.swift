@@ -70,9 +70,9 @@ struct GatedFeature: Sendable {
         let outdated = fleet.lacking(feature)
         guard !outdated.isEmpty else { return }
         for (edit, former) in steps where kind == nil || edit.key.kind == kind {
-            if edit.body.map(isInBody) == true, (former?.body).map(isInBody) != true {
-                throw Problems.edits.releaseLacksFeature(edit.key.name, name, outdated, verb)
-            }
+            let isAdded = edit.body.map(isInBody) == true && (former?.body).map(isInBody) != true
+            guard isAdded else { continue }
+            throw Problems.edits.releaseLacksFeature(edit.key.name, name, outdated, verb)
         }
     }
 }

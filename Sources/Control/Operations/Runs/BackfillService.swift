@@ -106,10 +106,8 @@ package struct BackfillService: OperationService {
     }
 
     /// The job's schedules over time, using the calendars in this member's replica.
-    package func timeline(
-        of record: ObjectRecord,
-        _ job: Job
-    ) async throws(Problem) -> JobTimeline {
+    package func timeline(of record: ObjectRecord, _ job: Job) async throws(Problem) -> JobTimeline
+    {
         try await editor.timeline(of: record, job)
     }
 

@@ -151,10 +151,8 @@ package struct Tenancy: Sendable {
 
     /// Deletes the ledger entries of the tenant `name`, if its removal is unfinished.
     func finishRemoval(of name: String) async throws(Problem) {
-        try await finishRemoval(
-            of: name,
-            stored: try await ledger.value(LedgerKind.removal.key(name))
-        )
+        let stored = try await ledger.value(LedgerKind.removal.key(name))
+        try await finishRemoval(of: name, stored: stored)
     }
 
     private func finishRemoval(of name: String, stored: Value?) async throws(Problem) {

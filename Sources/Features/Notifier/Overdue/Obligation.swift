@@ -58,9 +58,9 @@ package struct Obligation: Sendable {
             work = .takeover(run.id)
         } else if let machine {
             work = .podDeletion(run.id, machine: machine)
-        } else if let kill = run.kill, kill.requestedAt+(kill.grace ?? grace) <= cutoff {
+        } else if let kill = run.kill, kill.requestedAt + (kill.grace ?? grace) <= cutoff {
             work = .kill(run.id)
-        } else if let timeout, max(run.claimedAt, editedAt)+(timeout + grace) <= cutoff {
+        } else if let timeout, max(run.claimedAt, editedAt) + (timeout + grace) <= cutoff {
             work = .timeout(run.id)
         } else {
             return nil
