@@ -63,6 +63,10 @@ package struct AppService: OperationService {
         let build: Int
         let specs: [String: Value]
         let isOnlyWorker: Bool
+
+        var unchangedResults: [DeclarationView.Outcome] {
+            specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
+        }
     }
 
     private func commit(
@@ -89,8 +93,7 @@ package struct AppService: OperationService {
         guard build >= greatest else {
             sets.recordSuperseded(Set(specs.keys), at: now)
             try await post(sets, over: found[setsKey], at: setsKey)
-            let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
-            return DeclarationView(results, supersededBy: greatest)
+            return DeclarationView(code.unchangedResults, supersededBy: greatest)
         }
         let cutoff = now - timings.contestedJob
         let wasContested = !sets.contested(since: cutoff).isEmpty
