@@ -1,11 +1,22 @@
-// Converts a `Problem` to an HTTP error response, as in RFC 9457.
+// Converts errors to a `Problem`, and that to an HTTP error response, as in RFC 9457.
 
 internal import API
 internal import Documents
 package import HTTPService
+internal import LockLease
+internal import Manifests
 package import Vocabulary
 
 extension Problem {
+    /// Runs `work`, and throws its error as a problem; one of an unknown type becomes a 503.
+    package static func translating<Output>(
+        _ work: () async throws -> Output
+    ) async throws(Problem) -> Output {
+        do { return try await work() } catch {
+            throw error as? Problem ?? Problem(error as? StoreError ?? .unavailable("\(error)"))
+        }
+    }
+
     package var response: HTTPResponse {
         var headers = [(name: "Content-Type", value: ProblemView.mediaType)]
         switch kind {

@@ -27,11 +27,9 @@ extension Route {
     package init<Path, Query, Body, Response>(
         _ endpoint: Endpoint<Path, Query, Body, Response>,
         _ access: Access,
-        _ response:
-            @escaping @Sendable (APIRequest<Path, Query, Body>) async throws(Problem) ->
-            Response
+        _ response: @escaping @Sendable (APIRequest<Path, Query, Body>) async throws -> Response
     ) {
-        self.init(endpoint, access) { request async throws(Problem) -> Reply<Response> in
+        self.init(endpoint, access) { request -> Reply<Response> in
             .json(try await response(request))
         }
     }
@@ -41,8 +39,7 @@ extension Route {
         _ endpoint: Endpoint<Path, Query, Body, Response>,
         _ access: Access,
         replying reply:
-            @escaping @Sendable (APIRequest<Path, Query, Body>) async throws(Problem) ->
-            Reply<Response>
+            @escaping @Sendable (APIRequest<Path, Query, Body>) async throws -> Reply<Response>
     ) {
         let about = endpoint.descriptor
         let captures = about.captures
@@ -60,7 +57,7 @@ extension Route {
                 query: try Query(query: call.request.query),
                 body: takesBytes ? Body() : try Body(of: call, isStrict: access.isStrict)
             )
-            switch try await reply(request) {
+            switch try await Problem.translating({ try await reply(request) }) {
             case .other(let response): return response
             case .json(let answer, let status, let headers):
                 let status = status ?? about.statuses.first ?? 200

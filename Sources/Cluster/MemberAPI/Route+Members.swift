@@ -14,7 +14,7 @@ extension Route {
     package static func readiness(
         _ checks: @escaping @Sendable () async throws(Problem) -> [String]
     ) -> Self {
-        Self(Endpoints.readiness, .open) { _ async throws(Problem) in
+        Self(Endpoints.readiness, .open) { _ in
             .other(.text(try await checks().map { "[+]\($0) ok\n" }.joined() + "ready\n"))
         }
         .counted(as: .probe)

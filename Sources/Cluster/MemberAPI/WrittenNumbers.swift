@@ -37,7 +37,7 @@ extension Route {
 enum WrittenNumbers {
     /// The longest number that is quoted in full, in characters.
     private static let limit = 40
-    /// The words that precede the value in a fault's message.
+    /// The words that precede the value in a field error's message.
     private static let valuePrefix = "this is "
 
     /// Parses a request body, keeping the original text of a manifest's string fields.
@@ -74,7 +74,7 @@ enum WrittenNumbers {
 
     /// Rewrites `problem` to quote numbers as sent, such as `12e4` instead of `120000.0`.
     ///
-    /// - Complexity: O(bytes of the body) if a fault is about a value, else O(faults).
+    /// - Complexity: O(bytes of the body) if an error is about a value, else O(errors).
     static func restoringSpelling(in problem: Problem, as body: [UInt8]) -> Problem {
         guard problem.errors.contains(where: { $0.detail.contains(valuePrefix) }),
             let read = JSON.parseIfValid(body), let written = Self.read(body)

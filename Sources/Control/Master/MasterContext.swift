@@ -73,9 +73,7 @@ struct MasterContext: Sendable {
     /// The listed members, plus nodes that are known only from their sessions in the store.
     func allMembers() async throws(Problem) -> [Member] {
         let listed = await listedMembers()
-        return try await withStore { store async throws(StoreError) in
-            try await store.members(completing: listed, as: .suspect)
-        }
+        return try await withStore { try await $0.members(completing: listed, as: .suspect) }
     }
 
     /// The one tenant that is named, or else all of them.
@@ -85,20 +83,14 @@ struct MasterContext: Sendable {
 
     /// Calls the store, converting its errors to `Problem`.
     func withStore<Answer: Sendable>(
-        _ body: (any LeaseStore) async throws(StoreError) -> Answer
+        _ body: (any LeaseStore) async throws -> Answer
     ) async throws(Problem) -> Answer {
-        do throws(StoreError) {
-            return try await body(store)
-        } catch {
-            throw Problem(error)
-        }
+        try await Problem.translating { try await body(store) }
     }
 
     /// The sessions that are alive, to tell open runs from lost ones.
     func liveSessions() async throws(Problem) -> Set<SessionID> {
-        let views = try await withStore { store async throws(StoreError) in
-            try await store.sessions()
-        }
+        let views = try await withStore { try await $0.sessions() }
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 

@@ -31,7 +31,7 @@ package struct TopicFeed: Sendable {
 
     /// The `/v1/events` route, identical on masters and nodes.
     package var route: Route {
-        Route(Endpoints.events, .role(.reader)) { request async throws(Problem) in
+        Route(Endpoints.events, .role(.reader)) { request in
             .other(try await respond(request.call, topics: request.query.topics))
         }
     }

@@ -70,16 +70,12 @@ struct LogLocator {
     private func originalLog(of run: RunRecord) async throws(Problem) -> RemoteLog {
         let known = proxy.members().first { $0.name == run.node }
         if let known, known.isPresent { return remoteLog(of: run, at: known.httpAddress) }
-        var address: String?
-        do throws(StoreError) {
+        let address = try await Problem.translating { () -> String? in
             // Never call a removed host: that would send the current member token to its new owner.
-            if MemberRemoval(try await proxy.store.object(MemberDocument.key(of: run.node))) == nil
-            {
-                let session = try await proxy.store.sessions().last { $0.node.name == run.node }
-                address = known?.httpAddress ?? session?.node.address
-            }
-        } catch {
-            throw Problem(error)
+            let record = try await proxy.store.object(MemberDocument.key(of: run.node))
+            guard MemberRemoval(record) == nil else { return nil }
+            let session = try await proxy.store.sessions().last { $0.node.name == run.node }
+            return known?.httpAddress ?? session?.node.address
         }
         guard let address else {
             throw Problems.logs.logNodeGone(run.id, run.node)

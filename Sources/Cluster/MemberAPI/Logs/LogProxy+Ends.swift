@@ -27,10 +27,7 @@ extension LogProxy {
     }
 
     private func task(of run: RunRecord) async throws(Problem) -> TaskSpec? {
-        let record: ObjectRecord?
-        do throws(StoreError) { record = try await store.object(run.name) } catch {
-            throw Problem(error)
-        }
+        let record = try await Problem.translating { try await store.object(run.name) }
         guard let record, record.uid == run.key.job else { return nil }
         return JobDocument.salvage(record.body)?.job.spec.task
     }

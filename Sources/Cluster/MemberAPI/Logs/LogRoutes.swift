@@ -16,7 +16,7 @@ package struct LogRoutes: Sendable {
 
     package var routes: [Route] {
         [
-            Route(Endpoints.log, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.log, .role(.reader)) { request in
                 .other(try await log(request))
             },
             Route(Endpoints.searchLog, .role(.reader), search),

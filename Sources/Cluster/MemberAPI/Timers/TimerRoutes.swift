@@ -37,10 +37,10 @@ package struct TimerRoutes: Sendable {
         let access = Access.roleOrApp(Permission.changeTimers.role)
         return [
             Route(Endpoints.setTimer, access, replying: set),
-            Route(Endpoints.cancelTimer, access) { request async throws(Problem) in
+            Route(Endpoints.cancelTimer, access) { request in
                 try await change(.cancel, request.path, request.call)
             },
-            Route(Endpoints.retryTimer, access) { request async throws(Problem) in
+            Route(Endpoints.retryTimer, access) { request in
                 try await change(.retry, request.path, request.call)
             },
             Route(Endpoints.changeTimers, access, batch),

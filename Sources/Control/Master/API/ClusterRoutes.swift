@@ -25,7 +25,7 @@ struct ClusterRoutes: Sendable {
             .metrics { await MasterMetrics.text(of: master, for: $0) },
             Route(Endpoints.index, .role(.reader)) { _ in index },
             .openAPI("Cron for a fleet.") { MasterAPI.routes(master) },
-            Route(Endpoints.cluster, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.cluster, .role(.reader)) { request in
                 try await cluster(for: request.call)
             },
             master.events.route,
@@ -42,7 +42,7 @@ struct ClusterRoutes: Sendable {
     }
 
     private func checks() async throws(Problem) -> [String] {
-        _ = try await master.withStore { store async throws(StoreError) in try await store.pulse() }
+        _ = try await master.withStore { try await $0.pulse() }
         return ["store", "list"]
     }
 
@@ -53,9 +53,7 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = tenant
         let running = try await master.openRuns(open)
-        let timers = try await master.withStore { store async throws(StoreError) in
-            try await store.openTimerRuns(in: tenant)
-        }
+        let timers = try await master.withStore { try await $0.openTimerRuns(in: tenant) }
         let incidents = try await CurrentIncidents(master, of: tenant, using: .store)
         var view = ClusterView()
         view.tenant = tenant ?? "*"

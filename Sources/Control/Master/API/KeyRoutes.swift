@@ -55,27 +55,19 @@ struct KeyRoutes: Sendable {
             throw Problems.hosts.memberToForgetPresent("\(name)")
         }
         let key = SecretKey.random()
-        let author = call.principal.name
-        let ring: KeyRing
-        do throws(KeyChangeError) {
-            ring = try await master.keys.add(
+        let diff = forgetting.map { "forget: \($0)" }
+        let ring = try await master.withKeys { keys async throws(KeyChangeError) in
+            try await keys.add(
                 key,
                 forgetting: Set(forgetting),
                 at: master.clock.now,
-                by: author,
-                audit: master.audit(
-                    "key.add",
-                    key.fingerprint,
-                    call,
-                    diff: forgetting.map { "forget: \($0)" }
-                )
+                by: call.principal.name,
+                audit: master.audit("key.add", key.fingerprint, call, diff: diff)
             )
-        } catch {
-            throw Problem(error)
         }
         guard let entry = ring.entries.last else { throw Problems.hosts.noKey() }
         let isNew = entry.key == key
-        log("key.added", entry, call, [isNew ? "new" : "waiting already"])
+        log("key.added", entry, call, note: isNew ? "new" : "waiting already")
         return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
     }
 
@@ -84,7 +76,7 @@ struct KeyRoutes: Sendable {
     ) async throws(Problem) -> ChangedKeyView {
         let call = request.call
         let id = try key(request.path)
-        let ring = try await change { ring throws(KeyRingError) in
+        let ring = try await master.changeKeys { ring throws(KeyRingError) in
             guard ring[id] != nil else {
                 throw .noSuchKey(id, have: ring.entries.map(\.id))
             }
@@ -98,7 +90,7 @@ struct KeyRoutes: Sendable {
                 "lacking": .of(lacking.map(\.text))
             ])
         }
-        let changed = try await change(audit: master.audit("key.use", "\(id)", call)) {
+        let changed = try await master.changeKeys(audit: master.audit("key.use", "\(id)", call)) {
             ring throws(KeyRingError) in try ring.using(id)
         }
         if let entry = changed[id] { log("key.used", entry, call) }
@@ -111,7 +103,7 @@ struct KeyRoutes: Sendable {
         let call = request.call
         let id = try key(request.path)
         // First check for errors that don't depend on which members encrypt with the key.
-        let ring = try await change { ring throws(KeyRingError) in
+        let ring = try await master.changeKeys { ring throws(KeyRingError) in
             _ = try ring.removing(id)
             return ring
         }
@@ -123,7 +115,8 @@ struct KeyRoutes: Sendable {
                     "sealing": .of(encrypting.map(\.text))
                 ])
         }
-        let changed = try await change(audit: master.audit("key.delete", "\(id)", call)) {
+        let changed = try await master.changeKeys(audit: master.audit("key.delete", "\(id)", call))
+        {
             ring throws(KeyRingError) in
             ring[id] == nil ? ring : try ring.removing(id)
         }
@@ -156,30 +149,30 @@ struct KeyRoutes: Sendable {
         return KeyID(number)
     }
 
-    private func change(
-        audit: AuditEntry? = nil,
-        _ change: (KeyRing) throws(KeyRingError) -> KeyRing
-    ) async throws(Problem) -> KeyRing {
-        do throws(KeyChangeError) {
-            return try await master.keys.change(audit: audit, change)
-        } catch {
-            throw Problem(error)
-        }
-    }
-
-    private func log(
-        _ event: String,
-        _ entry: KeyRing.Entry,
-        _ call: Call,
-        _ notes: [String] = []
-    ) {
+    private func log(_ event: String, _ entry: KeyRing.Entry, _ call: Call, note: String = "") {
         master.log.info(
             event,
             [
                 "key": "\(entry.id)", "fingerprint": entry.key.fingerprint,
-                "by": call.principal.name, "note": notes.joined(separator: " "),
+                "by": call.principal.name, "note": note,
             ]
         )
+    }
+}
+
+extension MasterContext {
+    /// Calls the key manager, converting its errors to `Problem`.
+    func withKeys(
+        _ body: (KeyManager) async throws(KeyChangeError) -> KeyRing
+    ) async throws(Problem) -> KeyRing {
+        do { return try await body(keys) } catch { throw Problem(error) }
+    }
+
+    func changeKeys(
+        audit: AuditEntry? = nil,
+        _ change: (KeyRing) throws(KeyRingError) -> KeyRing
+    ) async throws(Problem) -> KeyRing {
+        do { return try await keys.change(audit: audit, change) } catch { throw Problem(error) }
     }
 }
 

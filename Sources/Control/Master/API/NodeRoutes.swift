@@ -16,10 +16,10 @@ struct NodeRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.nodes, .role(.reader), list),
-            Route(Endpoints.drainNode, .to(.drainNode)) { request async throws(Problem) in
+            Route(Endpoints.drainNode, .to(.drainNode)) { request in
                 try await change(request, to: request.body)
             },
-            Route(Endpoints.undrainNode, .to(.drainNode)) { request async throws(Problem) in
+            Route(Endpoints.undrainNode, .to(.drainNode)) { request in
                 try await change(request, to: nil)
             },
             Route(Endpoints.removeMember, .clusterRole(.admin), remove),
@@ -29,9 +29,7 @@ struct NodeRoutes: Sendable {
     private func list(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> Listing<MemberView, Nothing> {
-        let sessions = try await master.withStore { store async throws(StoreError) in
-            try await store.sessionsCountingTimers()
-        }
+        let sessions = try await master.withStore { try await $0.sessionsCountingTimers() }
         let snapshot = await MemberSnapshot(master)
         let members = snapshot.views(
             of: try await master.allMembers(),

@@ -23,10 +23,10 @@ struct RunRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(Endpoints.runs, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.runs, .role(.reader)) { request in
                 try await list(request.query, request.call)
             },
-            Route(Endpoints.runsOfJob, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.runsOfJob, .role(.reader)) { request in
                 var query = RunsQuery()
                 query.filter = request.query
                 query.job = request.path

@@ -28,7 +28,7 @@ struct StatsRoutes: Sendable {
         else {
             throw Problems.routes.statsQueryInvalid()
         }
-        try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
+        try await master.withStore { try await $0.addUpRuns() }
         if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
         var names = query.job.map { NameHistory($0) }
         if let job = query.job,
@@ -47,7 +47,7 @@ struct StatsRoutes: Sendable {
     ) async throws(Problem) -> JobStatsView {
         let tenant = request.call.tenant
         let record = try await master.jobOrTombstone(request.path, in: tenant)
-        try await master.withStore { store async throws(StoreError) in try await store.addUpRuns() }
+        try await master.withStore { try await $0.addUpRuns() }
         var view = JobStatsView()
         let names = try await master.operations.jobs.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
@@ -92,9 +92,7 @@ struct StatsRoutes: Sendable {
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }
                 ?? [RunTotals.key(on: day, tenant: tenant)]
         }
-        let sums = try await master.withStore { store async throws(StoreError) in
-            try await store.ledger(keys: Array(keys.joined()))
-        }
+        let sums = try await master.withStore { try await $0.ledger(keys: Array(keys.joined())) }
         return zip(days, keys).map { day, keys in
             (day, keys.reduce(into: RunTotals(nil)) { $0.merge(RunTotals(sums[$1])) })
         }
@@ -109,9 +107,7 @@ struct StatsRoutes: Sendable {
         let limit = page.limit ?? 100
         var range = LedgerRange(under: prefix)
         range.after += page.cursor ?? ""
-        let sums = try await master.withStore { store async throws(StoreError) in
-            try await store.ledger(in: range, limit: limit)
-        }
+        let sums = try await master.withStore { try await $0.ledger(in: range, limit: limit) }
         let items = sums.map {
             TotalsView(RunTotals($0.value), on: day, of: String($0.key.dropFirst(prefix.count)))
         }

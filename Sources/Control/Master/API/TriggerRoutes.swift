@@ -16,7 +16,7 @@ struct TriggerRoutes: Sendable {
         [
             Route(Endpoints.triggers, .role(.reader), list),
             Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelAllForJob),
-            Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request async throws(Problem) in
+            Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request in
                 let caller = master.caller(request.call)
                 return view(
                     of: try await master.operations.runs.cancelStart(request.path, as: caller)
@@ -36,12 +36,12 @@ struct TriggerRoutes: Sendable {
             found = try await waiting(of: try await master.editor.record(key).uid)
         } else {
             let tenant = request.call.listedTenant
-            found = try await master.withStore { store async throws(StoreError) in
-                try await store.waitingTriggers(in: tenant, limit: limit + 1)
+            found = try await master.withStore {
+                try await $0.waitingTriggers(in: tenant, limit: limit + 1)
             }
         }
-        let due = try await master.withStore { store async throws(StoreError) in
-            Set(try await store.dueTriggers(perJob: .max).map(\.id))
+        let due = try await master.withStore {
+            Set(try await $0.dueTriggers(perJob: .max).map(\.id))
         }
         let now = master.clock.now
         var page = ListPage<Encoded<TriggerView>>(limit: limit)
@@ -90,9 +90,7 @@ struct TriggerRoutes: Sendable {
     }
 
     private func waiting(of job: UID) async throws(Problem) -> [Trigger] {
-        try await master.withStore { store async throws(StoreError) in
-            try await store.waitingTriggers(of: job)
-        }
+        try await master.withStore { try await $0.waitingTriggers(of: job) }
     }
 }
 

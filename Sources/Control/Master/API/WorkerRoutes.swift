@@ -20,14 +20,14 @@ struct WorkerRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.workers, .role(.reader), list),
-            Route(Endpoints.pauseApp, .to(.pauseJob)) { request async throws(Problem) in
+            Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
                 try await setPaused(true, request)
             },
-            Route(Endpoints.resumeApp, .to(.pauseJob)) { request async throws(Problem) in
+            Route(Endpoints.resumeApp, .to(.pauseJob)) { request in
                 try await setPaused(false, request)
             },
             Route(Endpoints.drainWorkers, .to(.pauseJob), drain),
-            Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request async throws(Problem) in
+            Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
                 try await setDrained(false, request)
             },
         ]

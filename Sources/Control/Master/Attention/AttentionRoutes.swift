@@ -41,9 +41,7 @@ struct AttentionRoutes: Sendable {
         var failures: [Int: RunRecord] = [:]
         for (index, item) in items.enumerated() where item.kind == OpenEnum(.failing) {
             guard let id = item.run else { continue }
-            failures[index] = try await master.withStore { store async throws(StoreError) in
-                try await store.run(id)
-            }
+            failures[index] = try await master.withStore { try await $0.run(id) }
         }
         let first = failures.sorted { $0.key < $1.key }.prefix(Self.detailLimit).map(\.value)
         let lines = await master.logs.lastLines(of: first)

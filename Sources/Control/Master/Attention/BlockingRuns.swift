@@ -47,7 +47,7 @@ struct BlockingRuns: Sendable {
         let start = run.claimedAt.advanced(by: job.spec.flow.cooldown ?? .zero)
         let next = try await master.schedules.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
-        let skips = try await master.withStore { store async throws(StoreError) in
+        let skips = try await master.withStore { store in
             try await store.skips(
                 of: record.uid,
                 from: run.claimedAt,

@@ -87,17 +87,14 @@ struct CurrentIncidents {
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
         let summary = try await master.editor.timerSummary()
-        let incidents: [ObjectKey: TimerIncident]
-        do {
-            incidents = try await TimerIncident.all(
+        let incidents = try await Problem.translating {
+            try await TimerIncident.all(
                 in: summary,
                 of: tenant,
                 on: master,
                 editor: master.editor,
                 lateness: master.settings.timings.overdueWork
             )
-        } catch {
-            throw error as? Problem ?? Problem(error as? StoreError ?? .unavailable("\(error)"))
         }
         return incidents.map { key, incident in
             let view = AttentionView(
@@ -155,7 +152,7 @@ struct CurrentIncidents {
             if [.failed, .lost].contains(topic.kind) { failing.insert(key) }
         }
         let facts = master.facts
-        let (runs, ends) = try await master.withStore { _ async throws(StoreError) in
+        let (runs, ends) = try await master.withStore { _ in
             let runs = try await facts.lastEnds(of: failing) + failures
             return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
         }
@@ -166,9 +163,7 @@ struct CurrentIncidents {
         for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
             RunID($0)
         }) where read[id] == nil {
-            read[id] = try await master.withStore { store async throws(StoreError) in
-                try await store.run(id)
-            }
+            read[id] = try await master.withStore { try await $0.run(id) }
         }
         return read
     }

@@ -57,9 +57,7 @@ struct IncidentDetails {
             let job = ifValid({ try Editor.decode(record) }),
             item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
         else { return }
-        let run = try await master.withStore { store async throws(StoreError) in
-            try await store.run(id)
-        }
+        let run = try await master.withStore { try await $0.run(id) }
         guard let run else { return }
         if item.kind == .approval {
             item.approval = RunView.Approval(run, of: job.spec)

@@ -28,9 +28,7 @@ enum LastFailures {
         // The store judges a job by its newest run, which may be a shard that succeeded.
         let shardedJobs = await master.upcoming.shardedJobs(of: tenant, at: now).jobs
         let shards = try await cachedFailures(among: [shardedJobs], besides: known, master)
-        return try await master.withStore { store async throws(StoreError) in
-            try await store.lastFailures(in: tenant) + shards
-        }
+        return try await master.withStore { try await $0.lastFailures(in: tenant) + shards }
     }
 
     private func cachedFailures(
@@ -47,7 +45,7 @@ enum LastFailures {
             else { continue }
             if run.id == run.newest { newest.append(job.uid) } else { hidden.append(run.id) }
         }
-        return try await master.withStore { store async throws(StoreError) in
+        return try await master.withStore { store in
             var found = try await master.facts.lastEnds(of: newest)
             for id in hidden {
                 if let run = try await store.run(id) { found.append(run) }

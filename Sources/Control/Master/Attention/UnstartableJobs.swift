@@ -61,7 +61,7 @@ struct UnstartableJobs: Sendable {
             records.append(record)
         }
         let uids = records.map(\.uid)
-        let (cursors, triggers) = try await master.withStore { store async throws(StoreError) in
+        let (cursors, triggers) = try await master.withStore { store in
             (try await store.cursors(of: uids), try await store.dueTriggers(perJob: 1))
         }
         var jobs: [Waiting] = []

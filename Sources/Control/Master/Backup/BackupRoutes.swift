@@ -20,7 +20,7 @@ struct BackupRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(Endpoints.backup, .to(.backUpCluster)) { request async throws(Problem) in
+            Route(Endpoints.backup, .to(.backUpCluster)) { request in
                 let (page, next) = try await page(at: request.query.cursor, for: request.call)
                 var view = BackupView()
                 view.page = Encoded(page)
@@ -92,9 +92,7 @@ struct BackupRoutes: Sendable {
             )
             return (page.contents, next)
         case .log(let id, let rest):
-            let run = try await master.withStore { store async throws(StoreError) in
-                try await store.run(id)
-            }
+            let run = try await master.withStore { try await $0.run(id) }
             var page = RunPage(origin: master.logs)
             let next = await page.fill(with: rest, of: id, run)
             return (page.contents, next)

@@ -12,20 +12,20 @@ struct FlowRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(Endpoints.graph, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.graph, .role(.reader)) { request in
                 try await graph(request.path, at: request.query.at, request.call)
             },
-            Route(Endpoints.tree, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.tree, .role(.reader)) { request in
                 let run = try await master.logs.run(of: request.call)
                 guard run.cause.timer == nil else { return GraphView(alone: run) }
                 return try await graph(run.name.name, at: run.key.scheduledTime, request.call)
             },
             Route(Endpoints.grid, .role(.reader), grid),
-            Route(Endpoints.poolUse, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.poolUse, .role(.reader)) { request in
                 try await master.use(ofPool: request.path, in: request.call.tenant)
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
-            Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
+            Route(Endpoints.continueChain, .to(.retryRun)) { request in
                 guard let scheduledTime = request.query.at else {
                     throw Problems.starts.timeRequired()
                 }
@@ -92,7 +92,7 @@ struct FlowRoutes: Sendable {
         _ endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
         approving: Bool
     ) -> Route {
-        Route(endpoint, .to(.approveRun)) { request async throws(Problem) in
+        Route(endpoint, .to(.approveRun)) { request in
             RunView(
                 try await master.operations.runs.decideApproval(
                     request.path,

@@ -92,9 +92,7 @@ struct GraphViewer {
     ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
         let chain = graph.order.filter { graph.chainRoots[$0] == graph.chainRoots[name] }
         let jobs = chain.compactMap { graph.members[$0]?.uid }
-        let scheduledTimes = try await master.withStore { store async throws(StoreError) in
-            try await store.stepInstants(of: jobs[0])
-        }
+        let scheduledTimes = try await master.withStore { try await $0.stepInstants(of: jobs[0]) }
         return (chain, jobs, scheduledTimes)
     }
 
@@ -102,7 +100,7 @@ struct GraphViewer {
         of jobs: [UID],
         at scheduledTime: Instant
     ) async throws(Problem) -> (steps: [FlowStep?], goesOn: Bool) {
-        let steps = try await master.withStore { store async throws(StoreError) in
+        let steps = try await master.withStore { store in
             try await store.steps(of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) })
         }
         let isInProgress = steps.contains { $0?.isFinished == false && $0?.isStandalone == false }
@@ -145,8 +143,8 @@ struct GraphViewer {
         guard let (uid, job) = graph.members[item.name] else { return item }
         var step = step
         if step == nil, job.spec.flow.shards != nil {
-            step = try await master.withStore { store async throws(StoreError) in
-                try await store.dividedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
+            step = try await master.withStore {
+                try await $0.dividedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
             }
         }
         var filter = RunFilter()

@@ -25,12 +25,12 @@ extension MasterContext {
         where priorities[job] != nil && timers.counts[.running] != nil
             && runs.count < Self.poolUseLimit
         {
-            runs += try await withStore { store async throws(StoreError) in
+            runs += try await withStore { store in
                 try await store.timers(.page(job, .running, after: nil, limit: Self.poolUseLimit))
                     .flatMap { $0.attempts.filter(\.state.isOpen).map($0.record) }
             }
         }
-        let (starts, due) = try await withStore { store async throws(StoreError) in
+        let (starts, due) = try await withStore { store in
             (
                 try await store.waitingTriggers(in: tenant, limit: .max),
                 Set(try await store.dueTriggers(perJob: .max).map(\.id))
@@ -67,15 +67,11 @@ extension MasterContext {
         var open = RunFilter()
         open.tenant = tenant
         let runs = try await openRuns(open)
-        let starts = try await withStore { store async throws(StoreError) in
-            try await store.waitingTriggers(in: tenant, limit: .max)
-        }
+        let starts = try await withStore { try await $0.waitingTriggers(in: tenant, limit: .max) }
         let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
         let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
         let keys = pools.map { TimerUsage.key(pool: $0.key) }
-        let timers = try await withStore { store async throws(StoreError) in
-            try await store.ledger(keys: keys)
-        }
+        let timers = try await withStore { try await $0.ledger(keys: keys) }
         let summary = try await editor.timerSummary()
         var due: [String: Instant] = [:]
         for found in summary.jobs.values where found.name?.tenant == tenant {

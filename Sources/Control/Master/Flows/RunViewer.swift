@@ -47,7 +47,7 @@ struct RunViewer {
     func shards(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
         let keys = Array(Set(runs.filter(\.cause.isShard).map(\.key.unsharded)))
         guard !keys.isEmpty else { return [:] }
-        return try await master.withStore { store async throws(StoreError) in
+        return try await master.withStore { store in
             var found: [RunKey: RunView.Parts] = [:]
             for (key, kept) in zip(keys, try await store.steps(of: keys)) {
                 let step = kept == nil ? try await store.dividedStep(of: key) : kept
@@ -66,9 +66,7 @@ struct RunViewer {
     func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
         var values = run.values
         if values.inputs.isEmpty, run.cause.isShard,
-            let step = try await master.withStore({ store async throws(StoreError) in
-                try await store.steps(of: [run.key])[0]
-            })
+            let step = try await master.withStore({ try await $0.steps(of: [run.key])[0] })
         {
             values.inputs = step.inputs
             values.startParameters = step.startParameters

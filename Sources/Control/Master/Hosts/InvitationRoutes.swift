@@ -19,11 +19,11 @@ struct InvitationRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(Endpoints.authority, .open) { _ async throws(Problem) in
+            Route(Endpoints.authority, .open) { _ in
                 .other(.text(try trustedCertificate()))
             },
             Route(Endpoints.invite, .clusterRole(.admin), invite),
-            Route(Endpoints.join, .open) { request async throws(Problem) in
+            Route(Endpoints.join, .open) { request in
                 try await admit(request.call)
             },
             Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
@@ -107,9 +107,7 @@ struct InvitationRoutes: Sendable {
         }) {
             throw Problems.hosts.memberNameTaken(taken.name, "\(taken.address)")
         }
-        let store = try await master.withStore { store async throws(StoreError) in
-            try await store.identify()
-        }
+        let store = try await master.withStore { try await $0.identify() }
         let entry = master.audit("invitation.use", names.joined(separator: ","), call)
         try await Ledger(master.store).post([.audit(entry)])
         var admission = AdmissionView()

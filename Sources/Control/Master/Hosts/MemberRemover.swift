@@ -26,7 +26,7 @@ struct MemberRemover: Sendable {
         let author = audit.source.name
         let role = try await requireGone()
         let lost = try await closeRuns()
-        let ring = try await changeKeys { keys async throws(KeyChangeError) in
+        let ring = try await master.withKeys { keys async throws(KeyChangeError) in
             try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
         }
         await master.gossip.dismiss(name)
@@ -46,8 +46,8 @@ struct MemberRemover: Sendable {
     private func requireGone() async throws(Problem) -> MemberRole? {
         let member = master.gossip.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Problems.hosts.memberStillActive(name, true) }
-        let record = try await master.withStore { store async throws(StoreError) in
-            try await store.object(MemberDocument.key(of: name))
+        let record = try await master.withStore {
+            try await $0.object(MemberDocument.key(of: name))
         }
         guard member != nil || record?.isDeleted == false else {
             let near = name.text.nearest(among: master.gossip.members.map(\.name.text))
@@ -70,8 +70,8 @@ struct MemberRemover: Sendable {
         for session in try await sessions() where session.isLive {
             // The node's runs may continue unseen for as long as it may trust its session.
             if !session.isGone { try await pause(session.term * 1.2) }
-            _ = try await master.withStore { store async throws(StoreError) in
-                try await store.expire(session.id, observed: session.beat)
+            _ = try await master.withStore {
+                try await $0.expire(session.id, observed: session.beat)
             }
         }
         let left = try await sessions()
@@ -80,13 +80,11 @@ struct MemberRemover: Sendable {
         }
         let busy = left.filter { $0.openRuns > 0 }.map(\.id)
         guard !busy.isEmpty else { return 0 }
-        return try await master.withStore { store async throws(StoreError) in
-            try await takeOver(busy, in: store)
-        }
+        return try await master.withStore { try await takeOver(busy, in: $0) }
     }
 
     private func sessions() async throws(Problem) -> [LockLease.SessionView] {
-        try await master.withStore { store async throws(StoreError) in try await store.sessions() }
+        try await master.withStore { try await $0.sessions() }
             .filter { $0.node.name == name }
     }
 
@@ -128,15 +126,11 @@ struct MemberRemover: Sendable {
     /// The steps of `rota cluster key use` and `rm`, each as soon as all members are ready for it.
     private func retire(_ old: [KeyID], for new: KeyID) async throws(Problem) {
         try await waitForAll { $0.lacking(new) }
-        _ = try await changeKeys { keys async throws(KeyChangeError) in
-            try await keys.change { ring throws(KeyRingError) in try ring.using(new) }
-        }
+        _ = try await master.changeKeys { ring throws(KeyRingError) in try ring.using(new) }
         for id in old {
             try await waitForAll { $0.mayEncrypt(with: id) }
-            _ = try await changeKeys { keys async throws(KeyChangeError) in
-                try await keys.change { ring throws(KeyRingError) in
-                    ring[id] == nil ? ring : try ring.removing(id)
-                }
+            _ = try await master.changeKeys { ring throws(KeyRingError) in
+                ring[id] == nil ? ring : try ring.removing(id)
             }
         }
     }
@@ -148,16 +142,6 @@ struct MemberRemover: Sendable {
                 throw Problems.hosts.removedKeyStillValid(name, holders.describe(late(holders)))
             }
             try await pause(Self.interval)
-        }
-    }
-
-    private func changeKeys(
-        _ change: (KeyManager) async throws(KeyChangeError) -> KeyRing
-    ) async throws(Problem) -> KeyRing {
-        do {
-            return try await change(master.keys)
-        } catch {
-            throw Problem(error)
         }
     }
 

@@ -16,13 +16,13 @@ struct BackfillRoutes: Sendable {
         [
             Route(Endpoints.backfillJob, .to(.backfillJob), replying: backfill),
             Route(Endpoints.backfills, .role(.reader), list),
-            Route(Endpoints.backfill, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.backfill, .role(.reader)) { request in
                 let caller = master.caller(request.call)
                 return BackfillStatusView(
                     try await master.operations.backfills.backfill(request.path, as: caller)
                 )
             },
-            Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request async throws(Problem) in
+            Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request in
                 let caller = master.caller(request.call)
                 return BackfillStatusView(
                     try await master.operations.backfills.cancelBackfill(request.path, as: caller)

@@ -150,13 +150,11 @@ struct JobPage {
 
 extension MasterContext {
     func recentRuns(of jobs: [ObjectRecord], count: Int) async throws(Problem) -> RecentRuns {
-        try await withStore { store async throws(StoreError) in
-            try await store.recentRuns(of: jobs.map(\.uid), count: max(1, count))
-        }
+        try await withStore { try await $0.recentRuns(of: jobs.map(\.uid), count: max(1, count)) }
     }
 
     func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
-        try await withStore { _ async throws(StoreError) in
+        try await withStore { _ in
             try await lastRuns.all(
                 of: jobs,
                 hasAllEvents: gossip.members.lacking(.runEvents).isEmpty

@@ -116,9 +116,7 @@ struct JobViewer {
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
         if let last = runs.first, last.cause.isShard {
-            let representative = try await master.withStore { store async throws(StoreError) in
-                try await store.speaking(for: last)
-            }
+            let representative = try await master.withStore { try await $0.speaking(for: last) }
             if representative != last { status.last = RunView(representative) }
             status.last?.shards = try await RunViewer(master: master).shards(of: [last])[
                 last.key.unsharded

@@ -15,7 +15,7 @@ struct VersionRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.jobVersions, .role(.reader), list),
-            Route(Endpoints.jobVersion, .role(.reader)) { request async throws(Problem) in
+            Route(Endpoints.jobVersion, .role(.reader)) { request in
                 try await master.operations.jobs.version(
                     request.path.version,
                     of: request.path.job,

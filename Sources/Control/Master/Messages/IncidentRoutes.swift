@@ -16,7 +16,7 @@ struct IncidentRoutes: Sendable {
             Route(Endpoints.acknowledge, .to(.silenceIncidents), acknowledge),
             Route(Endpoints.silences, .role(.reader), silences),
             Route(Endpoints.addSilence, .to(.silenceIncidents), silence),
-            Route(Endpoints.endSilence, .to(.silenceIncidents)) { request async throws(Problem) in
+            Route(Endpoints.endSilence, .to(.silenceIncidents)) { request in
                 let caller = master.caller(request.call)
                 return SilenceView(
                     try await master.operations.messages.endSilence(request.path, as: caller)

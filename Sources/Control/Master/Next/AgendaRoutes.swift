@@ -94,8 +94,8 @@ struct AgendaRoutes: Sendable {
             }
             if index.isMultiple(of: step) {
                 let batch = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
-                recent = try await master.withStore { store async throws(StoreError) in
-                    try await store.recentRuns(of: batch, count: DurationHistory.usualCount).runs
+                recent = try await master.withStore {
+                    try await $0.recentRuns(of: batch, count: DurationHistory.usualCount).runs
                 }
             }
             view.items[index].usualMilliseconds = DurationHistory(runs: recent[job.uid] ?? []).usual

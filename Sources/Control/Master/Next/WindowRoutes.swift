@@ -12,14 +12,14 @@ struct WindowRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.windows, .role(.reader), list),
-            Route(Endpoints.addWindow, .to(.pauseJob)) { request async throws(Problem) in
+            Route(Endpoints.addWindow, .to(.pauseJob)) { request in
                 try await master.operations.windows.add(
                     request.body,
                     as: master.caller(request.call),
                     try request.call.intent(request.query)
                 )
             },
-            Route(Endpoints.endWindow, .to(.resumeJob)) { request async throws(Problem) in
+            Route(Endpoints.endWindow, .to(.resumeJob)) { request in
                 try await master.operations.windows.endWindow(
                     request.path,
                     givingUp: request.query.abandonsCatchUp,

@@ -16,10 +16,10 @@ struct TenantRoutes: Sendable {
         [
             Route(Endpoints.tenants, .signedIn, list),
             Route(Endpoints.tenant, .role(.reader), show),
-            Route(Endpoints.replaceTenant, .to(.editTenant)) { request async throws(Problem) in
+            Route(Endpoints.replaceTenant, .to(.editTenant)) { request in
                 try await set(request.body.settings, replacing: true, request.call)
             },
-            Route(Endpoints.patchTenant, .to(.editTenant)) { request async throws(Problem) in
+            Route(Endpoints.patchTenant, .to(.editTenant)) { request in
                 try await set(request.body, replacing: false, request.call)
             },
             Route(Endpoints.removeTenant, .to(.governTenants), remove),

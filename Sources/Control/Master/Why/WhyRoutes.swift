@@ -162,9 +162,7 @@ struct WhyRoutes: Sendable {
         _ job: Job
     ) async throws(Problem) -> [Instant] {
         guard JobFlow(job) != nil else { return [] }
-        return try await master.withStore { store async throws(StoreError) in
-            try await store.stepInstants(of: record.uid)
-        }
+        return try await master.withStore { try await $0.stepInstants(of: record.uid) }
     }
 
     private func podWait(_ run: RunRecord) async -> Reason? {
@@ -176,9 +174,7 @@ struct WhyRoutes: Sendable {
     private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, scheduledTime: facts.at)
-        facts.step = try await master.withStore { store async throws(StoreError) in
-            try await store.steps(of: [key])[0]
-        }
+        facts.step = try await master.withStore { try await $0.steps(of: [key])[0] }
         guard let name = facts.job.spec.flow.pool else { return }
         let pool = try await master.editor.record(
             ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
@@ -194,8 +190,8 @@ struct WhyRoutes: Sendable {
         var finder = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
-        facts.timerRetry = try await master.withStore { store async throws(StoreError) in
-            try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
+        facts.timerRetry = try await master.withStore {
+            try await $0.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
         facts.timerWait = isDue ? await finder.waitReason(ofTimersOf: record.key, at: nil) : nil
     }
@@ -268,9 +264,7 @@ struct WhyRoutes: Sendable {
         filter.through = range.upperBound
         filter.isForDisplay = true
         let wanted = filter
-        return try await master.withStore { store async throws(StoreError) in
-            try await store.runs(wanted)
-        }
+        return try await master.withStore { try await $0.runs(wanted) }
     }
 
     /// The number of runs after `instant`, up to `kept`; `nil` if there are too many to count.
@@ -307,23 +301,19 @@ struct WhyRoutes: Sendable {
     }
 
     private func skip(_ job: UID, _ time: Instant) async throws(Problem) -> SkipRange? {
-        let skips = try await master.withStore { store async throws(StoreError) in
-            try await store.skips(of: job, from: time, through: time, limit: 10)
+        let skips = try await master.withStore {
+            try await $0.skips(of: job, from: time, through: time, limit: 10)
         }
         // A range is open at its start.
         return skips.first { $0.from < time && time <= $0.through }
     }
 
     private func cursor(_ job: UID) async throws(Problem) -> Instant? {
-        try await master.withStore { store async throws(StoreError) in
-            try await store.cursors(of: [job])
-        }[job]
+        try await master.withStore { try await $0.cursors(of: [job]) }[job]
     }
 
     private func waiting(_ job: UID) async throws(Problem) -> [Trigger] {
-        try await master.withStore { store async throws(StoreError) in
-            try await store.waitingTriggers(of: job)
-        }
+        try await master.withStore { try await $0.waitingTriggers(of: job) }
     }
 }
 
