@@ -103,7 +103,6 @@ package struct Master: Sendable {
             client: client,
             operations: operations,
             clock: clock,
-            requests: RequestCounters(),
             schedules: schedules,
             upcoming: UpcomingJobs(
                 feed: services.feed,
@@ -174,7 +173,7 @@ package struct Master: Sendable {
 
     /// Creates the first user at a cluster's first start, and returns their sign-in link.
     func createFirstUser() async -> String? {
-        let source = AuditSource(name: "rota-master", master: context.settings.name.text)
+        let source = AuditSource(name: "rota-master", master: context.name.text)
         do {
             return try await context.operations.accounts.createFirstUser(by: source).map {
                 context.sessions.site.link($0)
@@ -202,7 +201,7 @@ package struct Master: Sendable {
                         before: now - context.api.auditAge
                     )
                 },
-                { try await context.operations.editor.tenancy.finishRemovals() },
+                { try await context.editor.tenancy.finishRemovals() },
                 { try await context.operations.rejections.pruneRefusals() },
             ]
             try await steps.attemptEach { try await $0() }

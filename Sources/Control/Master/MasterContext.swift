@@ -34,7 +34,7 @@ struct MasterContext: Sendable {
     let client: MemberClient
     let operations: Operations
     let clock: EditClock
-    let requests: RequestCounters
+    let requests = RequestCounters()
     let schedules: JobSchedules
     let upcoming: UpcomingJobs
     let limiter: RateLimiter

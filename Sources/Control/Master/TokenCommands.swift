@@ -76,17 +76,17 @@ enum TokenCommands {
     static func run(_ invocation: Invocation) async throws -> Int32 {
         let url = try MemberOptions.storeURL(invocation)
         switch invocation.path.last {
-        case "list": return try await list(try openStore(url, mustExist: true))
+        case "list":
+            let tokens = try await tokens(in: openStore(url, mustExist: true))
+            for line in lines(of: tokens) { print(line) }
         case "rm":
-            return try await remove(
-                invocation.argument("ID") ?? "",
-                try openStore(url, mustExist: true)
-            )
-        default: return try await create(invocation, url)
+            try await remove(invocation.argument("ID") ?? "", openStore(url, mustExist: true))
+        default: try await create(invocation, url)
         }
+        return 0
     }
 
-    private static func create(_ invocation: Invocation, _ url: String) async throws -> Int32 {
+    private static func create(_ invocation: Invocation, _ url: String) async throws {
         let app = invocation.text("app")
         if let app, !AppName.isValid(app) {
             throw MemberError("--app is \(app.quoted). Expected \(AppName.form)")
@@ -106,12 +106,10 @@ enum TokenCommands {
                 "A worker token must be limited to one app in one tenant. Add --app APP"
             )
         }
-        print(
-            try await create(name: name, tenant: tenant, role: role, app: app) {
-                try openStore(url)
-            }.text
-        )
-        return 0
+        let token = try await create(name: name, tenant: tenant, role: role, app: app) {
+            try openStore(url)
+        }
+        print(token.text)
     }
 
     /// Writes a new token into the store, which is opened only if the token is valid.
@@ -133,12 +131,6 @@ enum TokenCommands {
         return token
     }
 
-    private static func list(_ store: any LeaseStore) async throws -> Int32 {
-        let tokens = try await tokens(in: store)
-        for line in lines(of: tokens) { print(line) }
-        return 0
-    }
-
     /// Formats `tokens` as a table with a header row.
     static func lines(of tokens: [ObjectRecord]) -> [String] {
         let rows = tokens.map { record -> [String] in
@@ -156,7 +148,7 @@ enum TokenCommands {
         }
     }
 
-    private static func remove(_ id: String, _ store: any LeaseStore) async throws -> Int32 {
+    private static func remove(_ id: String, _ store: any LeaseStore) async throws {
         let token = try find(id, among: try await tokens(in: store))
         let edit = ObjectEdit(
             key: token.key,
@@ -167,7 +159,6 @@ enum TokenCommands {
         try await commit(edit, to: store, by: "token rm")
         let name = TokenScope(token)?.name ?? "?"
         print("Revoked token \(Self.id(of: token)) of \(name.sanitized).")
-        return 0
     }
 
     /// The one token whose id begins with `id`.

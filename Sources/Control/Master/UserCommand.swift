@@ -42,16 +42,11 @@ enum UserCommand {
         let accounts = Accounts(
             store: try openStore(try MemberOptions.storeURL(invocation), mustExist: true)
         ) { SystemClock.wall }
+        let source = AuditSource.command("user link")
+        let name = invocation.argument("NAME") ?? ""
         do throws(Problem) {
-            _ = try await accounts.createFirstUser(by: .command("user link"))
-            print(
-                site.link(
-                    try await accounts.link(
-                        for: .user(invocation.argument("NAME") ?? ""),
-                        by: .command("user link")
-                    )
-                )
-            )
+            _ = try await accounts.createFirstUser(by: source)
+            print(site.link(try await accounts.link(for: .user(name), by: source)))
             return 0
         } catch {
             throw MemberError("\(error.detail) \(error.hint)")

@@ -41,7 +41,7 @@ struct CalendarRoutes: Sendable {
                 try await FeedResponse.make(for: call, feed: master.feed, kinds: [.calendar])
             )
         }
-        try await ReadYourWrites.wait(for: call, feed: master.feed)
+        try await master.waitForMinRevision(of: call)
         let records = try await master.replica.page(
             of: .calendar,
             in: call.listedTenant,

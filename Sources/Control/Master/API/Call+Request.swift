@@ -49,10 +49,9 @@ extension Call {
     }
 }
 
-/// Lets a client read what it has just written, through any master.
-enum ReadYourWrites {
-    /// Waits until this master has the revision in `Rota-Min-Revision`, at most 5 s.
-    static func wait(for call: Call, feed: ChangeFeed) async throws(Problem) {
+extension MasterContext {
+    /// Waits up to 5 s for `Rota-Min-Revision`, so that a client can read what it has just written.
+    func waitForMinRevision(of call: Call) async throws(Problem) {
         guard let text = call.request.header("rota-min-revision") else { return }
         guard let wanted = Revision(text) else {
             throw Problems.routes.minRevisionInvalid(text)

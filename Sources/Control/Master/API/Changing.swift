@@ -7,26 +7,6 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-extension MasterContext {
-    func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        try await operations.editor.tenancy.runs(filter)
-    }
-
-    /// All open runs that match `filter`, newest first and without a limit.
-    func openRuns(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        var page = filter
-        page.states = [.open]
-        page.limit = 1_000
-        var found: [RunRecord] = []
-        while true {
-            let runs = try await self.runs(page)
-            found += runs
-            guard runs.count == page.limit, let last = runs.last else { return found }
-            page.before = last.id
-        }
-    }
-}
-
 extension Call {
     /// Whether this is a dry run or a real change, with the change's request ID.
     func intent(_ query: TrialQuery) throws(Problem) -> Intent {

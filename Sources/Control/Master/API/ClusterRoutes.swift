@@ -50,9 +50,7 @@ struct ClusterRoutes: Sendable {
         let tenant = call.listedTenant
         let members = try await master.allMembers()
         let head = await master.replica.position()
-        var open = RunFilter()
-        open.tenant = tenant
-        let running = try await master.openRuns(open)
+        let running = try await master.openRuns(in: tenant)
         let timers = try await master.withStore { try await $0.openTimerRuns(in: tenant) }
         let incidents = try await CurrentIncidents(master, of: tenant, using: .store)
         var view = ClusterView()

@@ -42,7 +42,7 @@ struct IdempotencyKeys {
         // Masters of release 0.2.0 support only the unsalted form, and store no secrets.
         let salted = Value.string(Hashing.digest(scope + call.request.body).description)
         let plain = Value.string(Hashing.digest(call.request.body).description)
-        let present = master.gossip.members.filter(\.isPresent)
+        let present = master.members.filter(\.isPresent)
         let body = present.lacking(.storedSecrets).isEmpty ? salted : plain
         let isFirst = try await Ledger.retrying { () async throws(Problem) in
             let seen = try await ledger.values(keys).values
@@ -85,7 +85,7 @@ struct IdempotencyKeys {
         let variant = Hashing.digest(Array(([credential] + query).joined(separator: "\u{0}").utf8))
         let keys = keys.map { "\($0)/\(variant)" }
         let context = "answer \(try call.requestID().text) \(variant)"
-        let vault = master.keys.keys.ring.vault
+        let vault = master.vault
         if let saved = try await awaitTurn(under: keys, isFirst: isFirst) {
             guard let response = SavedResponse.decrypt(saved, for: context, in: vault) else {
                 throw Problems.routes.responseNotSaved()

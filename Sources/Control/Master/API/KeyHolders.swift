@@ -15,9 +15,9 @@ struct KeyHolders: Sendable {
 
     /// Queries every member that is alive or suspect.
     static func fetch(_ master: MasterContext) async -> KeyHolders {
-        let me = master.settings.name
+        let me = master.name
         var responses: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
-        let others = master.gossip.members.filter { $0.isPresent && $0.name != me }
+        let others = master.members.filter { $0.isPresent && $0.name != me }
         for (name, response) in await master.client.fetchAll(
             others,
             MemberRoute.path,

@@ -50,7 +50,7 @@ struct KeyRoutes: Sendable {
     ) async throws(Problem) -> Reply<ChangedKeyView> {
         let call = request.call
         let forgetting = request.body.excluded
-        let alive = master.gossip.members.filter(\.isPresent).map(\.name)
+        let alive = master.members.filter(\.isPresent).map(\.name)
         for name in forgetting where alive.contains(name) {
             throw Problems.hosts.memberToForgetPresent("\(name)")
         }

@@ -19,8 +19,8 @@ enum MasterAPI {
             StartRoutes(master: master).routes.map(\.markedIdempotent),
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
-            TimerRoutes(master.operations, at: master.settings.name) {
-                master.gossip.members
+            TimerRoutes(master.operations, at: master.name) {
+                master.members
             } wait: { job, later in
                 var finder = BlockerFinder(master)
                 return await finder.waitReason(ofTimersOf: job, at: later)
@@ -57,7 +57,7 @@ enum MasterAPI {
             WindowRoutes(master: master).routes,
             AgendaRoutes(master: master).routes, AudienceRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
-            [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
+            [MemberRoute.route(master.name, master.keys.keys, master.gossip)],
         ]
         return tables.flatMap(\.self)
     }
@@ -92,7 +92,7 @@ enum MasterAPI {
         }
         router.trustedProxies = master.api.trustedProxies
         router.compatHandler = master.compat.respond
-        router.tenancy = master.operations.editor.tenancy
+        router.tenancy = master.editor.tenancy
         router.missingTenant = { await master.operations.tenants.missingTenant($0) }
         return router
     }

@@ -1,5 +1,6 @@
 // The master's Prometheus metrics.
 
+internal import API
 internal import JobList
 internal import Membership
 internal import Gossip
@@ -19,8 +20,7 @@ enum MasterMetrics {
         var page = MetricsPage()
         page.add(.buildInfo, 1, "master", rotaVersion)
         page.add(.revision, count: await master.replica.position().revision.sequence)
-        var states: [String: Int] = [:]
-        for member in master.gossip.members { states["\(member.state)", default: 0] += 1 }
+        let states = Dictionary(grouping: master.members) { $0.state.word }.mapValues(\.count)
         for (state, count) in states.sorted(by: { $0.key < $1.key }) {
             page.add(.members, count: count, state)
         }

@@ -68,7 +68,7 @@ struct MemberRoutes: Sendable {
             showing: TagFilter(for: request.call.principal)
         )
         var observer = ObserverView()
-        observer.name = master.settings.name
+        observer.name = master.name
         observer.cluster = snapshot.ring.clusterFingerprint
         observer.revision = snapshot.head.revision
         observer.zoneData = ZoneInfoFiles.version

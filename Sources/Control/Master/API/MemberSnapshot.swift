@@ -34,7 +34,7 @@ struct MemberSnapshot: Sendable {
     init(_ master: MasterContext) async {
         ring = master.keys.keys.ring
         head = await master.replica.position()
-        me = master.settings.name
+        me = master.name
         clocks = ClockSnapshot(master)
         keysSeen = master.gossip.keysSeen
         let secrets = await ifAvailable {
@@ -47,7 +47,7 @@ struct MemberSnapshot: Sendable {
         }
         hasSecrets = secrets?.isEmpty == false
         var draining: [NodeName: Instant?] = [:]
-        for member in master.gossip.members {
+        for member in master.members {
             let record = await ifAvailable {
                 try await master.replica.record(NodeDocument.key(of: member.name))
             }
@@ -107,7 +107,9 @@ struct MemberSnapshot: Sendable {
         member.name == me ? ring.used : keysSeen[member.name]
     }
 
-    func clockOffset(of member: Member) -> Duration? { clocks.offset(of: member) }
+    func checks(of member: Member) -> [CheckResult] {
+        FleetChecks.of(member, clockOffset: clocks.offset(of: member), lag: lag(of: member))
+    }
 
     /// How many revisions the member's replica is behind ours; `nil` if their epochs differ.
     func lag(of member: Member) -> Int64? {
@@ -183,7 +185,7 @@ struct ClockSnapshot: Sendable {
     private let ahead: Duration
 
     init(_ master: MasterContext) {
-        me = master.settings.name
+        me = master.name
         let correction = master.clock.correction
         ahead = correction.magnitude > MemberSnapshot.clockWarning ? .zero - correction : .zero
     }

@@ -30,7 +30,7 @@ struct ObjectRoutes<View: Payload>: Sendable {
     private func list(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> Listing<View, Nothing> {
-        try await ReadYourWrites.wait(for: request.call, feed: master.feed)
+        try await master.waitForMinRevision(of: request.call)
         let page = try await master.replica.page(
             of: kind,
             in: request.call.tenant,
@@ -67,7 +67,7 @@ extension MasterAPI {
     static func objectRoutes(_ master: MasterContext) -> [Route] {
         func routes<Spec: NamedSpec>(of kind: ManifestKind, _: Spec.Type) -> [Route] {
             ObjectRoutes(master: master, endpoints: ObjectEndpoints(kind)) { records in
-                let vault = master.keys.keys.ring.vault
+                let vault = master.vault
                 return records.map { record in
                     var view = ObjectView<Spec, ObjectStatus>(record)
                     if kind.hasEncryptedValues {

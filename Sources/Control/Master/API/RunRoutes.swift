@@ -64,19 +64,15 @@ struct RunRoutes: Sendable {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
         }
-        var filter = RunFilter()
-        filter.job = record.uid
         if isFiltered, keep.runs > Self.countLimit {
             // Counting all would cost more than the list. Each claim raises the fencing token, so
             // that is an upper bound, which is taken as the count if the job has many runs.
-            filter.limit = Self.countLimit
-            let runs = try await master.runs(filter)
+            let runs = try await master.runs(of: record.uid, limit: Self.countLimit)
             let claims = runs.first?.fence.rawValue ?? 0
             return runs.count == Self.countLimit && claims > keep.runs
                 ? "keep.runs=\(keep.runs)" : nil
         }
-        filter.limit = keep.runs + Self.retentionMargin
-        let runs = try await master.runs(filter)
+        let runs = try await master.runs(of: record.uid, limit: keep.runs + Self.retentionMargin)
         guard runs.count >= keep.runs, let newest = runs.first, let oldest = runs.last else {
             return nil
         }
@@ -193,16 +189,17 @@ extension RunFilter {
         }
         from = query.scheduledTime ?? query.from
         through = query.scheduledTime ?? query.to
-        if let from, let through, through < from {
-            throw Problem(
-                .badRequest,
-                Reasons.validation.singleError(Problems.starts.toBeforeFrom(through, from))
-            )
-        }
+        if let from, let through, through < from { throw .reversedRange(from: from, to: through) }
         guard let cursor = query.page.cursor else { return }
         guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
             throw .invalidCursor(cursor)
         }
         before = RunID(cursor)
+    }
+}
+
+extension Problem {
+    static func reversedRange(from start: Instant, to end: Instant) -> Self {
+        Self(.badRequest, Reasons.validation.singleError(Problems.starts.toBeforeFrom(end, start)))
     }
 }

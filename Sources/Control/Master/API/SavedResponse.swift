@@ -17,10 +17,8 @@ enum SavedResponse {
         guard response.status < 300, case .bytes(let body) = response.body else { return nil }
         guard body.count <= bodyLimit else { return .string("") }
         let head: Value = [
-            "status": .integer(Int64(response.status)),
-            "headers": .array(
-                response.headers.map { .array([.string($0.name), .string($0.value)]) }
-            ),
+            "status": .of(response.status),
+            "headers": .array(response.headers.map { .of([$0.name, $0.value]) }),
         ]
         return .string(vault.seal(JSON.bytes(head) + [0] + body, for: context))
     }

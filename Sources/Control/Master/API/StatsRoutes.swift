@@ -63,13 +63,10 @@ struct StatsRoutes: Sendable {
                 edit.author = head.author
             }
         }
-        var filter = RunFilter()
-        filter.job = record.uid
-        filter.states = [.succeeded]
-        filter.limit = 100
+        let successes = try await master.runs(of: record.uid, states: [.succeeded], limit: 100)
         // Totals are keyed by name, which an earlier job may have used.
         let creationDay = RunTotals.day(of: record.createdAt).daysSinceEpoch
-        let byRun = DurationHistory(runs: try await master.runs(filter))
+        let byRun = DurationHistory(runs: successes)
         let byDay = DurationHistory(days: days.filter { $0.day.daysSinceEpoch >= creationDay })
         view.usualMilliseconds = byRun.usual ?? byDay.usual
         view.trend =
@@ -85,9 +82,7 @@ struct StatsRoutes: Sendable {
         in tenant: String
     ) async throws(Problem) -> [(day: CivilDate, totals: RunTotals)] {
         let now = master.clock.now
-        let days = (0..<count).map {
-            RunTotals.day(of: now + .seconds(-86_400 * $0))
-        }
+        let days = (0..<count).map { RunTotals.day(of: now - .seconds(86_400 * $0)) }
         let keys = days.map { day in
             job?.names(on: day).map { RunTotals.key(on: day, tenant: tenant, job: $0) }
                 ?? [RunTotals.key(on: day, tenant: tenant)]

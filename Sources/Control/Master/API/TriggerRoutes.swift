@@ -33,7 +33,8 @@ struct TriggerRoutes: Sendable {
         let found: [Trigger]
         if let name = request.query.job {
             let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: name)
-            found = try await waiting(of: try await master.editor.record(key).uid)
+            let job = try await master.editor.record(key).uid
+            found = try await master.withStore { try await $0.waitingTriggers(of: job) }
         } else {
             let tenant = request.call.listedTenant
             found = try await master.withStore {
@@ -87,10 +88,6 @@ struct TriggerRoutes: Sendable {
             view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.waitReason(at: now))) }
             view.left = left
         }
-    }
-
-    private func waiting(of job: UID) async throws(Problem) -> [Trigger] {
-        try await master.withStore { try await $0.waitingTriggers(of: job) }
     }
 }
 

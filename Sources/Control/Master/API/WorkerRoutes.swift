@@ -93,7 +93,7 @@ struct WorkerRoutes: Sendable {
     /// The tenant's executors and workers, each worker as reported by the node that saw it last.
     private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
         let replies = await master.client.fetchAll(
-            master.gossip.members.filter { $0.role == .node && $0.isPresent },
+            master.members.filter { $0.role == .node && $0.isPresent },
             "/v1/member/workers?tenant=\(PercentCoding.encode(tenant))",
             within: .seconds(2)
         )

@@ -44,7 +44,7 @@ struct BlockingRuns: Sendable {
             job.spec.overlap == .forbid, job.pause(at: now) == nil
         else { return false }
         // Most runs end before the next one is due, so that the store need not be asked.
-        let start = run.claimedAt.advanced(by: job.spec.flow.cooldown ?? .zero)
+        let start = run.claimedAt + (job.spec.flow.cooldown ?? .zero)
         let next = try await master.schedules.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
         let skips = try await master.withStore { store in

@@ -8,29 +8,20 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The troubles that concern every tenant.
+/// The problems that concern every tenant.
 struct ClusterIncidents {
-    private let master: MasterContext
+    let master: MasterContext
     /// The tenant to report for; `nil` for all tenants.
-    private let tenant: String?
-
-    init(_ master: MasterContext, tenant: String?) {
-        self.master = master
-        self.tenant = tenant
-    }
+    let tenant: String?
 
     func entries() async throws(Problem) -> [CurrentIncidents.Entry] {
         var entries = await members()
         if let incident = master.nodeWatch.outageReason {
             let view = AttentionView(.member, incident, hint: "rota node list")
-            let topic = Incident.Topic(
-                .nodeDown,
-                Incident.nodesSubject,
-                in: tenant ?? Tenancy.standard
-            )
-            entries.append(.init(topic, view, since: master.nodeWatch.outageStart))
+            let start = master.nodeWatch.outageStart
+            entries.append(entry(.nodeDown, Incident.nodesSubject, view, since: start))
         }
-        if let restore = try await master.operations.editor.restoreProblem() {
+        if let restore = try await master.editor.restoreProblem() {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
             entries.append(entry(.restore, "restore", view))
         }
@@ -74,10 +65,11 @@ struct ClusterIncidents {
         _ kind: Incident.Kind,
         _ subject: String,
         _ view: AttentionView,
-        of owner: String? = nil
+        of owner: String? = nil,
+        since start: Instant? = nil
     ) -> CurrentIncidents.Entry {
         let topic = Incident.Topic(kind, subject, in: owner ?? tenant ?? Tenancy.standard)
-        return CurrentIncidents.Entry(topic, view, since: master.clock.now)
+        return CurrentIncidents.Entry(topic, view, since: start ?? master.clock.now)
     }
 }
 

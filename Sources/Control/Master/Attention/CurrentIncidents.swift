@@ -45,11 +45,9 @@ struct CurrentIncidents {
         let now = master.clock.now
         let stored = try await log.incidents(in: nil)
         var alerts = AlertMachine(stored.filter { tenant ?? $0.topic.tenant == $0.topic.tenant })
-        var seen = try await ClusterIncidents(master, tenant: tenant).entries()
+        var seen = try await ClusterIncidents(master: master, tenant: tenant).entries()
         seen += Self.storedMemberIncidents(among: stored, besides: seen, for: tenant)
-        var filter = RunFilter()
-        filter.tenant = tenant
-        let open = Dictionary(grouping: try await master.openRuns(filter), by: \.name.tenant)
+        let open = Dictionary(grouping: try await master.openRuns(in: tenant), by: \.name.tenant)
         for tenant in try await master.tenants(tenant) {
             let snapshot = try await TenantSnapshot(
                 master,

@@ -74,13 +74,13 @@ struct TenantSnapshot {
 
     private mutating func addMasterIncident(_ reason: Reason) {
         var view = AttentionView(.member, reason, hint: "rota cluster status")
-        view.member = master.settings.name
-        add(.memberTrouble, master.settings.name.text, view)
+        view.member = master.name
+        add(.memberTrouble, master.name.text, view)
     }
 
     /// Reports secrets and channels that came from an export or a restore without their values.
     private mutating func findMissingValues() async throws(Problem) {
-        let vault = master.keys.keys.ring.vault
+        let vault = master.vault
         for kind in ManifestKind.allCases where kind.hasEncryptedValues {
             var names: [String] = []
             try await master.replica.forEach(kind.objectKind, in: tenant) { record in

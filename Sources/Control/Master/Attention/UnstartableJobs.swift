@@ -15,14 +15,6 @@ internal import Vocabulary
 
 /// Finds due jobs that none of the current nodes can start.
 struct UnstartableJobs: Sendable {
-    private struct Waiting {
-        let name: String
-        /// The first scheduled time that was not started.
-        let since: Instant
-        /// The reason why all nodes are excluded.
-        let reason: Reason?
-    }
-
     /// The maximum number of jobs without a node that are examined.
     private static let scanLimit = 1_000
 
@@ -30,27 +22,19 @@ struct UnstartableJobs: Sendable {
     let tenant: String
 
     func find() async throws(Problem) -> (entries: [CurrentIncidents.Entry], hasMore: Bool) {
-        let members = master.gossip.members
+        let members = master.members
         let nodes = members.aliveNodes.map { Candidate($0) }
         let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
         guard !names.isEmpty else { return ([], false) }
         let listed = await master.listedMembers()
-        let entries = try await waiting(names.prefix(Self.scanLimit), listed).map { job in
-            let what = Reasons.health.jobUnschedulable(job.since, job.reason)
-            var view = AttentionView(.homeless, job: job.name, what, hint: "rota why \(job.name)")
-            view.ineligibility = job.reason?.text ?? ""
-            let topic = Incident.Topic(.noNode, job.name, in: tenant)
-            var entry = CurrentIncidents.Entry(topic, view, since: job.since)
-            entry.ineligibility = job.reason
-            return entry
-        }
+        let entries = try await entries(ofDue: names.prefix(Self.scanLimit), among: listed)
         return (entries, names.count > Self.scanLimit)
     }
 
-    private func waiting(
-        _ names: ArraySlice<String>,
-        _ members: [Member]
-    ) async throws(Problem) -> [Waiting] {
+    private func entries(
+        ofDue names: ArraySlice<String>,
+        among members: [Member]
+    ) async throws(Problem) -> [CurrentIncidents.Entry] {
         let now = master.clock.now
         var records: [ObjectRecord] = []
         for name in names {
@@ -64,7 +48,7 @@ struct UnstartableJobs: Sendable {
         let (cursors, triggers) = try await master.withStore { store in
             (try await store.cursors(of: uids), try await store.dueTriggers(perJob: 1))
         }
-        var jobs: [Waiting] = []
+        var entries: [CurrentIncidents.Entry] = []
         for record in records {
             guard let job = ifValid({ try Editor.decode(record) }) else { continue }
             var due = triggers.filter { $0.key.job == record.uid }.map(\.key.scheduledTime)
@@ -82,8 +66,14 @@ struct UnstartableJobs: Sendable {
                 tenant: record.key.tenant,
                 among: members
             ).ineligibleSummary
-            jobs.append(Waiting(name: record.key.name, since: since, reason: reason))
+            let name = record.key.name
+            let what = Reasons.health.jobUnschedulable(since, reason)
+            var view = AttentionView(.homeless, job: name, what, hint: "rota why \(name)")
+            view.ineligibility = reason?.text ?? ""
+            var entry = CurrentIncidents.Entry(.init(.noNode, name, in: tenant), view, since: since)
+            entry.ineligibility = reason
+            entries.append(entry)
         }
-        return jobs
+        return entries
     }
 }

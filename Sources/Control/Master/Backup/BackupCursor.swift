@@ -27,7 +27,7 @@ enum BackupCursor: Equatable {
                     "in": "skips", "key": Self.value(of: position.job),
                     "from": position.from.map { .integer($0.unixMilliseconds) } ?? .null,
                 ]
-            case .runs(let run): ["in": "runs", "run": run.map { .string($0.text) } ?? .null]
+            case .runs(let run): ["in": "runs", "run": .of(run?.text)]
             case .log(let run, let rest):
                 [
                     "in": "log", "run": .string(run.text), "from": .integer(rest.lowerBound),

@@ -1,4 +1,4 @@
-// A backup of the whole cell, page by page.
+// A backup of the whole cluster, page by page.
 
 internal import API
 internal import HTTPService

@@ -60,16 +60,11 @@ struct ConsoleFiles: Sendable {
 
     static var current: Self {
         guard let folder else { return builtIn }
-        return Self(
-            Dictionary(
-                uniqueKeysWithValues: builtIn.contents.map { path, bytes in
-                    (
-                        path,
-                        ifAvailable { try FileStore.read("\(folder)/\(path)", limit: 1 << 20) }
-                            ?? bytes
-                    )
-                }
-            )
-        )
+        var contents = builtIn.contents
+        for (path, embedded) in contents {
+            let file = ifAvailable { try FileStore.read("\(folder)/\(path)", limit: 1 << 20) }
+            contents[path] = file ?? embedded
+        }
+        return Self(contents)
     }
 }

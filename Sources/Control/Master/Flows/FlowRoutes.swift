@@ -13,12 +13,14 @@ struct FlowRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.graph, .role(.reader)) { request in
-                try await graph(request.path, at: request.query.at, request.call)
+                try await viewer(around: request.path, request.call)
+                    .view(around: request.path, at: request.query.at)
             },
             Route(Endpoints.tree, .role(.reader)) { request in
                 let run = try await master.logs.run(of: request.call)
                 guard run.cause.timer == nil else { return GraphView(alone: run) }
-                return try await graph(run.name.name, at: run.key.scheduledTime, request.call)
+                return try await viewer(around: run.name.name, request.call)
+                    .view(around: run.name.name, at: run.key.scheduledTime)
             },
             Route(Endpoints.grid, .role(.reader), grid),
             Route(Endpoints.poolUse, .role(.reader)) { request in
@@ -44,30 +46,16 @@ struct FlowRoutes: Sendable {
         ]
     }
 
-    private func graph(
-        _ name: String,
-        at scheduledTime: Instant?,
-        _ call: Call
-    ) async throws(Problem) -> GraphView {
+    private func viewer(around name: String, _ call: Call) async throws(Problem) -> GraphViewer {
         let graph = try await master.operations.runs.graph(around: name, as: master.caller(call))
-        return try await GraphViewer(master: master, graph: graph).view(
-            around: name,
-            at: scheduledTime
-        )
+        return GraphViewer(master: master, graph: graph)
     }
 
     private func grid(
         _ request: APIRequest<String, GridQuery, Nothing>
     ) async throws(Problem) -> GridView {
-        let name = request.path
-        let graph = try await master.operations.runs.graph(
-            around: name,
-            as: master.caller(request.call)
-        )
-        return try await GraphViewer(master: master, graph: graph).grid(
-            around: name,
-            count: request.query.count
-        )
+        try await viewer(around: request.path, request.call)
+            .grid(around: request.path, count: request.query.count)
     }
 
     private func retry(

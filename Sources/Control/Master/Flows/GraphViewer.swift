@@ -89,7 +89,7 @@ struct GraphViewer {
     /// The jobs in the same chain as `name`, in order, and the chain's scheduled times.
     private func chain(
         of name: String
-    ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
+    ) async throws(Problem) -> (names: [String], jobs: [UID], scheduledTimes: [Instant]) {
         let chain = graph.order.filter { graph.chainRoots[$0] == graph.chainRoots[name] }
         let jobs = chain.compactMap { graph.members[$0]?.uid }
         let scheduledTimes = try await master.withStore { try await $0.stepInstants(of: jobs[0]) }
@@ -99,7 +99,7 @@ struct GraphViewer {
     private func steps(
         of jobs: [UID],
         at scheduledTime: Instant
-    ) async throws(Problem) -> (steps: [FlowStep?], goesOn: Bool) {
+    ) async throws(Problem) -> (steps: [FlowStep?], isInProgress: Bool) {
         let steps = try await master.withStore { store in
             try await store.steps(of: jobs.map { RunKey(job: $0, scheduledTime: scheduledTime) })
         }
@@ -147,14 +147,10 @@ struct GraphViewer {
                 try await $0.dividedStep(of: RunKey(job: uid, scheduledTime: scheduledTime))
             }
         }
-        var filter = RunFilter()
-        filter.job = uid
-        filter.from = scheduledTime
-        filter.through = scheduledTime
-        filter.limit = 1
+        var states: Set<RunState> = []
         // For a sharded step, pick a run that explains why the whole step failed.
-        if let step, step.phase == .ended, step.shards.count > 0 { filter.states = [step.state] }
-        let run = try await master.runs(filter).first
+        if let step, step.phase == .ended, step.shards.count > 0 { states = [step.state] }
+        let run = try await master.runs(of: uid, at: scheduledTime, states: states, limit: 1).first
         var item = item
         item.run = .some(
             run.map { run in
@@ -203,7 +199,7 @@ extension GraphView {
 }
 
 extension StepState {
-    /// Derives the state of `step`; its newest `run` matters only while the step is under way.
+    /// Derives the state of `step`; its newest `run` matters only while the step is running.
     fileprivate init(_ step: FlowStep, run: RunRecord?) {
         self =
             switch step.phase {

@@ -18,9 +18,7 @@ extension MasterContext {
         _ = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name))
         let members = try await jobs(in: tenant).filter { $0.pool == name }
         let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
-        var open = RunFilter()
-        open.tenant = tenant
-        var runs = try await openRuns(open).filter { priorities[$0.key.job] != nil }
+        var runs = try await openRuns(in: tenant).filter { priorities[$0.key.job] != nil }
         for (job, timers) in try await editor.timerSummary().jobs
         where priorities[job] != nil && timers.counts[.running] != nil
             && runs.count < Self.poolUseLimit
@@ -64,9 +62,7 @@ extension MasterContext {
     func views(ofPools pools: [ObjectRecord]) async throws(Problem) -> [PoolView] {
         guard let tenant = pools.first?.key.tenant else { return [] }
         let jobs = try await upcoming.summaries(of: tenant, withNext: false, at: clock.now).first
-        var open = RunFilter()
-        open.tenant = tenant
-        let runs = try await openRuns(open)
+        let runs = try await openRuns(in: tenant)
         let starts = try await withStore { try await $0.waitingTriggers(in: tenant, limit: .max) }
         let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
         let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }

@@ -80,12 +80,8 @@ struct RunViewer {
         view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
         view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
         guard !run.state.isOpen, !run.state.isSuccessful else { return }
-        var filter = RunFilter()
-        filter.job = run.key.job
-        filter.from = run.key.scheduledTime
-        filter.through = run.key.scheduledTime
-        filter.limit = 1
-        view.mark = try await master.runs(filter).first.flatMap(RunView.Mark.init)
+        let latest = try await master.runs(of: run.key.job, at: run.key.scheduledTime, limit: 1)
+        view.mark = latest.first.flatMap(RunView.Mark.init)
     }
 }
 

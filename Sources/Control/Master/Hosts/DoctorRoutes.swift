@@ -34,12 +34,7 @@ struct DoctorRoutes: Sendable {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)
         let compared = members.filter(\.isPresent).flatMap { member in
-            FleetChecks.of(
-                member,
-                clockOffset: snapshot.clockOffset(of: member),
-                lag: snapshot.lag(of: member)
-            )
-            .map { $0.about(member.name) }
+            snapshot.checks(of: member).map { $0.about(member.name) }
         }
         return await compared
             + reportingStoreFailure {
@@ -77,17 +72,13 @@ struct DoctorRoutes: Sendable {
         }
         var items = (FleetChecks.of(members, liveNodes: liveNodes) + stored).views(of: "")
         items += await reportingStoreFailure {
-            try await master.operations.editor.restoreProblem().map {
+            try await master.editor.restoreProblem().map {
                 [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
         }.views(of: "")
         let replies = await pendingReplies
         for member in members {
-            var seen = FleetChecks.of(
-                member,
-                clockOffset: snapshot.clockOffset(of: member),
-                lag: snapshot.lag(of: member)
-            )
+            var seen = snapshot.checks(of: member)
             switch replies[member.name] {
             case .failure(let error): seen.append(.unreachable(member.name, error))
             case .success(let response):

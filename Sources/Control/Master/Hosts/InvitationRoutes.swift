@@ -102,7 +102,7 @@ struct InvitationRoutes: Sendable {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }
         let names = options.names.map(\.text)
-        if let taken = master.gossip.members.first(where: {
+        if let taken = master.members.first(where: {
             $0.isPresent && names.contains($0.name.text)
         }) {
             throw Problems.hosts.memberNameTaken(taken.name, "\(taken.address)")

@@ -44,13 +44,13 @@ struct MemberRemover: Sendable {
 
     /// Throws unless the member is known and gone; returns its role if that is still known.
     private func requireGone() async throws(Problem) -> MemberRole? {
-        let member = master.gossip.members.first { $0.name == name }
+        let member = master.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Problems.hosts.memberStillActive(name, true) }
         let record = try await master.withStore {
             try await $0.object(MemberDocument.key(of: name))
         }
         guard member != nil || record?.isDeleted == false else {
-            let near = name.text.nearest(among: master.gossip.members.map(\.name.text))
+            let near = name.text.nearest(among: master.members.map(\.name.text))
             throw Problems.edits.noSuchNode(name, near)
         }
         return member?.role ?? record.flatMap { MemberDocument($0.body)?.role }

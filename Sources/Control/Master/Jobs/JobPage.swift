@@ -16,7 +16,7 @@ internal import Vocabulary
 
 /// Serves `GET /v1/jobs`: finds the jobs, and reads all their runs in one store query.
 ///
-/// It assembles the JSON of a ``JobListing`` by hand, since the JSON of most jobs is cached.
+/// It assembles the JSON of a ``JobListing`` manually, since the JSON of most jobs is cached.
 struct JobPage {
     private struct Found {
         var page: ListPage<ObjectRecord>

@@ -30,7 +30,7 @@ struct JobRoutes: Sendable {
             }
             return .other(try await FeedResponse.make(for: call, feed: master.feed, kinds: [.job]))
         }
-        try await ReadYourWrites.wait(for: call, feed: master.feed)
+        try await master.waitForMinRevision(of: call)
         return .other(
             try await JobPage(master: master, call: call, query: request.query).response()
         )
@@ -76,12 +76,6 @@ struct JobRoutes: Sendable {
 extension Schedule {
     /// The next `count` scheduled times after `time`, or fewer if the schedule ends.
     func upcoming(_ count: Int, after time: Instant) -> [Instant] {
-        var scheduledTimes: [Instant] = []
-        var last = time
-        while scheduledTimes.count < count, let next = next(after: last) {
-            scheduledTimes.append(next)
-            last = next
-        }
-        return scheduledTimes
+        Array(sequence(first: time) { next(after: $0) }.dropFirst().prefix(count))
     }
 }

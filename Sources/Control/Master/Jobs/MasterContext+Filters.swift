@@ -1,7 +1,9 @@
-// Finds the jobs that match a filter.
+// Finds the jobs and runs that match a filter.
 
 internal import API
+internal import CronEval
 internal import JobIndex
+internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Operations
@@ -25,10 +27,8 @@ extension MasterContext {
         )
         let needsLast = terms.needsRuns || order == .last
         let last = needsLast ? try await lastRuns(of: jobs) : [:]
-        var open = RunFilter()
-        open.tenant = tenant
         let running = Dictionary(
-            grouping: terms.needsRuns ? try await openRuns(open) : [],
+            grouping: terms.needsRuns ? try await openRuns(in: tenant) : [],
             by: \.key.job
         )
         for table in jobs {
@@ -56,7 +56,42 @@ extension MasterContext {
     /// The job called `name`, or its tombstone, since a deleted job's runs are kept for longer.
     func jobOrTombstone(_ name: String, in tenant: String) async throws(Problem) -> ObjectRecord {
         let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-        if let record = try await operations.editor.tenancy.objectOrTombstone(key) { return record }
+        if let record = try await editor.tenancy.objectOrTombstone(key) { return record }
         return try await editor.record(key)
+    }
+
+    func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+        try await editor.tenancy.runs(filter)
+    }
+
+    /// The newest runs of `job`, optionally only those of one scheduled time or in some states.
+    func runs(
+        of job: UID,
+        at scheduledTime: Instant? = nil,
+        states: Set<RunState> = [],
+        limit: Int
+    ) async throws(Problem) -> [RunRecord] {
+        var filter = RunFilter()
+        filter.job = job
+        filter.from = scheduledTime
+        filter.through = scheduledTime
+        filter.states = states
+        filter.limit = limit
+        return try await runs(filter)
+    }
+
+    /// All open runs of `tenant`, or of all tenants, newest first and without a limit.
+    func openRuns(in tenant: String?) async throws(Problem) -> [RunRecord] {
+        var page = RunFilter()
+        page.tenant = tenant
+        page.states = [.open]
+        page.limit = 1_000
+        var found: [RunRecord] = []
+        while true {
+            let runs = try await self.runs(page)
+            found += runs
+            guard runs.count == page.limit, let last = runs.last else { return found }
+            page.before = last.id
+        }
     }
 }

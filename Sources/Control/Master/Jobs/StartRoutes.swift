@@ -75,10 +75,6 @@ extension MasterContext {
         start.scheduledTime = trigger.key.scheduledTime
         start.attempt = trigger.key.attempt
         start.warnings = await overlapWarnings(of: trigger.key.job)
-        var filter = RunFilter()
-        filter.job = trigger.key.job
-        filter.from = trigger.key.scheduledTime
-        filter.through = trigger.key.scheduledTime
         let deadline = SystemClock.monotonic + wait
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,
@@ -86,7 +82,8 @@ extension MasterContext {
         {
             // The start is already committed, even if this query fails.
             start.run = await ifSuccessful {
-                try await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
+                try await runs(of: trigger.key.job, at: trigger.key.scheduledTime, limit: 50)
+                    .last { $0.key.attempt >= trigger.key.attempt }?.id
             }
             pause = min(pause * 2, .milliseconds(250))
         }

@@ -35,7 +35,7 @@ struct MessageRoutes: Sendable {
         let id = query.run.map { RunID($0.text.uppercased()) }
         var start: Instant?
         if let id,
-            let run = try await master.operations.editor.tenancy.run(id, of: request.call.tenant)
+            let run = try await master.editor.tenancy.run(id, of: request.call.tenant)
         {
             // An earlier attempt may have written its message, and clocks differ.
             start = min(run.key.scheduledTime, run.claimedAt) - .seconds(3_600)
@@ -124,7 +124,7 @@ struct MessageRoutes: Sendable {
         _ request: APIRequest<ReceiptPath, Nothing, Nothing>
     ) async throws(Problem) -> EmptyView {
         let id = request.path.message
-        guard master.keys.keys.ring.vault.isToken(request.path.token, for: id) else {
+        guard master.vault.isToken(request.path.token, for: id) else {
             throw Problems.routes.noSuchReceipt()
         }
         let body = request.call.request.body

@@ -69,7 +69,7 @@ struct MessageRuleRoutes: Sendable {
         let language: MessageLanguage? = body.language.map(MessageLanguage.init) ?? .english
         let wording = AlertRenderer(
             language: language,
-            origin: AlertOrigin(master.gossip.members) ?? AlertOrigin()
+            origin: AlertOrigin(master.members) ?? AlertOrigin()
         )
         return FilledView(
             wording.document(of: incident, by: MessageTemplate(spec, language: language))

@@ -26,7 +26,7 @@ struct AgendaRoutes: Sendable {
         _ request: APIRequest<Nothing, AgendaQuery, Nothing>
     ) async throws(Problem) -> AgendaView {
         let tenant = request.call.tenant
-        try await ReadYourWrites.wait(for: request.call, feed: master.feed)
+        try await master.waitForMinRevision(of: request.call)
         let now = master.clock.now
         var table = AgendaTable(try Self.span(of: request.query, at: now))
         var view = AgendaView()
@@ -65,12 +65,7 @@ struct AgendaRoutes: Sendable {
     ) throws(Problem) -> Range<Instant> {
         let start = query.from ?? now
         let end = query.to ?? start + .seconds(86_400)
-        guard start <= end else {
-            throw Problem(
-                .badRequest,
-                Reasons.validation.singleError(Problems.starts.toBeforeFrom(end, start))
-            )
-        }
+        guard start <= end else { throw .reversedRange(from: start, to: end) }
         // A month in which the clocks go back has an hour more.
         guard start.duration(to: end) <= .seconds(dayLimit * 86_400 + 3_600) else {
             throw Problems.routes.agendaTooLong(dayLimit)

@@ -29,31 +29,27 @@ struct NextRoutes: Sendable {
 
     /// The filters and limits of a request.
     private struct Filter {
-        var limit: Int
-        var text: Needle
-        var label: String?
-        var node: NodeName?
-        var until: Instant?
+        let query: UpcomingQuery
+        let text: Needle
+        let label: String?
         /// The most scheduled times listed for each job.
         var perJob: Int
 
         init(_ query: UpcomingQuery) throws(Problem) {
-            limit = query.limit ?? 20
+            self.query = query
             text = try JobFilter(query.text).needle
             label = query.label?.lowercased()
-            node = query.node
-            until = query.until
             perJob = query.perJob ?? (query.listsEveryStart ? PageLimits.items : 1)
         }
 
-        func matches(_ record: ObjectRecord, _ job: Job) -> Bool {
+        func matches(_ job: Job) -> Bool {
             label.map { label in job.spec.labels.contains { $0.lowercased() == label } } ?? true
         }
     }
 
     /// One scheduled time of one job.
     private struct Row {
-        let due: Instant
+        var due: Instant
         let record: ObjectRecord
         let job: Job
         let schedule: Schedule
@@ -65,7 +61,7 @@ struct NextRoutes: Sendable {
         _ request: APIRequest<Nothing, UpcomingQuery, Nothing>
     ) async throws(Problem) -> UpcomingView {
         let call = request.call
-        try await ReadYourWrites.wait(for: call, feed: master.feed)
+        try await master.waitForMinRevision(of: call)
         let filter = try Filter(request.query)
         let now = master.clock.now
         let deadline = SystemClock.monotonic + Self.timeout
@@ -87,17 +83,17 @@ struct NextRoutes: Sendable {
         var order = order
         var scanned = 0
         var items: [UpcomingView.Start] = []
-        let members = master.gossip.members
+        let members = master.members
         /// Later scheduled times of jobs that are already listed, with the soonest last.
         var later: [Row] = []
         var ahead = order.next()
-        while items.count < filter.limit {
+        while items.count < filter.query.limit ?? 20 {
             let row: Row
             if let first = later.last, ahead.map({ first.due <= $0.due }) ?? true {
                 later.removeLast()
                 row = first
             } else if let dueJob = ahead {
-                guard filter.until.map({ dueJob.due <= $0 }) ?? true else { return (items, true) }
+                guard dueJob.due <= filter.query.until ?? dueJob.due else { return (items, true) }
                 guard scanned < Self.scanLimit else { return (items, false) }
                 scanned += 1
                 ahead = order.next()
@@ -108,14 +104,16 @@ struct NextRoutes: Sendable {
             } else {
                 return (items, true)
             }
-            guard filter.until.map({ row.due <= $0 }) ?? true else { continue }
+            guard row.due <= filter.query.until ?? row.due else { continue }
             let placement = Placement(
                 of: row.record.uid,
                 row.job.spec,
                 tenant: row.record.key.tenant,
                 among: members
             )
-            guard filter.node.map({ placement.eligible.first == $0 }) ?? true else { continue }
+            guard filter.query.node.map({ placement.eligible.first == $0 }) ?? true else {
+                continue
+            }
             items.append(Self.view(row, placement))
             if row.number < filter.perJob { Self.add(row, to: &later) }
         }
@@ -131,7 +129,7 @@ struct NextRoutes: Sendable {
         guard filter.text.isIn(dueJob.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: dueJob.name)
         guard let record = try await master.replica.object(key),
-            let job = ifValid({ try Editor.decode(record) }), filter.matches(record, job),
+            let job = ifValid({ try Editor.decode(record) }), filter.matches(job),
             let schedule = try await master.schedules.schedule(of: record, job)
         else { return nil }
         return Row(due: dueJob.due, record: record, job: job, schedule: schedule)
@@ -140,13 +138,9 @@ struct NextRoutes: Sendable {
     /// Inserts the job's next scheduled time after `row` into `later`, keeping it sorted.
     private static func add(_ row: Row, to later: inout [Row]) {
         guard let due = row.job.next(after: row.due, by: row.schedule) else { return }
-        let next = Row(
-            due: due,
-            record: row.record,
-            job: row.job,
-            schedule: row.schedule,
-            number: row.number + 1
-        )
+        var next = row
+        next.due = due
+        next.number += 1
         let index = later.firstIndex { $0.due < due } ?? later.count
         later.insert(next, at: index)
     }

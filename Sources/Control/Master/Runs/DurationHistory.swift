@@ -69,9 +69,7 @@ struct DurationHistory {
         let samples = samples.drop { $0.time < start }
         // Among equally good splits the first wins, which is the version that the runs really had.
         let splitPoints: [(version: Int64?, time: Instant)] =
-            edits.reversed().map { ($0.version, $0.at) } + [
-                (nil, now + .seconds(-7 * 86_400))
-            ]
+            edits.reversed().map { ($0.version, $0.at) } + [(nil, now - .seconds(7 * 86_400))]
         let splits = splitPoints.map { point in
             let before = samples.prefix { $0.time < point.time }
             let after = samples.dropFirst(before.count)

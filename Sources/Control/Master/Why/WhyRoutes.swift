@@ -41,7 +41,7 @@ struct WhyRoutes: Sendable {
             calendars: try await master.calendars.all(of: first.job, in: call.tenant),
             zones: master.zones
         )
-        let waiting = try await waiting(record.uid)
+        let waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
         let question = try await question(
             request.query.at,
             about: record.uid,
@@ -150,11 +150,8 @@ struct WhyRoutes: Sendable {
         of job: UID,
         orOf waiting: [Trigger]
     ) async throws(Problem) -> Instant? {
-        var filter = RunFilter()
-        filter.job = job
-        filter.limit = 1
-        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.scheduledTime)
-            .max()
+        let newest = try await master.runs(of: job, limit: 1)
+        return (newest.map(\.key) + waiting.map(\.key)).map(\.scheduledTime).max()
     }
 
     private func stepTimes(
@@ -217,7 +214,7 @@ struct WhyRoutes: Sendable {
         } catch {
             guard error.kind == .notFound else { throw error }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            let record = try await master.operations.editor.tenancy.objectOrTombstone(key)
+            let record = try await master.editor.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }
@@ -228,6 +225,7 @@ struct WhyRoutes: Sendable {
         to facts: inout WhyFacts
     ) async throws(Problem) {
         let at = facts.at
+        let uid = record.uid
         facts.runs = try await runs(record.uid, in: at...at)
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
         facts.skip = try await skip(record.uid, at)
@@ -238,7 +236,7 @@ struct WhyRoutes: Sendable {
                 isPooled: facts.job.spec.flow.pool != nil
             )
         }
-        facts.cursor = try await cursor(record.uid)
+        facts.cursor = try await master.withStore { try await $0.cursors(of: [uid])[uid] }
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
             facts.newerRuns = try await newerRuns(record.uid, than: at, facts.job.spec.keep.runs)
         }
@@ -250,7 +248,7 @@ struct WhyRoutes: Sendable {
             of: record.uid,
             facts.job.spec,
             tenant: record.key.tenant,
-            among: master.gossip.members
+            among: master.members
         )
     }
 
@@ -263,11 +261,10 @@ struct WhyRoutes: Sendable {
         filter.from = range.lowerBound
         filter.through = range.upperBound
         filter.isForDisplay = true
-        let wanted = filter
-        return try await master.withStore { try await $0.runs(wanted) }
+        return try await master.withStore { try await $0.runs(filter) }
     }
 
-    /// The number of runs after `instant`, up to `kept`; `nil` if there are too many to count.
+    /// The number of runs after `time`, up to `kept`; `nil` if there are too many to count.
     private func newerRuns(
         _ job: UID,
         than time: Instant,
@@ -282,7 +279,7 @@ struct WhyRoutes: Sendable {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// A run that was under way at `instant`, or else one that had yet to begin, if its record is
+    /// A run that was running at `time`, or else one that had yet to begin, if its record is
     /// still kept.
     private func overlappingRun(
         _ job: UID,
@@ -307,18 +304,10 @@ struct WhyRoutes: Sendable {
         // A range is open at its start.
         return skips.first { $0.from < time && time <= $0.through }
     }
-
-    private func cursor(_ job: UID) async throws(Problem) -> Instant? {
-        try await master.withStore { try await $0.cursors(of: [job]) }[job]
-    }
-
-    private func waiting(_ job: UID) async throws(Problem) -> [Trigger] {
-        try await master.withStore { try await $0.waitingTriggers(of: job) }
-    }
 }
 
 extension JobTimeline {
-    /// The schedule that was, is or will be in force at `instant`.
+    /// The schedule that was, is or will be in force at `time`.
     func scheduleInForce(
         at time: Instant,
         of job: Job,
