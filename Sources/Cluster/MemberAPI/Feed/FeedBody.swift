@@ -29,6 +29,26 @@ package enum FeedFormat: Sendable {
         case .serverSentEvents: "text/event-stream"
         }
     }
+
+    /// Encodes one whole event; a browser resumes from its `position`.
+    func event(_ view: EventView, at position: FeedPosition?) -> [UInt8] {
+        var bytes: [UInt8] = []
+        open(at: position, &bytes)
+        bytes += JSON.bytes(view.value)
+        close(&bytes)
+        return bytes
+    }
+
+    func open(at position: FeedPosition?, _ bytes: inout [UInt8]) {
+        guard self == .serverSentEvents else { return }
+        if let position { bytes += Array("id: \(position)\n".utf8) }
+        bytes.append(contentsOf: "data: ".utf8)
+    }
+
+    func close(_ bytes: inout [UInt8]) {
+        bytes.append(0x0A)
+        if self == .serverSentEvents { bytes.append(0x0A) }
+    }
 }
 
 /// How often an idle feed sends keep-alives and bookmarks.
@@ -172,12 +192,12 @@ package final class FeedBody: HTTPBodyStream {
                 || items[index + 1].record?.revision != record.revision
             let resumable = state.withLock { state in
                 if isLast, !isListing { state.resumable = record.revision }
-                return state.resumable
+                return FeedPosition(list: state.resumable)
             }
             let type = if case .delete = item { "delete" } else { "put" }
-            open(at: isListing ? nil : resumable, &bytes)
-            text.append(record, type: type, resumable: FeedPosition(list: resumable), to: &bytes)
-            close(&bytes)
+            form.open(at: isListing ? nil : resumable, &bytes)
+            text.append(record, type: type, resumable: resumable, to: &bytes)
+            form.close(&bytes)
         }
         return bytes
     }
@@ -187,7 +207,7 @@ package final class FeedBody: HTTPBodyStream {
         var view = EventView(.lagging, at: resumable)
         view.lag = Int64(clamping: behind)
         view.head = head
-        return event(view, at: resumable)
+        return form.event(view, at: FeedPosition(list: resumable))
     }
 
     /// Encodes a bookmark if the revision has moved or one is due, and a keep-alive otherwise.
@@ -204,7 +224,7 @@ package final class FeedBody: HTTPBodyStream {
             return isDue
         }
         if isDue {
-            return event(EventView(.bookmark, at: revision), at: revision)
+            return form.event(EventView(.bookmark, at: revision), at: FeedPosition(list: revision))
         }
         return switch form {
         case .lines: Array("\n".utf8)
@@ -214,40 +234,20 @@ package final class FeedBody: HTTPBodyStream {
 
     private func ending(_ error: FeedError) -> [UInt8]? {
         state.withLock { $0.hasEnded = true }
-        switch error {
-        case .compacted(_, let head): return reset(.compacted, error, head)
-        case .reset(let head): return reset(.epoch, error, head)
-        case .future(let head): return reset(.future, error, head)
-        // Closing loses nothing: the client reconnects from its last position.
-        case .unavailable, .cancelled: return nil
+        guard let (reason, head) = error.resetEvent else { return nil }
+        return form.event(EventView(reset: reason, error.description, head: head), at: nil)
+    }
+}
+
+extension FeedError {
+    /// Why the client must list again; `nil` if it can reconnect from its last position.
+    var resetEvent: (reason: EventView.ResetReason, head: Revision)? {
+        switch self {
+        case .compacted(_, let head): (.compacted, head)
+        case .reset(let head): (.epoch, head)
+        case .future(let head): (.future, head)
+        case .unavailable, .cancelled: nil
         }
-    }
-
-    private func reset(
-        _ reason: EventView.ResetReason,
-        _ error: FeedError,
-        _ head: Revision
-    ) -> [UInt8] {
-        event(EventView(reset: reason, error.description, head: head), at: nil)
-    }
-
-    private func event(_ view: EventView, at revision: Revision?) -> [UInt8] {
-        var bytes: [UInt8] = []
-        open(at: revision, &bytes)
-        bytes += JSON.bytes(view.value)
-        close(&bytes)
-        return bytes
-    }
-
-    private func open(at revision: Revision?, _ bytes: inout [UInt8]) {
-        guard form == .serverSentEvents else { return }
-        if let revision { bytes += Array("id: \(revision)\n".utf8) }
-        bytes.append(contentsOf: "data: ".utf8)
-    }
-
-    private func close(_ bytes: inout [UInt8]) {
-        bytes.append(0x0A)
-        if form == .serverSentEvents { bytes.append(0x0A) }
     }
 }
 

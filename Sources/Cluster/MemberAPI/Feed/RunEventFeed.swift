@@ -23,19 +23,9 @@ actor RunEventFeed {
         self.store = store
     }
 
-    /// The position of the store's latest event.
-    func currentHead() async throws(StoreError) -> EventPosition {
-        try await store.eventHead()
-    }
-
-    /// Whether the store still has all events after `position`.
-    func isKept(_ position: EventPosition) async throws(StoreError) -> Bool {
-        try await store.events(after: position, limit: 1) != nil
-    }
-
     /// Returns the batches after `position` in order, or none if a short wait yields nothing.
     ///
-    /// `nil` means that some are no longer kept: list the runs, and resume from ``currentHead()``.
+    /// `nil` means that some are no longer kept: list the runs, and resume from the store's head.
     func next(
         after position: EventPosition,
         limit: Int = 200

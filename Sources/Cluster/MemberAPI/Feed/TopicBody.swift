@@ -122,10 +122,10 @@ final class TopicBody: HTTPBodyStream {
                 if isLast, resumePoint != nil { state.position.list = record.revision }
                 return state.position
             }
-            open(at: position, &bytes)
+            form.open(at: position, &bytes)
             let type = if case .delete = item { "delete" } else { "put" }
             text.append(record, type: type, resumable: position, to: &bytes)
-            close(&bytes)
+            form.close(&bytes)
         }
         let isSilent = state.withLock { state in
             defer {
@@ -162,12 +162,12 @@ final class TopicBody: HTTPBodyStream {
 
     private func bookmark() -> [UInt8] {
         let position = state.withLock(\.position)
-        return event(EventView(.bookmark, at: position), at: position)
+        return form.event(EventView(.bookmark, at: position), at: position)
     }
 
     private func end(_ reason: EventView.ResetReason, _ detail: String) -> [UInt8] {
         state.withLock { $0.hasEnded = true }
-        return event(EventView(reset: reason, detail), at: nil)
+        return form.event(EventView(reset: reason, detail), at: nil)
     }
 
     private func change(
@@ -179,25 +179,7 @@ final class TopicBody: HTTPBodyStream {
         var view = EventView(type, at: position)
         view.kind = kind
         view.object = object
-        return event(view, at: position)
-    }
-
-    private func event(_ view: EventView, at position: FeedPosition?) -> [UInt8] {
-        var bytes: [UInt8] = []
-        open(at: position, &bytes)
-        bytes += JSON.bytes(view.value)
-        close(&bytes)
-        return bytes
-    }
-
-    private func open(at position: FeedPosition?, _ bytes: inout [UInt8]) {
-        guard form == .serverSentEvents else { return }
-        if let position { bytes += Array("id: \(position)\n".utf8) }
-        bytes += Array("data: ".utf8)
-    }
-
-    private func close(_ bytes: inout [UInt8]) {
-        bytes += form == .serverSentEvents ? [0x0A, 0x0A] : [0x0A]
+        return form.event(view, at: position)
     }
 }
 

@@ -16,6 +16,7 @@ package struct TopicFeed: Sendable {
     private static let nodeInterval = Duration.seconds(1)
 
     private let feed: ChangeFeed
+    private let store: any LeaseStore
     private let runs: RunEventFeed
     private let members: @Sendable () -> [Member]
 
@@ -25,6 +26,7 @@ package struct TopicFeed: Sendable {
         members: @escaping @Sendable () -> [Member]
     ) {
         self.feed = feed
+        self.store = store
         runs = RunEventFeed(store)
         self.members = members
     }
@@ -85,11 +87,11 @@ package struct TopicFeed: Sendable {
         }
         do throws(StoreError) {
             if let position = start.nextCommits {
-                guard try await runs.isKept(position) else {
+                guard try await store.events(after: position, limit: 1) != nil else {
                     throw .compacted(oldest: start.list)
                 }
             } else {
-                start.runs = try await runs.currentHead()
+                start.runs = try await store.eventHead()
             }
         } catch {
             guard case .compacted = error else { throw Problem(error) }
@@ -103,13 +105,8 @@ package struct TopicFeed: Sendable {
             let items = try await cursor.next(timeout: keepAliveInterval)
             return .list(items, resumePoint: cursor.resumable)
         } catch {
-            switch error {
-            case .compacted: return .end(reason: .compacted, detail: error.description)
-            case .reset: return .end(reason: .epoch, detail: error.description)
-            case .future: return .end(reason: .future, detail: error.description)
-            // Closing loses nothing: the client reconnects from its last position.
-            case .unavailable, .cancelled: return .broken
-            }
+            guard let reason = error.resetEvent?.reason else { return .broken }
+            return .end(reason: reason, detail: error.description)
         }
     }
 
