@@ -2,6 +2,7 @@ import API
 import HTTPService
 import LockLease
 import MemberAPI
+import Operations
 import TestSupport
 import Testing
 import Vocabulary
@@ -179,5 +180,27 @@ import Vocabulary
 extension Call {
     fileprivate var watches: Bool {
         request.parameter("watch").flatMap(QueryBoolean.parse) ?? false
+    }
+}
+
+extension Conditions {
+    /// The precondition for a commit, given the `present` record; `nil` if the caller set none.
+    ///
+    /// - Throws: 412 for `If-Match: *` if the object does not exist.
+    fileprivate func expectation(
+        of key: ObjectKey,
+        on present: ObjectRecord?
+    ) throws(Problem) -> EditExpectation? {
+        do throws(Problem) {
+            return try expectation.edit(of: key, on: present)
+        } catch {
+            throw error.naming(headersFor: key)
+        }
+    }
+
+    /// Checks the conditions at once, for actions that don't write `present`, such as a run's
+    /// start.
+    fileprivate func check(_ present: ObjectRecord) throws(Problem) {
+        try expectation.check(present)
     }
 }

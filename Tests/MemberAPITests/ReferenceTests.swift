@@ -56,3 +56,20 @@ import Testing
         #expect(lines.filter { $0.hasPrefix("# TYPE") } == types.map { "# TYPE \($0)" })
     }
 }
+
+extension Metric {
+    /// Which members export a metric.
+    enum Reporter: Sendable { case every, node, master }
+
+    var reporter: Reporter {
+        switch self {
+        case .buildInfo, .revision, .members, .storeUp, .failures: .every
+        case .troubles, .timers, .timerDelay, .requests: .master
+        case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
+            .notifierWakes, .jobs,
+            .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,
+            .diskFull, .stale, .spans, .waitingSpans:
+            .node
+        }
+    }
+}

@@ -112,6 +112,6 @@ import Vocabulary
         path: String,
         captures: [String: String]?
     ) {
-        #expect(PathPattern(pattern).match(path) == captures)
+        #expect(PathPattern(pattern).match(PathPattern(path)) == captures)
     }
 }

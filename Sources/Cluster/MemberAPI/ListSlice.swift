@@ -5,7 +5,7 @@ internal import Operations
 internal import HTTPService
 internal import Vocabulary
 
-/// The items selected for a page, before encoding; the page may not have room for all.
+/// The items selected for a page, before encoding; the page may not hold all of them.
 package struct ListSlice<Item> {
     package let items: [Item]
     private let cursors: [String]

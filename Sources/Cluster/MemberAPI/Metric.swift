@@ -35,9 +35,6 @@ package enum Metric: String, CaseIterable, Sendable {
     /// The Prometheus metric type.
     package enum Kind: String, Sendable { case gauge, counter }
 
-    /// Which members export a metric.
-    package enum Reporter: Sendable { case every, node, master }
-
     /// The metric type, derived from the Prometheus rule that counter names end in `_total`.
     package var kind: Kind { rawValue.hasSuffix("_total") ? .counter : .gauge }
 
@@ -92,18 +89,6 @@ package enum Metric: String, CaseIterable, Sendable {
             .draining,
             .clockOff, .diskFull, .stale, .waitingSpans:
             []
-        }
-    }
-
-    package var reporter: Reporter {
-        switch self {
-        case .buildInfo, .revision, .members, .storeUp, .failures: .every
-        case .troubles, .timers, .timerDelay, .requests: .master
-        case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
-            .notifierWakes, .jobs,
-            .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,
-            .diskFull, .stale, .spans, .waitingSpans:
-            .node
         }
     }
 }

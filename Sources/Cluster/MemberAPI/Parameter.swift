@@ -41,10 +41,6 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
     /// Unsupported fields that a client might expect, each with the reason.
     package let unsupported: [String: String]
 
-    package init(_ members: [String]) {
-        self.init(members: members)
-    }
-
     private init(members: [String]?, unsupported: [String: String] = [:]) {
         self.members = members
         self.unsupported = unsupported

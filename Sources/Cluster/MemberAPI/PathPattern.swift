@@ -21,12 +21,7 @@ package struct PathPattern: Sendable {
     /// The captured segments, percent-decoded, or `nil` if `path` does not match.
     ///
     /// `path` must still be percent-encoded, so that an encoded slash stays inside its segment.
-    package func match(_ path: String) -> [String: String]? {
-        match(Self(path))
-    }
-
-    /// Matches a path that has already been split into segments.
-    func match(_ path: Self) -> [String: String]? {
+    package func match(_ path: Self) -> [String: String]? {
         var (theirs, theirVerb) = (path.segments, path.verb)
         if segments.last == Self.freeText, verb.isEmpty, let last = path.lastSegment,
             theirs.count == segments.count

@@ -39,11 +39,6 @@ package struct PublishedLimit: Equatable, Sendable {
         .flatMap(\.self)
     }
 
-    /// The amounts of `limits` by their names.
-    package static func amounts(of limits: [Self]) -> [String: Int] {
-        Dictionary(limits.map { ($0.name, $0.amount) }) { first, _ in first }
-    }
-
     private static let connections = HTTPServerSettings().maximumConnections
     private static let streams = ConnectionShares.Use.stream.table(among: connections)
     private static let requests = ConnectionShares.Use.request.table(among: connections)

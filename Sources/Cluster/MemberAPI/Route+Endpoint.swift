@@ -43,13 +43,14 @@ extension Route {
     ) {
         let about = endpoint.descriptor
         let captures = about.captures
+        let fields = about.body?.fields.map(\.name) ?? []
         let takesBytes = about.traits.contains(.readsRawBody)
         self.init(
             about.method.rawValue,
             about.pattern,
             access,
             takes: Parameter.all(of: about),
-            body: BodyRule(about)
+            body: takesBytes ? .bytes : .only(fields, not: about.unsupportedFields)
         ) { call async throws(Problem) in
             let request = APIRequest(
                 call: call,
@@ -99,14 +100,5 @@ extension Parameter {
                 if case .list = field.shape { return .list(field.name) }
                 return Self(stringLiteral: field.name)
             }
-    }
-}
-
-extension BodyRule {
-    fileprivate init(_ endpoint: EndpointDescription) {
-        let names = endpoint.body?.fields.map(\.name) ?? []
-        self =
-            endpoint.traits.contains(.readsRawBody)
-            ? .bytes : .only(names, not: endpoint.unsupportedFields)
     }
 }

@@ -64,7 +64,7 @@ package struct Route: Sendable {
     var listsAllTenants: Bool { parameters.contains(.tenants) }
 }
 
-// MARK: - What is said to it
+// MARK: - Validating requests
 
 extension Route {
     /// Validates `request` and returns its body, if that is a document.

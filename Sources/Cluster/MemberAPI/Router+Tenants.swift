@@ -12,31 +12,20 @@ extension Router {
     private static let noTenantHeader = "Rota-No-Tenant"
     private static let nearTenantHeader = "Rota-Near-Tenant"
 
-    /// Adds headers to a response or error if the tenant of `call` does not exist.
+    /// Adds headers to `response`, even an error, if the tenant of `call` does not exist.
     ///
     /// Status and body are unchanged: scripts read an empty list before they create a tenant.
-    func flaggingMissingTenant(
-        of call: Call,
-        _ route: Route,
-        _ respond: () async throws(Problem) -> HTTPResponse
-    ) async throws(Problem) -> HTTPResponse {
-        var response: HTTPResponse
-        do throws(Problem) {
-            response = try await respond()
-        } catch {
-            response = error.response
-        }
-        guard Self.mayLackTenant(response, to: call, route) else { return response }
+    func flagMissingTenant(in response: inout HTTPResponse, to call: Call, _ route: Route) async {
+        guard Self.mayLackTenant(response, to: call, route) else { return }
         // A role in a tenant implies that it exists, and only a cluster role may learn of others.
         guard call.principal.clusterRole != nil, call.principal.roles[call.tenant] == nil,
             route.access != .cluster, ObjectKey.isValid(name: call.tenant),
             let missing = await missingTenant(call.tenant)
-        else { return response }
+        else { return }
         response.headers.append((name: Self.noTenantHeader, value: call.tenant))
         if let nearest = missing.nearest {
             response.headers.append((name: Self.nearTenantHeader, value: nearest))
         }
-        return response
     }
 
     /// Whether to check that the tenant exists.

@@ -129,12 +129,17 @@ package struct Router: Sendable {
             captures: captures,
             body: try route.document(of: request)
         )
-        return try await flaggingMissingTenant(of: call, route) { () async throws(Problem) in
-            try await ReadRequest.run(until: { route.method == "GET" && request.isAbandoned() }) {
-                () async throws(Problem) in
+        var response: HTTPResponse
+        do throws(Problem) {
+            let isAbandoned = { @Sendable in route.method == "GET" && request.isAbandoned() }
+            response = try await ReadRequest.run(until: isAbandoned) { () async throws(Problem) in
                 try await respond(call, by: route).asYAML(ifWantedBy: request)
             }
+        } catch {
+            response = error.response
         }
+        await flagMissingTenant(in: &response, to: call, route)
+        return response
     }
 
     /// Restricts an app's token to that app's jobs, by name; run routes check the job themselves.

@@ -62,11 +62,9 @@ enum WrittenNumbers {
             .array(zip(items, others).map { keepingMinusZeros(of: $1, in: $0) })
         case (.object(let members), .object(let others)):
             .object(
-                Dictionary(
-                    uniqueKeysWithValues: members.map { name, value in
-                        (name, keepingMinusZeros(of: others[name] ?? value, in: value))
-                    }
-                )
+                members.merging(others.filter { members[$0.key] != nil }) { value, written in
+                    keepingMinusZeros(of: written, in: value)
+                }
             )
         default: read
         }

@@ -10,7 +10,7 @@ extension ActivityMonitor {
 }
 
 extension CheckResult {
-    /// Returns one finding per faulty activity, merging those that fail with the same error.
+    /// Returns one finding per failing activity, merging those that fail with the same error.
     package static func all(of failures: [Activity: ActivityHealth.Fault]) -> [CheckResult] {
         var groups: [(isLoop: Bool, error: String?, names: [String])] = []
         for (activity, failure) in failures.sorted(by: { $0.key < $1.key }) {

@@ -26,7 +26,7 @@ package struct CheckResult: Equatable, Sendable {
     package let status: FindingView.Status
     fileprivate let reason: Reason
     fileprivate let remedy: Reason
-    /// The member at fault, if that is not the one that has made the check.
+    /// The member with the problem, if that is not the one that has made the check.
     private(set) var subject: NodeName?
 
     package var detail: String { reason.text }

@@ -87,7 +87,7 @@ package struct MemberDoctor: Sendable {
         }
     }
 
-    /// Reports faults of the self-check loop, which cannot report its own.
+    /// Reports failures of the self-check loop, which cannot report its own.
     private func watchSelfCheck() async {
         // Use a separate name, so that the self-check's last report is not overwritten.
         let reporter = NodeName("\(settings.name)/watch")

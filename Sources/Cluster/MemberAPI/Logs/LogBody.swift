@@ -143,7 +143,7 @@ package actor LogBody: HTTPBodyStream {
         return page.end == offset && !page.isComplete
     }
 
-    /// Encodes the requested stretches of `page` and advances past them.
+    /// Encodes the requested segments of `page` and advances past them.
     private func copy(_ page: LogPage) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(page.segments.reduce(0) { $0 + $1.text.count + 100 })

@@ -39,13 +39,14 @@ package struct LogRestore: Sendable {
             for name in ranked.prefix(Self.holderCount) { shares[name, default: []] += values }
         }
         for node in nodes {
-            guard let share = shares[node.name], let why = await upload(of: share, by: node)
+            guard let share = shares[node.name], let why = await upload(share, to: node)
             else { continue }
             throw Problems.logs.logsNotTaken(node.name, why)
         }
     }
 
-    private func upload(of logs: [Value], by node: Member) async -> String? {
+    /// Returns why the upload failed, or `nil`.
+    private func upload(_ logs: [Value], to node: Member) async -> String? {
         let remote = RemoteLog(node: node.name, at: node.httpAddress, .own, proxy)
         let body: Value = ["logs": .array(logs)]
         do throws(LogError) {

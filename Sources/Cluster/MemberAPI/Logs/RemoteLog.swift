@@ -15,7 +15,7 @@ internal import Vocabulary
 /// node resumes at the same offset.
 struct RemoteLog: LogReader {
     /// Whether a node holds the original log or a copy.
-    enum Place: Equatable, Sendable {
+    enum Location: Equatable, Sendable {
         /// The original, on the node that ran the run.
         case own
         /// A copy on another node, with whatever was copied before the named node went down.
@@ -24,7 +24,7 @@ struct RemoteLog: LogReader {
 
     /// The node to read from.
     let node: NodeName
-    let location: Place
+    let location: Location
     /// The tenant whose connection share the node charges for a wait.
     private let tenant: String?
     private let address: String
@@ -35,7 +35,7 @@ struct RemoteLog: LogReader {
     init(
         node: NodeName,
         at address: String,
-        _ location: Place,
+        _ location: Location,
         _ origin: LogProxy,
         tenant: String? = nil,
         isAwaited: @escaping @Sendable () async throws(LogError) -> Bool = { false }
@@ -54,7 +54,7 @@ struct RemoteLog: LogReader {
         return Self.addingCopyNote(page, from: offset, holder, node, at: SystemClock.wall)
     }
 
-    /// Fetches a page exactly as the node stores it, with `timeout` as the timeout.
+    /// Fetches a page exactly as the node stores it.
     func fetchPage(
         _ run: RunID,
         from offset: Int64,

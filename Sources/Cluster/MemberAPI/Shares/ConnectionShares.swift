@@ -36,7 +36,7 @@ package final class ConnectionShares: Sendable {
     }
 
     /// A connection slot that is released exactly once, explicitly or on deinit.
-    final class Place: Sendable {
+    final class Slot: Sendable {
         private let onRelease: Mutex<(@Sendable () -> Void)?>
 
         fileprivate init(_ onRelease: @escaping @Sendable () -> Void) {
@@ -103,10 +103,10 @@ package final class ConnectionShares: Sendable {
     }
 
     /// Acquires a slot for `party`; throws if its share is used up.
-    func acquire(_ use: Use, for party: ShareParty) throws(Problem) -> Place {
+    func acquire(_ use: Use, for party: ShareParty) throws(Problem) -> Slot {
         let holder = party.holder
         guard let exceeded = tables.withLock({ $0[use]?.acquire(for: holder) }) else {
-            return Place { self.tables.withLock { $0[use]?.release(for: holder) } }
+            return Slot { self.tables.withLock { $0[use]?.release(for: holder) } }
         }
         let (who, count) =
             switch exceeded {

@@ -5,9 +5,9 @@ internal import HTTPService
 /// Forwards a stream, and releases its slot however it ends.
 final class CountedStream: HTTPBodyStream {
     private let stream: any HTTPBodyStream
-    private let slot: ConnectionShares.Place
+    private let slot: ConnectionShares.Slot
 
-    init(_ stream: any HTTPBodyStream, in slot: ConnectionShares.Place) {
+    init(_ stream: any HTTPBodyStream, in slot: ConnectionShares.Slot) {
         self.stream = stream
         self.slot = slot
     }

@@ -8,7 +8,7 @@ package import Vocabulary
 /// The router releases the slot once the endpoint has responded.
 package final class RequestSlot: Sendable {
     private let shares: ConnectionShares
-    private let slot = Mutex<ConnectionShares.Place?>(nil)
+    private let slot = Mutex<ConnectionShares.Slot?>(nil)
 
     init(among shares: ConnectionShares) { self.shares = shares }
 

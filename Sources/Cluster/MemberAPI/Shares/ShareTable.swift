@@ -12,7 +12,7 @@ package struct ShareTable: Sendable {
     }
 
     /// Which share is used up, and how many slots it holds.
-    enum Refusal: Equatable {
+    enum Exhausted: Equatable {
         case tenant(Int)
         case caller(Int)
     }
@@ -32,7 +32,7 @@ package struct ShareTable: Sendable {
     private static func half(of count: Int) -> Int { (count + 1) / 2 }
 
     /// Gives `holder` one more slot, or returns the reason for refusing.
-    mutating func acquire(for holder: Holder) -> Refusal? {
+    mutating func acquire(for holder: Holder) -> Exhausted? {
         let ofTenant = byTenant[holder.tenant] ?? 0
         let ofCaller = byCaller[holder] ?? 0
         let tenantShare = Self.half(of: slots - (taken - ofTenant))

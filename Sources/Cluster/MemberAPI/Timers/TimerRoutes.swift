@@ -107,11 +107,10 @@ package struct TimerRoutes: Sendable {
         _ call: Call,
         _ request: TimerRequest = TimerRequest()
     ) async throws(Problem) -> TimerChangeView {
+        let item = TimerItem(operation, path.key, request)
         let view: TimerChangeView
         do throws(Problem) {
-            view = try await change([TimerItem(operation, path.key, request)], of: path.job, call)[
-                0
-            ]
+            view = try await change([item], of: path.job, call)[0]
         } catch { throw error.rebased(from: "#/items/0", to: "#") }
         let refusals = Problems.timers
         switch view.result.known {

@@ -30,18 +30,13 @@ extension TimerView {
 extension TimerRecord {
     fileprivate func reasons(at now: Instant, wait: Reason?) -> [Reason] {
         let messages = Reasons.timers
-        var past =
-            run.map { run in
-                run.state.isOpen
-                    ? [messages.timerRunning(run.number, run.node)]
-                    : [
-                        messages.timerAttemptEnded(
-                            run.number,
-                            run.state.rawValue,
-                            run.ending.text.isEmpty ? nil : run.ending.text
-                        )
-                    ]
-            } ?? []
+        var past: [Reason] = []
+        if let run, run.state.isOpen {
+            past.append(messages.timerRunning(run.number, run.node))
+        } else if let run {
+            let why = run.ending.text.isEmpty ? nil : run.ending.text
+            past.append(messages.timerAttemptEnded(run.number, run.state.rawValue, why))
+        }
         if mayHaveRun, state != .done { past.append(messages.timerInDoubt()) }
         let rest: [Reason?] =
             switch state {

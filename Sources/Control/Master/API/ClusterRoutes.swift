@@ -35,7 +35,7 @@ struct ClusterRoutes: Sendable {
     private var index: IndexView {
         let routes = MasterAPI.routes(master).filter { $0.endpoint != nil || $0.access == .cluster }
         var index = IndexView()
-        index.limits = PublishedLimit.amounts(of: master.api.limits)
+        index.limits = Dictionary(master.api.limits.map { ($0.name, $0.amount) }) { old, _ in old }
         index.routes = routes.map(\.title)
         index.inputs = Dictionary(routes.map { ($0.title, $0.input) }) { first, _ in first }
         return index

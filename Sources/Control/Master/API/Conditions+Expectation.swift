@@ -16,24 +16,6 @@ extension Conditions {
         }
     }
 
-    /// The precondition for a commit, given the `present` record; `nil` if the caller set none.
-    ///
-    /// - Throws: 412 for `If-Match: *` if the object does not exist.
-    func expectation(
-        of key: ObjectKey,
-        on present: ObjectRecord?
-    ) throws(Problem) -> EditExpectation? {
-        do throws(Problem) {
-            return try expectation.edit(of: key, on: present)
-        } catch {
-            throw error.naming(headersFor: key)
-        }
-    }
-
-    /// Checks the conditions at once, for actions that don't write `present`, such as a run's
-    /// start.
-    func check(_ present: ObjectRecord) throws(Problem) { try expectation.check(present) }
-
     /// Throws if no condition is set, since a change to an existing object must name a version.
     func required() throws(Problem) -> Self {
         guard isUnconditional else { return self }
