@@ -196,11 +196,7 @@ package struct AttentionView: Payload {
             ),
             .defaulted("unstable", \.isUnstable, "Whether the problem is flapping.", as: true),
             .defaulted("paused", \.isPaused, "Whether its job is paused.", as: true),
-            .optional(
-                "well_since",
-                \.healthySince,
-                "When the problem cleared, if too recently to count as resolved."
-            ),
+            .healthySince(\.healthySince),
         ],
         [
             .optional(
@@ -258,6 +254,20 @@ package struct AttentionListView: Payload {
 }
 
 extension Field where Owner: Payload {
+    /// The field `to` of a notification.
+    static func recipient(_ path: Path<String>) -> Self {
+        .defaulted("to", path, "The recipient, if not the channel's default.", as: "ada")
+    }
+
+    /// The field `well_since` of an incident.
+    static func healthySince(_ path: Path<Instant?>) -> Self {
+        .optional(
+            "well_since",
+            path,
+            "When the problem cleared, if too recently to count as resolved."
+        )
+    }
+
     fileprivate static func otherTenants(_ path: Path<[String: Int]>) -> Self {
         let help =
             "The number of problems in each other tenant; only for cluster-wide roles."

@@ -40,19 +40,15 @@ package struct InvitationRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .rejectingNull(
-            .optional("role", \.role, "The role of the invited host; `node` by default.")
-        ),
-        .rejectingNull(
-            .optional(
-                "ttl",
-                \.lifetime,
-                "How long the invitation is valid; \(DurationText.format(defaultLifetime)) by "
-                    + "default.",
-                as: "1h",
-                format: .duration(in: .seconds(1) ... .seconds(86_400))
-            )
-        ),
+        .optional("role", \.role, "The role of the invited host; `node` by default.").rejectingNull,
+        .optional(
+            "ttl",
+            \.lifetime,
+            "How long the invitation is valid; \(DurationText.format(defaultLifetime)) by "
+                + "default.",
+            as: "1h",
+            format: .duration(in: .seconds(1) ... .seconds(86_400))
+        ).rejectingNull,
     ])
 }
 

@@ -46,31 +46,25 @@ package struct BackfillRequest: Payload {
         .optional("from", \.from, "The start of the range, inclusive.").markedRequired,
         .optional("to", \.to, "The end of the range, inclusive; it must be in the past.")
             .markedRequired,
-        .rejectingNull(
-            .optional(
-                "limit",
-                \.limit,
-                "The maximum number of scheduled times, oldest first; without it, a long range is "
-                    + "rejected.",
-                as: 100,
-                format: Int.wireFormat.described(as: .integer(1...maxLimit))
-            )
-        ),
-        .rejectingNull(
-            .defaulted(
-                "again",
-                \.isRerun,
-                "Also rerun scheduled times that have already run, or may have."
-            )
-        ),
-        .rejectingNull(.defaulted("plan", \.isDryRun, "The same as the parameter `dry_run`.")),
-        .rejectingNull(
-            .defaulted(
-                "parallel",
-                \.isParallel,
-                "Let the job's chain run several scheduled times at once."
-            )
-        ),
+        .optional(
+            "limit",
+            \.limit,
+            "The maximum number of scheduled times, oldest first; without it, a long range is "
+                + "rejected.",
+            as: 100,
+            format: Int.wireFormat.described(as: .integer(1...maxLimit))
+        ).rejectingNull,
+        .defaulted(
+            "again",
+            \.isRerun,
+            "Also rerun scheduled times that have already run, or may have."
+        ).rejectingNull,
+        .defaulted("plan", \.isDryRun, "The same as the parameter `dry_run`.").rejectingNull,
+        .defaulted(
+            "parallel",
+            \.isParallel,
+            "Let the job's chain run several scheduled times at once."
+        ).rejectingNull,
         .optional(
             "continues",
             \.continued,
@@ -154,11 +148,7 @@ package struct BackfillView: Payload {
         ),
         .always("items", \.items, "The scheduled times, oldest first."),
         .always("next", \.next, "The `from` for the next request, if `limit` truncated the range."),
-        .defaulted(
-            "warnings",
-            \.warnings,
-            "Warnings about an earlier run that may still be running."
-        ),
+        .overlapWarnings(\.warnings),
         .always("paused", \.pause, "The job's pause, during which no backfill run starts."),
         .optional(
             "id",

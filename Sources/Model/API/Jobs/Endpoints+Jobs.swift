@@ -167,13 +167,8 @@ package struct PauseRequest: Payload {
             "The reason for the pause; pauses with different reasons are independent.",
             as: "moving the disk"
         ),
-        .rejectingNull(
-            .optional(
-                "from",
-                \.start,
-                "When the pause starts, at most a year ahead; requires `until`."
-            )
-        ),
+        .optional("from", \.start, "When the pause starts, at most a year ahead; requires `until`.")
+            .rejectingNull,
         .optional(
             "until",
             \.until,
@@ -198,19 +193,15 @@ package struct ResumeRequest: Payload {
             "End only the pause with this reason.",
             as: "moving the disk"
         ),
-        .rejectingNull(
-            .defaulted(
-                "planned",
-                \.cancelsPlanned,
-                "Cancel planned pauses instead of ending active ones."
-            )
-        ),
-        .rejectingNull(
-            .optional(
-                "from",
-                \.start,
-                "With `planned`: cancel only the pauses that start at this time."
-            )
-        ),
+        .defaulted(
+            "planned",
+            \.cancelsPlanned,
+            "Cancel planned pauses instead of ending active ones."
+        ).rejectingNull,
+        .optional(
+            "from",
+            \.start,
+            "With `planned`: cancel only the pauses that start at this time."
+        ).rejectingNull,
     ])
 }

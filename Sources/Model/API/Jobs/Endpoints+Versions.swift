@@ -27,20 +27,14 @@ extension Endpoints {
 package struct VersionPath: PathParameters {
     package static let segmentCount = 2
 
-    package let job: String
+    package let segments: [String]
+
+    package init(segments: [String]) { self.segments = segments }
+    package init(job: String, version: String) { segments = [job, version] }
+
+    package var job: String { segments.first ?? "" }
     /// The version as typed; a non-numeric one is treated as a version that is not retained.
-    package let version: String
-
-    package init(job: String, version: String) {
-        self.job = job
-        self.version = version
-    }
-
-    package init(segments: [String]) {
-        self.init(job: segments.first ?? "", version: segments.last ?? "")
-    }
-
-    package var segments: [String] { [job, version] }
+    package var version: String { segments.last ?? "" }
 }
 
 /// A page of a job's versions.

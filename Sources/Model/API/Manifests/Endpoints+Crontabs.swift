@@ -45,13 +45,8 @@ package struct CrontabRequest: Payload {
             "The time zone for lines without `CRON_TZ`; UTC by default."
         ),
         .optional("user", \.user, "The user that the commands run as."),
-        .rejectingNull(
-            .defaulted(
-                "user_field",
-                \.hasUserField,
-                "Each line names its user, as in /etc/crontab."
-            )
-        ),
+        .defaulted("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
+            .rejectingNull,
         .optional(
             selectorField,
             \.selector,

@@ -143,11 +143,7 @@ package struct IncidentView: Payload {
                 \.isPaused,
                 "Whether its job is paused, which suspends escalation."
             ),
-            .optional(
-                "well_since",
-                \.healthySince,
-                "When the problem cleared, if too recently to count as resolved."
-            ),
+            .healthySince(\.healthySince),
             .optional(
                 "listed_as",
                 \.listedAs,
@@ -202,12 +198,7 @@ extension IncidentView {
 
         package static let table = FieldTable<Self>([
             .always("channel", \.channel, "The channel used for the notification.", as: "ops"),
-            .defaulted(
-                "to",
-                \.recipient,
-                "The recipient, if not the channel's default.",
-                as: "ada"
-            ),
+            .recipient(\.recipient),
             .always("policy", \.policy, "The policy that selected this recipient.", as: "ops"),
             .always("at", \.since, "When the recipient was added to the incident."),
         ])
@@ -289,13 +280,11 @@ package struct SilenceRequest: Payload {
                 "A job or node name; a trailing `*` matches any suffix.",
                 as: "etl/*"
             ),
-            .rejectingNull(
-                .optional(
-                    "from",
-                    \.start,
-                    "When the silence starts, at most a year ahead; `for` counts from then."
-                )
-            ),
+            .optional(
+                "from",
+                \.start,
+                "When the silence starts, at most a year ahead; `for` counts from then."
+            ).rejectingNull,
         ],
         .fields(of: \.quiet)
     )

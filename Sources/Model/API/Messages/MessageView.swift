@@ -71,12 +71,7 @@ package struct MessageView: Payload {
             ),
             .tenant(\.tenant),
             .always("channel", \.channel, "The channel that sends it.", as: "ops"),
-            .defaulted(
-                "to",
-                \.recipient,
-                "The recipient, if not the channel's default.",
-                as: "ada"
-            ),
+            .recipient(\.recipient),
             .always("created", \.created, "When the message was created."),
             .defaulted(
                 "source",

@@ -127,6 +127,11 @@ package struct KillRequest: Payload {
 }
 
 extension Field where Owner: Payload {
+    /// The field `warnings` of the response to a start.
+    static func overlapWarnings(_ path: Path<[Reason]>) -> Self {
+        .defaulted("warnings", path, "Warnings about an earlier run that may still be running.")
+    }
+
     /// The parameter `filter` of endpoints that cover many jobs.
     static func jobTerms(_ path: Path<String>) -> Self {
         .defaulted(

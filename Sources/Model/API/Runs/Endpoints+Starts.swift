@@ -102,11 +102,7 @@ package struct StartView: Payload {
             .markedRequired,
         .always("attempt", \.attempt, "The attempt number that the run will have."),
         .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
-        .defaulted(
-            "warnings",
-            \.warnings,
-            "Warnings about an earlier run that may still be running."
-        ),
+        .overlapWarnings(\.warnings),
     ])
 }
 

@@ -84,14 +84,12 @@ package struct MarkRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("state", \.end, "The state to record.").markedRequired,
-        .rejectingNull(
-            .optional(
-                "job",
-                \.job,
-                "Another job in the run's chain to mark instead, for the same scheduled time.",
-                as: "load"
-            )
-        ),
+        .optional(
+            "job",
+            \.job,
+            "Another job in the run's chain to mark instead, for the same scheduled time.",
+            as: "load"
+        ).rejectingNull,
         .optional(
             "reason",
             \.reason,

@@ -57,9 +57,7 @@ package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Res
             body: Body.self == Nothing.self ? nil : body.value
         )
     }
-}
 
-extension Endpoint {
     /// Builds a request that forwards `body` unchanged, including the fields of a later release.
     package func callAsFunction(
         _ path: Path,
@@ -84,7 +82,7 @@ extension Endpoint where Path == Nothing {
     }
 }
 
-/// A request that a client can send, and whose response is an `Response`.
+/// A request that a client can send, and whose response is a `Response`.
 package struct EndpointRequest<Response: Payload>: Sendable {
     package let method: HTTPMethod
     /// The percent-encoded path.

@@ -105,11 +105,11 @@ extension Field where Owner: Payload {
         return Content.readsNull ? field.readingNull : field
     }
 
-    /// Returns `field` changed to reject `null`.
+    /// A copy that rejects `null`.
     ///
     /// Use it where the default does more than the sender may intend, because a script sends `null`
     /// for a variable that it has not set.
-    package static func rejectingNull(_ field: Self) -> Self { field.readingNull }
+    package var rejectingNull: Self { readingNull }
 
     /// A field that is left out where its property has its default.
     package static func defaulted<Content: WireValue>(

@@ -17,7 +17,7 @@ package struct ProblemView: Payload {
     package struct Fault: Payload {
         package var pointer = ""
         package var detail = ""
-        /// The error code; it and `values` are `nil` once the faults' values exceed their size
+        /// The error code; it and `values` are `nil` once the errors' values exceed their size
         /// limit.
         package var code: String?
         package var values: [String: Value]?
@@ -43,7 +43,7 @@ package struct ProblemView: Payload {
     }
 
     package static let mediaType = "application/problem+json"
-    /// The size limit for the values of all faults, which duplicate up to a hundred messages.
+    /// The size limit for the values of all errors, which duplicate up to a hundred messages.
     private static let errorValueBytes = 8 << 10
 
     package var kind = OpenEnum<Problem.Kind>(text: "")
