@@ -14,7 +14,7 @@ private struct SmallMaster {
     private let shares = ConnectionShares(connections: 64)
     private let router: Router
     /// They stand for requests that are under way.
-    var held: [ConnectionShares.Place] = []
+    var held: [ConnectionShares.Slot] = []
 
     init() async throws {
         yard = try await ClusterYard(compat: [.dkron, .ping])

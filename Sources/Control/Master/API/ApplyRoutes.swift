@@ -8,28 +8,27 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/apply`, which applies all manifests atomically as one revision.
-struct ApplyRoutes: Sendable {
+struct ApplyRoutes: RouteGroup {
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.apply, .to(.applyManifests), replying: apply)] }
+    var routes: [Route] { Route(Endpoints.apply, .to(.applyManifests), replying: apply) }
 
     private func apply(
         _ request: APIRequest<Nothing, ApplyQuery, ApplyRequest>
     ) async throws(Problem) -> Reply<AppliedView> {
-        let call = request.call
         let query = request.query
         guard let manifests = request.body.manifests else { throw .noManifests }
         let applied: AppliedManifests
         do throws(Problem) {
-            applied = try await master.operations.manifests.apply(
+            applied = try await operations.manifests.apply(
                 manifests,
                 pruning: query.pruned,
                 marking: query.marking,
-                as: master.caller(call),
-                try call.intent(query.dryRun)
+                as: caller(request),
+                query.dryRun.isDryRun ? .dryRun : .change(try request.call.requestID())
             )
         } catch .wouldPruneAll(.job) where query.prunes {
-            throw Problems.routes.wouldPruneAllJobs(call.tenant).with(
+            throw Problems.routes.wouldPruneAllJobs(request.tenant).with(
                 errors: Problem.wouldPruneAll(.job).errors
             )
         }

@@ -10,7 +10,7 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/calendars:preview` and `/v1/calendars:read`; neither changes anything.
-struct CalendarDayRoutes: Sendable {
+struct CalendarDayRoutes: RouteGroup {
     /// The address rule that keeps a tenant's editor from reaching the master's own network.
     private static let privateNetworksRule = """
         deny 127.0.0.0/8 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 ::1 fc00::/7
@@ -19,10 +19,8 @@ struct CalendarDayRoutes: Sendable {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.previewCalendar, .role(.reader), preview),
-            Route(Endpoints.readCalendar, .to(.editCalendar), read),
-        ]
+        Route(Endpoints.previewCalendar, .role(.reader), preview)
+        Route(Endpoints.readCalendar, .to(.editCalendar), read)
     }
 
     private var today: CivilDate {

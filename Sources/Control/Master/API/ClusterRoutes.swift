@@ -14,22 +14,20 @@ internal import Manifests
 internal import Operations
 
 /// `GET /v1/cluster`, `/v1/events`, health, metrics and the index.
-struct ClusterRoutes: Sendable {
+struct ClusterRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            .health,
-            .readiness(checks),
-            Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none),
-            .metrics { await MasterMetrics.text(of: master, for: $0) },
-            Route(Endpoints.index, .role(.reader)) { _ in index },
-            .openAPI("Cron for a fleet.") { MasterAPI.routes(master) },
-            Route(Endpoints.cluster, .role(.reader)) { request in
-                try await cluster(for: request.call)
-            },
-            master.events.route,
-        ]
+        Route.health
+        Route.readiness(checks)
+        Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none)
+        Route.metrics { await MasterMetrics.text(of: master, for: $0) }
+        Route(Endpoints.index, .role(.reader)) { _ in index }
+        Route.openAPI("Cron for a fleet.") { MasterAPI.routes(master) }
+        Route(Endpoints.cluster, .role(.reader)) { request in
+            try await cluster(for: request.call)
+        }
+        master.events.route
     }
 
     private var index: IndexView {

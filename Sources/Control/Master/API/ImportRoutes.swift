@@ -12,32 +12,26 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/import:crontab` and `/v1/manifests:convert`.
-struct ImportRoutes: Sendable {
+struct ImportRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.importCrontab, .to(.applyManifests), replying: crontab),
-            Route(Endpoints.convertManifest, .signedIn) { $0.body },
-        ]
-    }
-
-    private func crontab(
-        _ request: APIRequest<Nothing, TrialQuery, CrontabRequest>
-    ) async throws(Problem) -> Reply<CrontabView> {
-        let call = request.call
-        var plan = try plan(request.body)
-        plan.rename(
-            EarlierImport(try await jobs(like: plan, call), plan.options).match(plan.jobs).names
-        )
-        let applied = try await master.operations.manifests.apply(
-            plan.manifests,
-            as: master.caller(call),
-            try call.intent(request.query)
-        )
-        var view = CrontabView(plan, applied)
-        view.isDryRun = request.query.isDryRun
-        return .changed(view, request.query, headers: [applied.revision.header])
+        Route(Endpoints.importCrontab, .to(.applyManifests)) { request in
+            let call = request.call
+            var plan = try plan(request.body)
+            plan.rename(
+                EarlierImport(try await jobs(like: plan, call), plan.options).match(plan.jobs).names
+            )
+            let applied = try await operations.manifests.apply(
+                plan.manifests,
+                as: caller(request),
+                try request.intent()
+            )
+            var view = CrontabView(plan, applied)
+            view.isDryRun = request.query.isDryRun
+            return .changed(view, request.query, headers: [applied.revision.header])
+        }
+        Route(Endpoints.convertManifest, .signedIn) { $0.body }
     }
 
     private func plan(_ request: CrontabRequest) throws(Problem) -> CrontabPlan {

@@ -11,16 +11,14 @@ internal import Sealing
 internal import Vocabulary
 
 /// The routes under `/v1/cluster/keys`; none of them returns key material.
-struct KeyRoutes: Sendable {
+struct KeyRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.keys, .clusterRole(.admin)) { _ in await list() },
-            Route(Endpoints.addKey, .clusterRole(.admin), replying: add),
-            Route(Endpoints.useKey, .clusterRole(.admin), use),
-            Route(Endpoints.removeKey, .clusterRole(.admin), remove),
-        ]
+        Route(Endpoints.keys, .clusterRole(.admin)) { _ in await list() }
+        Route(Endpoints.addKey, .clusterRole(.admin), replying: add)
+        Route(Endpoints.useKey, .clusterRole(.admin), use)
+        Route(Endpoints.removeKey, .clusterRole(.admin), remove)
     }
 
     private func list() async -> KeyListing {
@@ -115,9 +113,8 @@ struct KeyRoutes: Sendable {
                     "sealing": .of(encrypting.map(\.text))
                 ])
         }
-        let changed = try await master.changeKeys(audit: master.audit("key.delete", "\(id)", call))
-        {
-            ring throws(KeyRingError) in
+        let audit = master.audit("key.delete", "\(id)", call)
+        let changed = try await master.changeKeys(audit: audit) { ring throws(KeyRingError) in
             ring[id] == nil ? ring : try ring.removing(id)
         }
         if let entry = ring[id] { log("key.removed", entry, call) }

@@ -12,17 +12,15 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/cluster/members`, and what `/v1/nodes` tells beyond it.
-struct MemberRoutes: Sendable {
+struct MemberRoutes: RouteGroup {
     /// The JSON bytes of one entry under `sees`, excluding the member's name.
     private static let stateBytes = "\"\":\"suspect\",".utf8.count
 
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.members, .role(.reader), all),
-            Route(Endpoints.viewpoints, .role(.reader), viewpoints),
-        ]
+        Route(Endpoints.members, .role(.reader), all)
+        Route(Endpoints.viewpoints, .role(.reader), viewpoints)
     }
 
     private func viewpoints(

@@ -11,55 +11,40 @@ internal import Sealing
 internal import Vocabulary
 
 /// The routes of one kind of object.
-struct ObjectRoutes<View: Payload>: Sendable {
+struct ObjectRoutes<View: Payload>: RouteGroup {
     let master: MasterContext
     let endpoints: ObjectEndpoints<View>
     /// Builds one view for each record; the records belong to one tenant.
     let views: @Sendable ([ObjectRecord]) async throws(Problem) -> [View]
 
     var routes: [Route] {
-        [
-            Route(endpoints.list, .role(.reader), list),
-            Route(endpoints.show, .role(.reader), show),
-            Route(endpoints.delete, .to(.applyManifests), replying: remove),
-        ]
+        Route(endpoints.list, .role(.reader)) { request in
+            try await master.waitForMinRevision(of: request.call)
+            let page = try await master.replica.page(
+                of: kind,
+                in: request.tenant,
+                behind: request.query.cursor,
+                limit: request.query.limit ?? PageLimits.items
+            )
+            return ListSlice(page.items, next: page.next, cursor: \.key.name)
+                .listing(of: try await views(page.items))
+        }
+        Route(endpoints.show, .role(.reader)) { request in
+            try await views([master.editor.record(request.key(kind))])[0]
+        }
+        Route(endpoints.delete, .to(.applyManifests)) { request in
+            let record = try await operations.manifests.remove(
+                kind,
+                request.path,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.intent()
+            )
+            return .deleted(record, request.query)
+        }
     }
 
     private var kind: ObjectKind { endpoints.kind.objectKind }
-
-    private func list(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> Listing<View, Nothing> {
-        try await master.waitForMinRevision(of: request.call)
-        let page = try await master.replica.page(
-            of: kind,
-            in: request.call.tenant,
-            behind: request.query.cursor,
-            limit: request.query.limit ?? PageLimits.items
-        )
-        return ListSlice(page.items, next: page.next, cursor: \.key.name)
-            .listing(of: try await views(page.items))
-    }
-
-    private func show(_ request: APIRequest<String, Nothing, Nothing>) async throws(Problem) -> View
-    {
-        let key = ObjectKey(tenant: request.call.tenant, kind: kind, name: request.path)
-        return try await views([master.editor.record(key)])[0]
-    }
-
-    private func remove(
-        _ request: APIRequest<String, TrialQuery, Nothing>
-    ) async throws(Problem) -> Reply<DeletedView> {
-        let call = request.call
-        let record = try await master.operations.manifests.remove(
-            kind,
-            request.path,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            try call.intent(request.query)
-        )
-        return .deleted(record, request.query)
-    }
 }
 
 extension MasterAPI {

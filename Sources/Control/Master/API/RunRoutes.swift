@@ -13,7 +13,7 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/runs`, except those for logs.
-struct RunRoutes: Sendable {
+struct RunRoutes: RouteGroup {
     /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
     private static let retentionMargin = 100
     /// The most runs that are read to tell whether a filtered list lacks older ones.
@@ -22,22 +22,51 @@ struct RunRoutes: Sendable {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.runs, .role(.reader)) { request in
-                try await list(request.query, request.call)
-            },
-            Route(Endpoints.runsOfJob, .role(.reader)) { request in
-                var query = RunsQuery()
-                query.filter = request.query
-                query.job = request.path
-                return try await list(query, request.call)
-            },
-            Route(Endpoints.run, .role(.reader), show),
-            Route(Endpoints.killRun, .to(.killRun), kill),
-            Route(Endpoints.retryRun, .to(.retryRun), retry).markedIdempotent,
-            Route(Endpoints.planRetry, .to(.retryRun), plan),
-            Route(Endpoints.markRun, .to(.markRun), mark),
-        ]
+        Route(Endpoints.runs, .role(.reader)) { request in
+            try await list(request.query, request.call)
+        }
+        Route(Endpoints.runsOfJob, .role(.reader)) { request in
+            var query = RunsQuery()
+            query.filter = request.query
+            query.job = request.path
+            return try await list(query, request.call)
+        }
+        Route(Endpoints.run, .role(.reader), show)
+        Route(Endpoints.killRun, .to(.killRun)) { request in
+            let run = try await operations.runs.kill(
+                request.path,
+                grace: request.body.grace,
+                as: caller(request)
+            )
+            return try await view(of: run)
+        }
+        Route(Endpoints.retryRun, .to(.retryRun)) { request in
+            let trigger = try await operations.repairs.retry(
+                request.path,
+                isAgain: request.query.isRerun,
+                as: caller(request),
+                try request.call.requestID()
+            )
+            var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
+            start.warnings += await master.repetitionWarnings(of: request.path)
+            return start
+        }.markedIdempotent
+        Route(Endpoints.planRetry, .to(.retryRun), plan)
+        Route(Endpoints.markRun, .to(.markRun)) { request in
+            let body = request.body
+            guard let end = body.end?.known else {
+                throw Problem.field("state", Problems.starts.markStateWrong())
+            }
+            var options = MarkOptions(end.state)
+            options.job = body.job
+            options.why = body.reason ?? ""
+            options.results = body.results
+            options.isForced = body.isForced
+            let run = try await operations.repairs.mark(request.path, options, as: caller(request))
+            var view = RunView(run)
+            try await RunViewer(master: master).addValues(of: run, to: &view)
+            return view
+        }
     }
 
     // MARK: Reading
@@ -104,45 +133,18 @@ struct RunRoutes: Sendable {
         return view
     }
 
-    // MARK: Kill and retry
-
-    private func kill(
-        _ request: APIRequest<RunID, Nothing, KillRequest>
-    ) async throws(Problem) -> RunView {
-        let caller = master.caller(request.call)
-        let run = try await master.operations.runs.kill(
-            request.path,
-            grace: request.body.grace,
-            as: caller
-        )
-        return try await view(of: run)
-    }
-
-    private func retry(
-        _ request: APIRequest<RunID, RetryQuery, Nothing>
-    ) async throws(Problem) -> StartView {
-        let call = request.call
-        let trigger = try await master.operations.repairs.retry(
-            request.path,
-            isAgain: request.query.isRerun,
-            as: master.caller(call),
-            try call.requestID()
-        )
-        var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
-        start.warnings += await master.repetitionWarnings(of: request.path)
-        return start
-    }
+    // MARK: Retrying
 
     private func plan(
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
     ) async throws(Problem) -> RetryPlanView {
         let query = request.query
         guard !query.isRerun || !query.includesChain else { throw Problems.starts.againOrGraph() }
-        let plan = try await master.operations.repairs.planRetry(
+        let plan = try await operations.repairs.planRetry(
             of: request.path,
             isAgain: query.isRerun,
             isWholeChain: query.includesChain,
-            as: master.caller(request.call)
+            as: caller(request)
         )
         return RetryPlanView { view in
             view.scheduledTime = plan.scheduledTime
@@ -152,28 +154,6 @@ struct RunRoutes: Sendable {
             view.following = plan.following
             view.paused = plan.paused
         }
-    }
-
-    private func mark(
-        _ request: APIRequest<RunID, Nothing, MarkRequest>
-    ) async throws(Problem) -> RunView {
-        let body = request.body
-        guard let end = body.end?.known else {
-            throw .field("state", Problems.starts.markStateWrong())
-        }
-        var options = MarkOptions(end.state)
-        options.job = body.job
-        options.why = body.reason ?? ""
-        options.results = body.results
-        options.isForced = body.isForced
-        let run = try await master.operations.repairs.mark(
-            request.path,
-            options,
-            as: master.caller(request.call)
-        )
-        var view = RunView(run)
-        try await RunViewer(master: master).addValues(of: run, to: &view)
-        return view
     }
 }
 

@@ -12,19 +12,19 @@ internal import Platform
 internal import Vocabulary
 
 /// `POST /v1/schedules:preview`, which uses the same code as the scheduler.
-struct ScheduleRoutes: Sendable {
+struct ScheduleRoutes: RouteGroup {
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.previewSchedule, .role(.reader), preview)] }
+    var routes: [Route] { Route(Endpoints.previewSchedule, .role(.reader), preview) }
 
     private func preview(
         _ request: APIRequest<Nothing, LanguageQuery, ScheduleRequest>
     ) async throws(Problem) -> ScheduleView {
         let body = request.body
         let text = try Self.cron(of: body)
-        let rules = try await rules(of: body, for: text, tenant: request.call.tenant)
+        let rules = try await rules(of: body, for: text, tenant: request.tenant)
         let after = try body.after.map(Self.parseTime) ?? master.clock.now
-        let calendar = try await calendar(body.rules.calendar, tenant: request.call.tenant)
+        let calendar = try await calendar(body.rules.calendar, tenant: request.tenant)
         let schedule: Schedule
         do throws(ScheduleError) {
             schedule = try Schedule(

@@ -9,21 +9,19 @@ internal import Operations
 internal import Vocabulary
 
 /// `GET /v1/stats`, which reads only stored totals, and `GET /v1/jobs/{name}/stats`.
-struct StatsRoutes: Sendable {
+struct StatsRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.stats, .role(.reader), list),
-            Route(Endpoints.jobStats, .role(.reader), jobStats),
-        ]
+        Route(Endpoints.stats, .role(.reader), list)
+        Route(Endpoints.jobStats, .role(.reader), jobStats)
     }
 
     private func list(
         _ request: APIRequest<Nothing, StatsQuery, Nothing>
     ) async throws(Problem) -> TotalsListing {
         let query = request.query
-        let tenant = request.call.tenant
+        let tenant = request.tenant
         guard query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
         else {
             throw Problems.routes.statsQueryInvalid()
@@ -36,7 +34,7 @@ struct StatsRoutes: Sendable {
                 ObjectKey(tenant: tenant, kind: .job, name: job)
             )
         {
-            names = try await master.operations.jobs.nameHistory(of: record)
+            names = try await operations.jobs.nameHistory(of: record)
         }
         let days = try await totals(ofLast: query.days ?? 7, of: names, in: tenant)
         return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
@@ -45,16 +43,16 @@ struct StatsRoutes: Sendable {
     private func jobStats(
         _ request: APIRequest<String, JobStatsQuery, Nothing>
     ) async throws(Problem) -> JobStatsView {
-        let tenant = request.call.tenant
+        let tenant = request.tenant
         let record = try await master.jobOrTombstone(request.path, in: tenant)
         try await master.withStore { try await $0.addUpRuns() }
         var view = JobStatsView()
-        let names = try await master.operations.jobs.nameHistory(of: record)
+        let names = try await operations.jobs.nameHistory(of: record)
         let days = try await totals(ofLast: request.query.days, of: names, in: tenant)
         view.days = days.reversed().map { TotalsView($0.totals, on: $0.day, of: request.path) }
         view.omitsTimers = ifValid { try Editor.decode(record) }?.spec.timers != nil
         let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
-        view.edits = try await master.operations.jobs.specEdits(of: record).filter {
+        view.edits = try await operations.jobs.specEdits(of: record).filter {
             $0.updated >= start
         }.map { head in
             JobStatsView.Edit { edit in

@@ -9,20 +9,33 @@ internal import Verdicts
 internal import Vocabulary
 
 /// `GET /v1/triggers`, and `DELETE` of one trigger or of all triggers of a job.
-struct TriggerRoutes: Sendable {
+struct TriggerRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.triggers, .role(.reader), list),
-            Route(Endpoints.cancelTriggers, .to(.cancelStarts), cancelAllForJob),
-            Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request in
-                let caller = master.caller(request.call)
-                return view(
-                    of: try await master.operations.runs.cancelStart(request.path, as: caller)
+        Route(Endpoints.triggers, .role(.reader), list)
+        Route(Endpoints.cancelTriggers, .to(.cancelStarts)) { request in
+            let caller = caller(request)
+            let expectation = try request.expectation()
+            guard let limit = request.query.limit else {
+                let all = try await operations.runs.cancelStarts(
+                    of: request.path,
+                    expecting: expectation,
+                    as: caller
                 )
-            },
-        ]
+                return view(of: all, left: 0)
+            }
+            let batch = try await operations.runs.cancelStarts(
+                of: request.path,
+                limit: limit,
+                expecting: expectation,
+                as: caller
+            )
+            return view(of: batch.cancelled, left: batch.left)
+        }
+        Route(Endpoints.cancelTrigger, .to(.cancelStarts)) { request in
+            view(of: try await operations.runs.cancelStart(request.path, as: caller(request)))
+        }
     }
 
     /// Lists a job's triggers by scheduled time, or a tenant's by earliest start.
@@ -32,7 +45,7 @@ struct TriggerRoutes: Sendable {
         let limit = request.query.limit ?? 100
         let found: [Trigger]
         if let name = request.query.job {
-            let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: name)
+            let key = ObjectKey(tenant: request.tenant, kind: .job, name: name)
             let job = try await master.editor.record(key).uid
             found = try await master.withStore { try await $0.waitingTriggers(of: job) }
         } else {
@@ -58,28 +71,6 @@ struct TriggerRoutes: Sendable {
         // The stores can list triggers only from the beginning, so there is no cursor.
         page.next = nil
         return Listing(page, more: RestView { $0.hasMore = page.items.count < found.count })
-    }
-
-    private func cancelAllForJob(
-        _ request: APIRequest<String, BatchQuery, Nothing>
-    ) async throws(Problem) -> CancelledView {
-        let caller = master.caller(request.call)
-        let expectation = try Conditions(request.call.request).expectation
-        guard let limit = request.query.limit else {
-            let all = try await master.operations.runs.cancelStarts(
-                of: request.path,
-                expecting: expectation,
-                as: caller
-            )
-            return view(of: all, left: 0)
-        }
-        let batch = try await master.operations.runs.cancelStarts(
-            of: request.path,
-            limit: limit,
-            expecting: expectation,
-            as: caller
-        )
-        return view(of: batch.cancelled, left: batch.left)
     }
 
     private func view(of cancelled: [Trigger], left: Int? = nil) -> CancelledView {

@@ -14,30 +14,34 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/workers` and `/v1/apps`.
-struct WorkerRoutes: Sendable {
+struct WorkerRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.workers, .role(.reader), list),
-            Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
-                try await setPaused(true, request)
-            },
-            Route(Endpoints.resumeApp, .to(.pauseJob)) { request in
-                try await setPaused(false, request)
-            },
-            Route(Endpoints.drainWorkers, .to(.pauseJob), drain),
-            Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
-                try await setDrained(false, request)
-            },
-        ]
+        Route(Endpoints.workers, .role(.reader), list)
+        Route(Endpoints.pauseApp, .to(.pauseJob)) { request in
+            try await setPaused(true, request)
+        }
+        Route(Endpoints.resumeApp, .to(.pauseJob)) { request in
+            try await setPaused(false, request)
+        }
+        Route(Endpoints.drainWorkers, .to(.pauseJob)) { request in
+            let host = request.path
+            guard try await workers(of: request.tenant).contains(where: { $0.isOn(host) }) else {
+                throw Problems.routes.noWorkerOnHost(host.sanitized)
+            }
+            return try await setDrained(true, request)
+        }
+        Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request in
+            try await setDrained(false, request)
+        }
     }
 
     private func list(
         _ request: APIRequest<Nothing, WorkersQuery, Nothing>
     ) async throws(Problem) -> WorkerListing {
-        let tenant = request.call.tenant
-        let drains = try await master.operations.apps.registry.drained(in: tenant).map { host in
+        let tenant = request.tenant
+        let drains = try await operations.apps.registry.drained(in: tenant).map { host in
             WorkerView { drain in
                 drain.kind = OpenEnum(.drain)
                 drain.name = host
@@ -60,33 +64,21 @@ struct WorkerRoutes: Sendable {
         _ isPaused: Bool,
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> AppView {
-        let caller = master.caller(request.call)
         var app = AppView()
         app.name = request.path
-        app.jobs = try await master.operations.apps.setPaused(isPaused, app: app.name, as: caller)
+        app.jobs = try await operations.apps.setPaused(isPaused, app: app.name, as: caller(request))
         return app
-    }
-
-    private func drain(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> WorkerHostView {
-        let host = request.path
-        guard try await workers(of: request.call.tenant).contains(where: { $0.isOn(host) }) else {
-            throw Problems.routes.noWorkerOnHost(host.sanitized)
-        }
-        return try await setDrained(true, request)
     }
 
     private func setDrained(
         _ isDrained: Bool,
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> WorkerHostView {
-        let caller = master.caller(request.call)
-        try await master.operations.apps.setDrained(isDrained, host: request.path, as: caller)
+        try await operations.apps.setDrained(isDrained, host: request.path, as: caller(request))
         var host = WorkerHostView()
         host.name = request.path
         // Querying the nodes also makes them read the drains.
-        host.workers = try await workers(of: request.call.tenant).filter { $0.isOn(request.path) }
+        host.workers = try await workers(of: request.tenant).filter { $0.isOn(request.path) }
         return host
     }
 
@@ -114,7 +106,7 @@ struct WorkerRoutes: Sendable {
             return newest
         }
         return try await workers
-            + master.operations.apps.registry.executors(in: tenant).map(WorkerView.init)
+            + operations.apps.registry.executors(in: tenant).map(WorkerView.init)
     }
 }
 

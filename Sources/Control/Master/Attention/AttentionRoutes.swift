@@ -7,30 +7,28 @@ internal import MemberAPI
 internal import Vocabulary
 
 /// `GET /v1/attention`.
-struct AttentionRoutes: Sendable {
+struct AttentionRoutes: RouteGroup {
     /// The number of failures for which the last log line is fetched.
     private static let detailLimit = 20
 
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.attention, .role(.reader), list)] }
-
-    private func list(
-        _ request: APIRequest<Nothing, AttentionQuery, Nothing>
-    ) async throws(Problem) -> AttentionListView {
-        let call = request.call
-        var details = IncidentDetails(master, of: call.listedTenant)
-        let incidents = try await CurrentIncidents(master, of: call.listedTenant)
-        let items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
-        var list = AttentionListView()
-        list.items = try await addingDetails(
-            Array(items.prefix(request.query.limit ?? 50)),
-            from: incidents
-        )
-        try await details.add(to: &list.items, from: incidents)
-        list.total = items.count
-        if call.principal.clusterRole != nil { list.otherTenants = incidents.elsewhere }
-        return list
+    var routes: [Route] {
+        Route(Endpoints.attention, .role(.reader)) { request in
+            let call = request.call
+            var details = IncidentDetails(master, of: call.listedTenant)
+            let incidents = try await CurrentIncidents(master, of: call.listedTenant)
+            let items = request.query.incident.map(incidents.items(of:)) ?? incidents.items
+            var list = AttentionListView()
+            list.items = try await addingDetails(
+                Array(items.prefix(request.query.limit ?? 50)),
+                from: incidents
+            )
+            try await details.add(to: &list.items, from: incidents)
+            list.total = items.count
+            if call.principal.clusterRole != nil { list.otherTenants = incidents.elsewhere }
+            return list
+        }
     }
 
     /// Adds the run, its last log line and the failure count to each failure in `items`.

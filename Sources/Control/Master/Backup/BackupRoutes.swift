@@ -10,7 +10,7 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/cluster/backup`, whose responses each have a `page` to save and the `next` cursor.
-struct BackupRoutes: Sendable {
+struct BackupRoutes: RouteGroup {
     /// The version of the pages; it rises when an older master could not restore them.
     static let format: Int64 = 1
     /// The size limit of a page, which a restore must send in a request of at most 4 MiB.
@@ -19,22 +19,20 @@ struct BackupRoutes: Sendable {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.backup, .to(.backUpCluster)) { request in
-                let (page, next) = try await page(at: request.query.cursor, for: request.call)
-                var view = BackupView()
-                view.page = Encoded(page)
-                view.next = next?.text
-                return .json(view, headers: [(name: "Cache-Control", value: "no-store")])
-            }
-        ]
+        Route(Endpoints.backup, .to(.backUpCluster)) { request in
+            let (page, next) = try await page(at: request.query.cursor, for: request.call)
+            var view = BackupView()
+            view.page = Encoded(page)
+            view.next = next?.text
+            return .json(view, headers: [(name: "Cache-Control", value: "no-store")])
+        }
     }
 
     private func page(
         at cursor: String,
         for call: Call
     ) async throws(Problem) -> (BackupPage, BackupCursor?) {
-        let backup = try master.operations.backups.backup(as: master.caller(call))
+        let backup = try operations.backups.backup(as: master.caller(call))
         var page = BackupPage()
         guard cursor.isEmpty else {
             let (contents, next) = try await contents(at: BackupCursor(cursor), of: backup)

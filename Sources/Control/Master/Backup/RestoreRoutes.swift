@@ -11,67 +11,64 @@ internal import Platform
 internal import Vocabulary
 
 /// The steps of a restore; a client may repeat each of them.
-struct RestoreRoutes: Sendable {
+struct RestoreRoutes: RouteGroup {
     private static let unreadable = Problems.routes.backupPageUnreadable(rotaVersion)
 
     let master: MasterContext
 
     var routes: [Route] {
         let access = Access.to(.restoreCluster)
-        return [
-            Route(Endpoints.checkRestore, access, check),
-            Route(Endpoints.beginRestore, access, begin),
-            Route(Endpoints.restorePage, access, add),
-            Route(Endpoints.finishRestore, access, replying: finish),
-        ]
-    }
-
-    private func check(
-        _ request: APIRequest<Nothing, Nothing, BackupContents>
-    ) async throws(Problem) -> OversizeView {
-        let restore = try master.operations.backups.restore(as: master.caller(request.call))
-        let pieces = try await restore.oversized(
-            Self.read(request.body.objects, by: BackupCodec.objects),
-            Self.read(request.body.ledger, by: BackupCodec.ledger)
-        )
-        var view = OversizeView()
-        view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
-        view.hint = pieces.isEmpty ? "" : Restore.sizeHint
-        return view
+        Route(Endpoints.checkRestore, access) { request in
+            let restore = try operations.backups.restore(as: caller(request))
+            let pieces = try await restore.oversized(
+                Self.read(request.body.objects, by: BackupCodec.objects),
+                Self.read(request.body.ledger, by: BackupCodec.ledger)
+            )
+            var view = OversizeView()
+            view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
+            view.hint = pieces.isEmpty ? "" : Restore.sizeHint
+            return view
+        }
+        Route(Endpoints.beginRestore, access, begin)
+        Route(Endpoints.restorePage, access) { request in
+            let restore = try operations.backups.restore(as: caller(request))
+            let marker = try await restore.backup(request.path)
+            let page = request.body
+            let past = try Self.read(page.history, by: BackupCodec.history)
+            let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
+            let objects = try Self.read(page.objects, by: BackupCodec.objects)
+            let ledger = try Self.read(page.ledger, by: BackupCodec.ledger)
+            let timers = try Self.read(page.timers, by: BackupCodec.timers)
+            if !timers.isEmpty { try await restore.add(timers) }
+            if !ledger.isEmpty { try await restore.add(ledger) }
+            if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
+            if !past.isEmpty { try await restore.add(past) }
+            let taken = try await restore.add(objects, from: marker)
+            return RestoredPageView { $0.taken = taken.map(\.description) }
+        }
+        Route(Endpoints.finishRestore, access) { request in
+            let call = request.call
+            let restore = try operations.backups.restore(as: caller(request))
+            var view = RestoredView()
+            view.revision = try await restore.finish(request.path)
+            let revision = view.revision.description
+            master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
+            return .json(view, headers: [view.revision.header])
+        }
     }
 
     private func begin(
         _ request: APIRequest<Nothing, Nothing, BackupHead>
     ) async throws(Problem) -> BackupMarkView {
-        let call = request.call
-        let restore = try master.operations.backups.restore(as: master.caller(call))
+        let restore = try operations.backups.restore(as: caller(request))
         guard request.body.pageFormat == BackupRoutes.format,
             let marker = request.body.identity.flatMap(BackupIdentity.init)
         else { throw Self.unreadable }
         // A cluster without nodes is refused before anything is changed.
         _ = try LogRestore(master.logs)
         try await restore.begin(marker)
-        master.log.info("restore.begun", ["backup": marker.id, "by": call.principal.name])
+        master.log.info("restore.begun", ["backup": marker.id, "by": request.call.principal.name])
         return BackupMarkView(lenient: marker.value)
-    }
-
-    private func add(
-        _ request: APIRequest<String, Nothing, BackupContents>
-    ) async throws(Problem) -> RestoredPageView {
-        let restore = try master.operations.backups.restore(as: master.caller(request.call))
-        let marker = try await restore.backup(request.path)
-        let page = request.body
-        let past = try Self.read(page.history, by: BackupCodec.history)
-        let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
-        let objects = try Self.read(page.objects, by: BackupCodec.objects)
-        let ledger = try Self.read(page.ledger, by: BackupCodec.ledger)
-        let timers = try Self.read(page.timers, by: BackupCodec.timers)
-        if !timers.isEmpty { try await restore.add(timers) }
-        if !ledger.isEmpty { try await restore.add(ledger) }
-        if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
-        if !past.isEmpty { try await restore.add(past) }
-        let taken = try await restore.add(objects, from: marker)
-        return RestoredPageView { $0.taken = taken.map(\.description) }
     }
 
     private static func read<Packed, Item>(
@@ -81,17 +78,5 @@ struct RestoreRoutes: Sendable {
         guard let packed else { return [] }
         guard let items = reader(packed) else { throw unreadable }
         return items
-    }
-
-    private func finish(
-        _ request: APIRequest<String, Nothing, EmptyRequest>
-    ) async throws(Problem) -> Reply<RestoredView> {
-        let call = request.call
-        let restore = try master.operations.backups.restore(as: master.caller(call))
-        var view = RestoredView()
-        view.revision = try await restore.finish(request.path)
-        let revision = view.revision.description
-        master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
-        return .json(view, headers: [view.revision.header])
     }
 }

@@ -7,73 +7,56 @@ internal import Operations
 internal import Vocabulary
 
 /// The graph, grid and tree of a chain, the use of a pool, `:approve` and `:refuse`.
-struct FlowRoutes: Sendable {
+struct FlowRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.graph, .role(.reader)) { request in
-                try await viewer(around: request.path, request.call)
-                    .view(around: request.path, at: request.query.at)
-            },
-            Route(Endpoints.tree, .role(.reader)) { request in
-                let run = try await master.logs.run(of: request.call)
-                guard run.cause.timer == nil else { return GraphView(alone: run) }
-                return try await viewer(around: run.name.name, request.call)
-                    .view(around: run.name.name, at: run.key.scheduledTime)
-            },
-            Route(Endpoints.grid, .role(.reader), grid),
-            Route(Endpoints.poolUse, .role(.reader)) { request in
-                try await master.use(ofPool: request.path, in: request.call.tenant)
-            },
-            Route(Endpoints.retryChain, .to(.retryRun), retry),
-            Route(Endpoints.continueChain, .to(.retryRun)) { request in
-                guard let scheduledTime = request.query.at else {
-                    throw Problems.starts.timeRequired()
-                }
-                let caller = master.caller(request.call)
-                return SteeredView(
-                    jobs: try await master.operations.runs.retryChain(
-                        from: request.path,
-                        at: scheduledTime,
-                        as: caller
-                    )
+        Route(Endpoints.graph, .role(.reader)) { request in
+            try await viewer(around: request.path, request.call)
+                .view(around: request.path, at: request.query.at)
+        }
+        Route(Endpoints.tree, .role(.reader)) { request in
+            let run = try await master.logs.run(of: request.call)
+            guard run.cause.timer == nil else { return GraphView(alone: run) }
+            return try await viewer(around: run.name.name, request.call)
+                .view(around: run.name.name, at: run.key.scheduledTime)
+        }
+        Route(Endpoints.grid, .role(.reader)) { request in
+            try await viewer(around: request.path, request.call)
+                .grid(around: request.path, count: request.query.count)
+        }
+        Route(Endpoints.poolUse, .role(.reader)) { request in
+            try await master.use(ofPool: request.path, in: request.tenant)
+        }
+        Route(Endpoints.retryChain, .to(.retryRun)) { request in
+            SteeredView(
+                jobs: try await operations.runs.retryChain(of: request.path, as: caller(request))
+            )
+        }
+        Route(Endpoints.continueChain, .to(.retryRun)) { request in
+            guard let scheduledTime = request.query.at else {
+                throw Problems.starts.timeRequired()
+            }
+            return SteeredView(
+                jobs: try await operations.runs.retryChain(
+                    from: request.path,
+                    at: scheduledTime,
+                    as: caller(request)
                 )
-            },
-            Route(Endpoints.killChain, .to(.killRun), kill),
-            approvalRoute(Endpoints.approveRun, approving: true),
-            approvalRoute(Endpoints.refuseRun, approving: false),
-        ]
+            )
+        }
+        Route(Endpoints.killChain, .to(.killRun)) { request in
+            SteeredView(
+                jobs: try await operations.runs.killChain(of: request.path, as: caller(request))
+            )
+        }
+        approvalRoute(Endpoints.approveRun, approving: true)
+        approvalRoute(Endpoints.refuseRun, approving: false)
     }
 
     private func viewer(around name: String, _ call: Call) async throws(Problem) -> GraphViewer {
-        let graph = try await master.operations.runs.graph(around: name, as: master.caller(call))
+        let graph = try await operations.runs.graph(around: name, as: master.caller(call))
         return GraphViewer(master: master, graph: graph)
-    }
-
-    private func grid(
-        _ request: APIRequest<String, GridQuery, Nothing>
-    ) async throws(Problem) -> GridView {
-        try await viewer(around: request.path, request.call)
-            .grid(around: request.path, count: request.query.count)
-    }
-
-    private func retry(
-        _ request: APIRequest<RunID, Nothing, Nothing>
-    ) async throws(Problem) -> SteeredView {
-        let caller = master.caller(request.call)
-        return SteeredView(
-            jobs: try await master.operations.runs.retryChain(of: request.path, as: caller)
-        )
-    }
-
-    private func kill(
-        _ request: APIRequest<RunID, Nothing, Nothing>
-    ) async throws(Problem) -> SteeredView {
-        let caller = master.caller(request.call)
-        return SteeredView(
-            jobs: try await master.operations.runs.killChain(of: request.path, as: caller)
-        )
     }
 
     private func approvalRoute(
@@ -82,11 +65,11 @@ struct FlowRoutes: Sendable {
     ) -> Route {
         Route(endpoint, .to(.approveRun)) { request in
             RunView(
-                try await master.operations.runs.decideApproval(
+                try await operations.runs.decideApproval(
                     request.path,
                     approving: approving,
                     reason: request.body.reason ?? "",
-                    as: master.caller(request.call)
+                    as: caller(request)
                 )
             )
         }

@@ -13,20 +13,18 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/cluster/checks`: what this master sees, and what every member finds by itself.
-struct DoctorRoutes: Sendable {
+struct DoctorRoutes: RouteGroup {
     private static let storeAdvice = "rota-master store show"
 
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            master.doctor.route(),
-            Route(Endpoints.checks, .clusterRole(.operator)) { _ in
-                var list = Listing<FindingView, Nothing>()
-                list.items = await runChecks()
-                return list
-            },
-        ]
+        master.doctor.route()
+        Route(Endpoints.checks, .clusterRole(.operator)) { _ in
+            var list = Listing<FindingView, Nothing>()
+            list.items = await runChecks()
+            return list
+        }
     }
 
     /// The findings that need no request to other members, which run their own checks.
@@ -102,7 +100,7 @@ struct DoctorRoutes: Sendable {
 
     /// The findings about problems that keep alerts from being delivered.
     private func checkAlerting() async throws -> [CheckResult] {
-        let incidents = try await master.operations.messageLog.incidents(in: nil)
+        let incidents = try await operations.messageLog.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             CheckResult.of(
                 NotifierIncident(

@@ -14,23 +14,21 @@ internal import Platform
 internal import Vocabulary
 
 /// The routes of a cluster with a certificate authority; a plain HTTP cluster gives out no secret.
-struct InvitationRoutes: Sendable {
+struct InvitationRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.authority, .open) { _ in
-                .other(.text(try trustedCertificate()))
-            },
-            Route(Endpoints.invite, .clusterRole(.admin), invite),
-            Route(Endpoints.join, .open) { request in
-                try await admit(request.call)
-            },
-            Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
-                call async throws(Problem) in
-                try issue(try CertificateRequest(call.document()))
-            },
-        ]
+        Route(Endpoints.authority, .open) { _ in
+            .other(.text(try trustedCertificate()))
+        }
+        Route(Endpoints.invite, .clusterRole(.admin), invite)
+        Route(Endpoints.join, .open) { request in
+            try await admit(request.call)
+        }
+        Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
+            call async throws(Problem) in
+            try issue(try CertificateRequest(call.document()))
+        }
     }
 
     private func trustedCertificate() throws(Problem) -> String {

@@ -9,70 +9,57 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:backfill`, and the routes under `/v1/backfills`.
-struct BackfillRoutes: Sendable {
+struct BackfillRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.backfillJob, .to(.backfillJob), replying: backfill),
-            Route(Endpoints.backfills, .role(.reader), list),
-            Route(Endpoints.backfill, .role(.reader)) { request in
-                let caller = master.caller(request.call)
-                return BackfillStatusView(
-                    try await master.operations.backfills.backfill(request.path, as: caller)
-                )
-            },
-            Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request in
-                let caller = master.caller(request.call)
-                return BackfillStatusView(
-                    try await master.operations.backfills.cancelBackfill(request.path, as: caller)
-                )
-            },
-        ]
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, TriggersQuery, Nothing>
-    ) async throws(Problem) -> BackfillListing {
-        let limit = request.query.limit ?? 20
-        let (found, hasMore) = try await master.operations.backfills.list(
-            of: request.query.job,
-            limit: limit,
-            as: master.caller(request.call)
-        )
-        var page = ListPage<Encoded<BackfillStatusView>>(limit: limit)
-        for progress in found {
-            var view = BackfillStatusView(progress)
-            view.items = nil
-            guard page.add(view, cursor: "") else { break }
+        Route(Endpoints.backfillJob, .to(.backfillJob)) { request in
+            let options = try BackfillOptions(request.body)
+            let isPlan = request.body.isDryRun || request.query.isDryRun
+            let id = try request.call.requestID()
+            let backfill = try await operations.backfills.backfill(
+                request.path,
+                options,
+                expecting: try request.expectation(),
+                as: caller(request),
+                isPlan ? .dryRun : .change(id)
+            )
+            var view = BackfillView(backfill, of: options)
+            view.isDryRun = isPlan
+            if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
+                view.warnings = await master.overlapWarnings(of: job.uid)
+            }
+            return .json(view, status: isPlan ? 200 : 201)
         }
-        page.next = nil
-        return Listing(
-            page,
-            more: RestView { $0.hasMore = hasMore || page.items.count < found.count }
-        )
-    }
-
-    private func backfill(
-        _ request: APIRequest<String, TrialQuery, BackfillRequest>
-    ) async throws(Problem) -> Reply<BackfillView> {
-        let call = request.call
-        let options = try BackfillOptions(request.body)
-        let isPlan = request.body.isDryRun || request.query.isDryRun
-        let id = try call.requestID()
-        let backfill = try await master.operations.backfills.backfill(
-            request.path,
-            options,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            isPlan ? .dryRun : .change(id)
-        )
-        var view = BackfillView(backfill, of: options)
-        view.isDryRun = isPlan
-        if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
-            view.warnings = await master.overlapWarnings(of: job.uid)
+        Route(Endpoints.backfills, .role(.reader)) { request in
+            let limit = request.query.limit ?? 20
+            let (found, hasMore) = try await operations.backfills.list(
+                of: request.query.job,
+                limit: limit,
+                as: caller(request)
+            )
+            var page = ListPage<Encoded<BackfillStatusView>>(limit: limit)
+            for progress in found {
+                var view = BackfillStatusView(progress)
+                view.items = nil
+                guard page.add(view, cursor: "") else { break }
+            }
+            page.next = nil
+            return Listing(
+                page,
+                more: RestView { $0.hasMore = hasMore || page.items.count < found.count }
+            )
         }
-        return .json(view, status: isPlan ? 200 : 201)
+        Route(Endpoints.backfill, .role(.reader)) { request in
+            BackfillStatusView(
+                try await operations.backfills.backfill(request.path, as: caller(request))
+            )
+        }
+        Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request in
+            BackfillStatusView(
+                try await operations.backfills.cancelBackfill(request.path, as: caller(request))
+            )
+        }
     }
 }
 

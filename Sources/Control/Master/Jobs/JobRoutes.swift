@@ -9,15 +9,41 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/jobs` that change nothing.
-struct JobRoutes: Sendable {
+struct JobRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.jobs, .role(.reader), replying: list),
-            Route(Endpoints.job, .role(.reader), replying: show),
-            Route(Endpoints.scheduledTimesOfJob, .role(.reader), scheduledTimes),
-        ]
+        Route(Endpoints.jobs, .role(.reader), replying: list)
+        Route(Endpoints.job, .role(.reader)) { request in
+            let call = request.call
+            let key = request.key(.job)
+            let record = try await master.editor.record(key)
+            guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
+            let viewer = JobViewer(master: master, viewer: call.principal, detail: request.query)
+            var view = try await viewer.view(record)
+            view.status.codedWarnings += try await operations.foreignJobs.clientWarnings(of: key)
+            view.status.warnings = view.status.codedWarnings.map(\.text)
+            return .json(view, headers: record.versionHeaders)
+        }
+        Route(Endpoints.scheduledTimesOfJob, .role(.reader)) { request in
+            let query = request.query
+            let (record, job) = try await master.editor.job(request.path, tenant: request.tenant)
+            let now = master.clock.now
+            let schedule = try await master.schedules.schedule(of: record, job)
+            // `from` is inclusive, as users expect.
+            let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
+            let due = sequence(state: start) { last in
+                let next = job.next(after: last, by: schedule, besides: job.plannedPauses)
+                last = next ?? last
+                return next
+            }
+            return InstantsView { view in
+                view.items = due.prefix(query.count ?? 10).filter { $0 <= query.to ?? $0 }
+                view.scheduleDescription = job.spec.scheduleText(for: schedule)
+                view.timeZone = schedule?.zoneName
+                view.pause = job.pause(at: now).map(PauseView.init)
+            }
+        }
     }
 
     private func list(
@@ -34,42 +60,6 @@ struct JobRoutes: Sendable {
         return .other(
             try await JobPage(master: master, call: call, query: request.query).response()
         )
-    }
-
-    private func show(
-        _ request: APIRequest<String, JobDetailQuery, Nothing>
-    ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let key = ObjectKey(tenant: call.tenant, kind: .job, name: request.path)
-        let record = try await master.editor.record(key)
-        guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
-        let viewer = JobViewer(master: master, viewer: call.principal, detail: request.query)
-        var view = try await viewer.view(record)
-        view.status.codedWarnings += try await master.operations.foreignJobs.clientWarnings(of: key)
-        view.status.warnings = view.status.codedWarnings.map(\.text)
-        return .json(view, headers: record.versionHeaders)
-    }
-
-    private func scheduledTimes(
-        _ request: APIRequest<String, InstantsQuery, Nothing>
-    ) async throws(Problem) -> InstantsView {
-        let query = request.query
-        let (record, job) = try await master.editor.job(request.path, tenant: request.call.tenant)
-        let now = master.clock.now
-        let schedule = try await master.schedules.schedule(of: record, job)
-        // `from` is inclusive, as users expect.
-        let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
-        let due = sequence(state: start) { last in
-            let next = job.next(after: last, by: schedule, besides: job.plannedPauses)
-            last = next ?? last
-            return next
-        }
-        return InstantsView { view in
-            view.items = due.prefix(query.count ?? 10).filter { $0 <= query.to ?? $0 }
-            view.scheduleDescription = job.spec.scheduleText(for: schedule)
-            view.timeZone = schedule?.zoneName
-            view.pause = job.pause(at: now).map(PauseView.init)
-        }
     }
 }
 

@@ -1,9 +1,7 @@
 // Finds the jobs and runs that match a filter.
 
 internal import API
-internal import CronEval
 internal import JobIndex
-internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Operations

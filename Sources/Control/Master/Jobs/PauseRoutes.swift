@@ -8,50 +8,41 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:pause` and `:resume`.
-struct PauseRoutes: Sendable {
+struct PauseRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.pauseJob, .to(.pauseJob), replying: pause),
-            Route(Endpoints.resumeJob, .to(.resumeJob), replying: resume),
-        ]
-    }
-
-    private func pause(
-        _ request: APIRequest<String, TrialQuery, PauseRequest>
-    ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let name = request.path
-        let record = try await master.operations.pauses.pause(
-            name,
-            reason: request.body.reason ?? "",
-            from: request.body.start,
-            until: request.body.until,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            try call.intent(request.query)
-        )
-        return try await master.reply(withJob: record, to: request) { job in
-            guard !job.status.followers.isEmpty else { return }
-            let graph = await ifAvailable {
-                try await master.operations.runs.graph(around: name, as: master.caller(call))
+        Route(Endpoints.pauseJob, .to(.pauseJob)) { request in
+            let name = request.path
+            let record = try await operations.pauses.pause(
+                name,
+                reason: request.body.reason ?? "",
+                from: request.body.start,
+                until: request.body.until,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.intent()
+            )
+            return try await master.reply(withJob: record, to: request) { job in
+                guard !job.status.followers.isEmpty else { return }
+                let graph = await ifAvailable {
+                    try await operations.runs.graph(around: name, as: caller(request))
+                }
+                job.status.blockedJobs = graph?.followers(of: name)
             }
-            job.status.blockedJobs = graph?.followers(of: name)
         }
+        Route(Endpoints.resumeJob, .to(.resumeJob), replying: resume)
     }
 
     private func resume(
         _ request: APIRequest<String, TrialQuery, ResumeRequest>
     ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let operations = master.operations
         let body = request.body
         guard body.cancelsPlanned || body.start == nil else {
             throw .field("from", Problems.routes.fromNeedsPlanned())
         }
-        let expectation = try Conditions(call.request).expectation
-        let intent = try call.intent(request.query)
+        let expectation = try request.expectation()
+        let intent = try request.intent()
         let record =
             if body.cancelsPlanned {
                 try await operations.pauses.cancelPlannedPauses(
@@ -59,7 +50,7 @@ struct PauseRoutes: Sendable {
                     for: body.reason,
                     from: body.start,
                     expecting: expectation,
-                    as: master.caller(call),
+                    as: caller(request),
                     intent
                 )
             } else {
@@ -67,7 +58,7 @@ struct PauseRoutes: Sendable {
                     request.path,
                     from: body.reason,
                     expecting: expectation,
-                    as: master.caller(call),
+                    as: caller(request),
                     intent
                 )
             }

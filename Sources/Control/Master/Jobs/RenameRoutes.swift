@@ -7,24 +7,21 @@ internal import Operations
 internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:rename`.
-struct RenameRoutes: Sendable {
+struct RenameRoutes: RouteGroup {
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.renameJob, .to(.editJob), replying: rename)] }
-
-    private func rename(
-        _ request: APIRequest<String, TrialQuery, RenameRequest>
-    ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let (record, warnings) = try await master.operations.renames.renameJob(
-            request.path,
-            to: request.body.name,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            try call.intent(request.query)
-        )
-        return try await master.reply(withJob: record, to: request) {
-            $0.status.codedWarnings += warnings
+    var routes: [Route] {
+        Route(Endpoints.renameJob, .to(.editJob)) { request in
+            let (record, warnings) = try await operations.renames.renameJob(
+                request.path,
+                to: request.body.name,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.intent()
+            )
+            return try await master.reply(withJob: record, to: request) {
+                $0.status.codedWarnings += warnings
+            }
         }
     }
 }

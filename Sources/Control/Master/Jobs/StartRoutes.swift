@@ -11,28 +11,21 @@ internal import Platform
 internal import Vocabulary
 
 /// `POST /v1/jobs/NAME/runs` and `POST /v1/runs`.
-struct StartRoutes: Sendable {
+struct StartRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.startJob, .to(.startJob), start),
-            Route(Endpoints.runUnsaved, .to(.editJob), runUnsaved),
-        ]
-    }
-
-    private func start(
-        _ request: APIRequest<String, WaitQuery, StartRequest>
-    ) async throws(Problem) -> StartView {
-        let call = request.call
-        let trigger = try await master.operations.runs.start(
-            request.path,
-            parameters: request.body.parameters,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            try call.requestID()
-        )
-        return await master.view(ofNew: trigger, waiting: request.query.wait)
+        Route(Endpoints.startJob, .to(.startJob)) { request in
+            let trigger = try await operations.runs.start(
+                request.path,
+                parameters: request.body.parameters,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.call.requestID()
+            )
+            return await master.view(ofNew: trigger, waiting: request.query.wait)
+        }
+        Route(Endpoints.runUnsaved, .to(.editJob), runUnsaved)
     }
 
     /// Runs a spec as a temporary, unscheduled job, which is kept until a node claims it or none
@@ -40,8 +33,7 @@ struct StartRoutes: Sendable {
     private func runUnsaved(
         _ request: APIRequest<Nothing, Nothing, UnsavedRunRequest>
     ) async throws(Problem) -> StartView {
-        let operations = master.operations
-        let caller = master.caller(request.call)
+        let caller = caller(request)
         let id = try request.call.requestID()
         let name = "unsaved/\(id.text.prefix(8))"
         var spec = request.body.spec.value.object ?? [:]

@@ -9,21 +9,28 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/jobs/{name}/versions`.
-struct VersionRoutes: Sendable {
+struct VersionRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.jobVersions, .role(.reader), list),
-            Route(Endpoints.jobVersion, .role(.reader)) { request in
-                try await master.operations.jobs.version(
-                    request.path.version,
-                    of: request.path.job,
-                    as: master.caller(request.call)
-                )
-            },
-            Route(Endpoints.restoreJob, .to(.editJob), replying: restore),
-        ]
+        Route(Endpoints.jobVersions, .role(.reader), list)
+        Route(Endpoints.jobVersion, .role(.reader)) { request in
+            try await operations.jobs.version(
+                request.path.version,
+                of: request.path.job,
+                as: caller(request)
+            )
+        }
+        Route(Endpoints.restoreJob, .to(.editJob)) { request in
+            let job = try await operations.jobs.rollBack(
+                request.path.job,
+                to: request.path.version,
+                expecting: try request.expectation(),
+                as: caller(request),
+                try request.intent()
+            )
+            return try await master.reply(withSaved: job.record, to: request, status: job.status)
+        }
     }
 
     private func list(
@@ -35,26 +42,12 @@ struct VersionRoutes: Sendable {
             before = version
         }
         return Listing(
-            try await master.operations.jobs.versions(
+            try await operations.jobs.versions(
                 of: request.path,
                 before: before,
                 limit: request.query.limit ?? PageLimits.items,
-                as: master.caller(request.call)
+                as: caller(request)
             )
         )
-    }
-
-    private func restore(
-        _ request: APIRequest<VersionPath, TrialQuery, Nothing>
-    ) async throws(Problem) -> Reply<JobView> {
-        let call = request.call
-        let job = try await master.operations.jobs.rollBack(
-            request.path.job,
-            to: request.path.version,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
-            try call.intent(request.query)
-        )
-        return try await master.reply(withSaved: job.record, to: request, status: job.status)
     }
 }

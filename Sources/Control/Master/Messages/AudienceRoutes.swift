@@ -10,24 +10,22 @@ internal import Operations
 internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/audience` and `GET /v1/channels/{name}/use`.
-struct AudienceRoutes: Sendable {
+struct AudienceRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.audience, .role(.reader), audience),
-            Route(Endpoints.channelUse, .role(.reader), use),
-        ]
+        Route(Endpoints.audience, .role(.reader), audience)
+        Route(Endpoints.channelUse, .role(.reader), use)
     }
 
     private func audience(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> AudienceView {
-        let caller = master.caller(request.call)
+        let caller = caller(request)
         // An app's token may read its jobs, but not policies or the addresses in them.
         if let app = caller.app { throw Problems.callers.tokenForApp(app) }
         let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
-        let rules = try await master.operations.messages.messageRules(caller)
+        let rules = try await operations.messages.messageRules(caller)
         var view = AudienceView()
         view.items = rules.audience(of: record.key, owner: job.spec.owner, labels: job.spec.labels)
             .map { level in
@@ -45,14 +43,14 @@ struct AudienceRoutes: Sendable {
     private func use(
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> ChannelUseView {
-        let key = ObjectKey(tenant: request.call.tenant, kind: .channel, name: request.path)
+        let key = request.key(.channel)
         let record = try await master.editor.record(key)
-        let rules = try await master.operations.messages.messageRules(master.caller(request.call))
+        let rules = try await operations.messages.messageRules(caller(request))
         var view = ChannelUseView()
         view.policies = rules.policies(naming: key)
         view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
             .firstNames
-        view.last = try await master.operations.messageLog.page(
+        view.last = try await operations.messageLog.page(
             of: key.tenant,
             after: nil,
             limit: 1,

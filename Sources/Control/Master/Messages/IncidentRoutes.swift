@@ -7,67 +7,46 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/incidents` and `/v1/silences`.
-struct IncidentRoutes: Sendable {
+struct IncidentRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.incidents, .role(.reader), incidents),
-            Route(Endpoints.acknowledge, .to(.silenceIncidents), acknowledge),
-            Route(Endpoints.silences, .role(.reader), silences),
-            Route(Endpoints.addSilence, .to(.silenceIncidents), silence),
-            Route(Endpoints.endSilence, .to(.silenceIncidents)) { request in
-                let caller = master.caller(request.call)
-                return SilenceView(
-                    try await master.operations.messages.endSilence(request.path, as: caller)
+        Route(Endpoints.incidents, .role(.reader)) { request in
+            let current = try await CurrentIncidents(master, of: request.call.listedTenant)
+            let open = request.query.slice(of: current.entries, by: \.incident.sortKey)
+            return open.listing(of: current.views(of: Array(open.items)))
+        }
+        Route(Endpoints.acknowledge, .to(.silenceIncidents)) { request in
+            let open = try await CurrentIncidents(master, of: request.tenant).entries
+            return SilenceView(
+                try await operations.messages.acknowledge(
+                    request.path,
+                    among: open.map(\.incident),
+                    for: request.body.length ?? .seconds(86_400),
+                    reason: request.body.reason,
+                    as: caller(request)
                 )
-            },
-        ]
-    }
-
-    private func incidents(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> IncidentListing {
-        let current = try await CurrentIncidents(master, of: request.call.listedTenant)
-        let open = request.query.slice(of: current.entries, by: \.incident.sortKey)
-        return open.listing(of: current.views(of: Array(open.items)))
-    }
-
-    private func silences(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> SilenceListing {
-        let all = try await master.operations.messageLog.silences(at: master.clock.now)
-        let own = request.query.slice(of: all.filter { $0.tenant == request.call.tenant }, by: \.id)
-        return own.listing(of: own.items.map(SilenceView.init))
-    }
-
-    private func acknowledge(
-        _ request: APIRequest<String, Nothing, QuietRequest>
-    ) async throws(Problem) -> SilenceView {
-        let open = try await CurrentIncidents(master, of: request.call.tenant).entries
-        return SilenceView(
-            try await master.operations.messages.acknowledge(
-                request.path,
-                among: open.map(\.incident),
-                for: request.body.length ?? .seconds(86_400),
-                reason: request.body.reason,
-                as: master.caller(request.call)
             )
-        )
-    }
-
-    private func silence(
-        _ request: APIRequest<Nothing, Nothing, SilenceRequest>
-    ) async throws(Problem) -> SilenceView {
-        SilenceView(
-            try await master.operations.messages.silence(
-                request.body.subject,
-                from: request.body.start,
-                for: request.body.quiet.length ?? .seconds(3_600),
-                reason: request.body.quiet.reason,
-                as: master.caller(request.call)
+        }
+        Route(Endpoints.silences, .role(.reader)) { request in
+            let all = try await operations.messageLog.silences(at: master.clock.now)
+            let own = request.query.slice(of: all.filter { $0.tenant == request.tenant }, by: \.id)
+            return own.listing(of: own.items.map(SilenceView.init))
+        }
+        Route(Endpoints.addSilence, .to(.silenceIncidents)) { request in
+            SilenceView(
+                try await operations.messages.silence(
+                    request.body.subject,
+                    from: request.body.start,
+                    for: request.body.quiet.length ?? .seconds(3_600),
+                    reason: request.body.quiet.reason,
+                    as: caller(request)
+                )
             )
-        )
+        }
+        Route(Endpoints.endSilence, .to(.silenceIncidents)) { request in
+            SilenceView(try await operations.messages.endSilence(request.path, as: caller(request)))
+        }
     }
 }
 

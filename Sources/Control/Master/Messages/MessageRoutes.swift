@@ -13,19 +13,54 @@ internal import Sealing
 internal import Vocabulary
 
 /// The routes under `/v1/messages`, and the test of a channel.
-struct MessageRoutes: Sendable {
+struct MessageRoutes: RouteGroup {
     let master: MasterContext
-    private var log: MessageLog { master.operations.messageLog }
+    private var log: MessageLog { operations.messageLog }
 
     var routes: [Route] {
-        [
-            Route(Endpoints.messages, .role(.reader), list),
-            Route(Endpoints.sendMessage, .to(.sendMessage), replying: send),
-            Route(Endpoints.message, .role(.reader), show),
-            Route(Endpoints.resendMessage, .to(.sendMessage), replying: resend),
-            Route(Endpoints.receipt, .open, recordReceipt),
-            Route(Endpoints.testChannel, .to(.sendMessage), replying: test),
-        ]
+        Route(Endpoints.messages, .role(.reader), list)
+        Route(Endpoints.sendMessage, .to(.sendMessage)) { request in
+            let call = request.call
+            let ids = try await operations.messages.send(
+                request.body,
+                key: call.request.header("idempotency-key"),
+                as: caller(request)
+            )
+            return try await response(ids, within: request.query.wait, call)
+        }
+        Route(Endpoints.message, .role(.reader)) { request in
+            guard let entry = try await log.entry(request.path, in: request.tenant) else {
+                throw Problem.noSuch("message", request.path.truncated(to: 40).sanitized)
+            }
+            return entry
+        }
+        Route(Endpoints.resendMessage, .to(.sendMessage)) { request in
+            let call = request.call
+            let id = try await operations.messages.resend(
+                request.path,
+                key: call.request.header("idempotency-key"),
+                as: caller(request)
+            )
+            return try await response([id], within: request.query.wait, call)
+        }
+        Route(Endpoints.receipt, .open, recordReceipt)
+        Route(Endpoints.testChannel, .to(.sendMessage)) { request in
+            let call = request.call
+            let key = request.key(.channel)
+            let name = try await master.editor.record(key).key.name
+            let ids = try await operations.messages.send(
+                MessageRequest(
+                    channel: name,
+                    to: request.body.recipients,
+                    title: "A test from Rota",
+                    text: "This is a test of the channel \(name)."
+                ),
+                key: call.request.header("idempotency-key"),
+                isTest: true,
+                as: caller(request)
+            )
+            return try await response(ids, within: .seconds(3), call)
+        }
     }
 
     private func list(
@@ -35,14 +70,14 @@ struct MessageRoutes: Sendable {
         let id = query.run.map { RunID($0.text.uppercased()) }
         var start: Instant?
         if let id,
-            let run = try await master.editor.tenancy.run(id, of: request.call.tenant)
+            let run = try await master.editor.tenancy.run(id, of: request.tenant)
         {
             // An earlier attempt may have written its message, and clocks differ.
             start = min(run.key.scheduledTime, run.claimedAt) - .seconds(3_600)
         }
         return Listing(
             try await log.page(
-                of: request.call.tenant,
+                of: request.tenant,
                 after: query.page.cursor,
                 limit: query.page.limit ?? 50,
                 since: start,
@@ -50,59 +85,6 @@ struct MessageRoutes: Sendable {
                 where: query.matches
             )
         )
-    }
-
-    private func show(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> MessageView {
-        guard let entry = try await log.entry(request.path, in: request.call.tenant) else {
-            throw .noSuch("message", request.path.truncated(to: 40).sanitized)
-        }
-        return entry
-    }
-
-    private func send(
-        _ request: APIRequest<Nothing, SendingQuery, MessageRequest>
-    ) async throws(Problem) -> Reply<SendingView> {
-        let call = request.call
-        let ids = try await master.operations.messages.send(
-            request.body,
-            key: call.request.header("idempotency-key"),
-            as: master.caller(call)
-        )
-        return try await response(ids, within: request.query.wait, call)
-    }
-
-    private func resend(
-        _ request: APIRequest<String, SendingQuery, Nothing>
-    ) async throws(Problem) -> Reply<SendingView> {
-        let call = request.call
-        let id = try await master.operations.messages.resend(
-            request.path,
-            key: call.request.header("idempotency-key"),
-            as: master.caller(call)
-        )
-        return try await response([id], within: request.query.wait, call)
-    }
-
-    private func test(
-        _ request: APIRequest<String, Nothing, ChannelTestRequest>
-    ) async throws(Problem) -> Reply<SendingView> {
-        let call = request.call
-        let key = ObjectKey(tenant: call.tenant, kind: .channel, name: request.path)
-        let name = try await master.editor.record(key).key.name
-        let ids = try await master.operations.messages.send(
-            MessageRequest(
-                channel: name,
-                to: request.body.recipients,
-                title: "A test from Rota",
-                text: "This is a test of the channel \(name)."
-            ),
-            key: call.request.header("idempotency-key"),
-            isTest: true,
-            as: master.caller(call)
-        )
-        return try await response(ids, within: .seconds(3), call)
     }
 
     private func response(

@@ -13,55 +13,61 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes that show which messages templates and policies would produce for runs.
-struct MessageRuleRoutes: Sendable {
+struct MessageRuleRoutes: RouteGroup {
     private static let week = Duration.seconds(7 * 86_400)
 
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.previewTemplate, .role(.reader), preview),
-            Route(Endpoints.simulatePolicies, .role(.reader), simulate),
-            Route(Endpoints.previewDraft, .role(.reader), previewDraft),
-            Route(Endpoints.simulateDraft, .role(.reader), simulateDraft),
-        ]
-    }
-
-    private func preview(
-        _ request: APIRequest<String, FillingQuery, Nothing>
-    ) async throws(Problem) -> FilledView {
-        FilledView(
-            try await master.operations.messages.preview(
-                request.path,
-                of: RunID(request.query.run.text.uppercased()),
-                language: request.query.language.map(MessageLanguage.init) ?? .english,
-                as: master.caller(request.call)
+        Route(Endpoints.previewTemplate, .role(.reader)) { request in
+            FilledView(
+                try await operations.messages.preview(
+                    request.path,
+                    of: RunID(request.query.run.text.uppercased()),
+                    language: request.query.language.map(MessageLanguage.init) ?? .english,
+                    as: caller(request)
+                )
             )
-        )
-    }
-
-    private func simulate(
-        _ request: APIRequest<Nothing, SimulationQuery, Nothing>
-    ) async throws(Problem) -> SimulationView {
-        let caller = master.caller(request.call)
-        let rules = try await master.operations.messages.messageRules(caller)
-        return try await simulation(
-            of: rules,
-            within: rules,
-            over: request.query.age ?? Self.week,
-            caller
-        )
+        }
+        Route(Endpoints.simulatePolicies, .role(.reader)) { request in
+            let caller = caller(request)
+            let rules = try await operations.messages.messageRules(caller)
+            return try await simulation(
+                of: rules,
+                within: rules,
+                over: request.query.age ?? Self.week,
+                caller
+            )
+        }
+        Route(Endpoints.previewDraft, .role(.reader), previewDraft)
+        Route(Endpoints.simulateDraft, .role(.reader)) { request in
+            let body = request.body
+            let caller = caller(request)
+            let draft = try PolicySpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
+            let rules = try await operations.messages.messageRules(caller)
+            for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
+                guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
+                let pointer = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
+                throw Problem.invalid(Problem.noSuch("channel", name.sanitized).reason, at: pointer)
+            }
+            return try await simulation(
+                of: rules.with(draft, in: caller.tenant) { _ in false },
+                within: rules.with(draft, in: caller.tenant) { $0 != body.name },
+                over: Self.week,
+                caller
+            )
+        }
     }
 
     private func previewDraft(
         _ request: APIRequest<Nothing, Nothing, FillingRequest>
     ) async throws(Problem) -> FilledView {
         let body = request.body
-        let caller = master.caller(request.call)
+        let caller = caller(request)
         let spec = try TemplateSpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
         var incident = Incident.example(in: caller.tenant, at: master.clock.now)
         if let run = body.run {
-            incident = try await master.operations.messages.incident(
+            incident = try await operations.messages.incident(
                 about: RunID(run.text.uppercased()),
                 caller
             )
@@ -76,26 +82,6 @@ struct MessageRuleRoutes: Sendable {
         )
     }
 
-    private func simulateDraft(
-        _ request: APIRequest<Nothing, Nothing, SimulationRequest>
-    ) async throws(Problem) -> SimulationView {
-        let body = request.body
-        let caller = master.caller(request.call)
-        let draft = try PolicySpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
-        let rules = try await master.operations.messages.messageRules(caller)
-        for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
-            guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
-            let pointer = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
-            throw .invalid(Problem.noSuch("channel", name.sanitized).reason, at: pointer)
-        }
-        return try await simulation(
-            of: rules.with(draft, in: caller.tenant) { _ in false },
-            within: rules.with(draft, in: caller.tenant) { $0 != body.name },
-            over: Self.week,
-            caller
-        )
-    }
-
     /// Simulates the `simulated` rules, and lists the jobs that no rule in `all` covers.
     private func simulation(
         of simulated: MessageRules,
@@ -105,11 +91,7 @@ struct MessageRuleRoutes: Sendable {
     ) async throws(Problem) -> SimulationView {
         let start = master.clock.now - age
         var view = SimulationView(
-            try await master.operations.messages.simulatePolicies(
-                of: simulated,
-                since: start,
-                as: caller
-            )
+            try await operations.messages.simulatePolicies(of: simulated, since: start, as: caller)
         )
         var coverage = AlertCoverage(all)
         let uncovered = try await master.jobs(in: caller.tenant).filter {

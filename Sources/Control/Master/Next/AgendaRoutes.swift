@@ -11,21 +11,21 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/agenda`.
-struct AgendaRoutes: Sendable {
+struct AgendaRoutes: RouteGroup {
     private static let dayLimit = 31
     /// The time limit for each of the three steps, after which the response is marked incomplete.
     private static let timeout = Duration.seconds(2)
 
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.agenda, .role(.reader), agenda)] }
+    var routes: [Route] { Route(Endpoints.agenda, .role(.reader), agenda) }
 
     private static var deadline: MonotonicInstant { SystemClock.monotonic + timeout }
 
     private func agenda(
         _ request: APIRequest<Nothing, AgendaQuery, Nothing>
     ) async throws(Problem) -> AgendaView {
-        let tenant = request.call.tenant
+        let tenant = request.tenant
         try await master.waitForMinRevision(of: request.call)
         let now = master.clock.now
         var table = AgendaTable(try Self.span(of: request.query, at: now))
@@ -49,7 +49,7 @@ struct AgendaRoutes: Sendable {
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)
         }
-        let windows = try await master.operations.windows.list(in: tenant)
+        let windows = try await operations.windows.list(in: tenant)
         let pauses = SharedPauses(of: jobs, besides: Set(windows.map(\.pause.reason)), at: now)
         view.items = table.items
         view.pauses = pauses.items

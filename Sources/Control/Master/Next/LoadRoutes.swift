@@ -10,20 +10,17 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/load`.
-struct LoadRoutes: Sendable {
+struct LoadRoutes: RouteGroup {
     /// The time limit after which the response is marked incomplete.
     private static let timeout = Duration.seconds(2)
 
     let master: MasterContext
 
-    var routes: [Route] {
-        [Route(Endpoints.load, .role(.reader), load)]
-    }
+    var routes: [Route] { Route(Endpoints.load, .role(.reader), load) }
 
     private func load(
         _ request: APIRequest<Nothing, StartLoadQuery, Nothing>
     ) async throws(Problem) -> StartLoadView {
-        let call = request.call
         let now = master.clock.now
         var table = LoadTable(
             from: request.query.from ?? now,
@@ -32,12 +29,12 @@ struct LoadRoutes: Sendable {
         )
         let deadline = SystemClock.monotonic + Self.timeout
         var (order, _, isComplete) = await master.upcoming.order(
-            of: call.tenant,
+            of: request.tenant,
             after: now,
             until: deadline
         )
         while isComplete, let dueJob = order.next(), dueJob.due < table.end {
-            let key = ObjectKey(tenant: call.tenant, kind: .job, name: dueJob.name)
+            let key = ObjectKey(tenant: request.tenant, kind: .job, name: dueJob.name)
             if let record = try await master.replica.object(key),
                 let job = ifValid({ try Editor.decode(record) }),
                 let schedule = try await master.schedules.schedule(of: record, job)

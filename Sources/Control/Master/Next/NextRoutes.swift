@@ -15,7 +15,7 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/next`: the next scheduled runs, each with the node that is expected to try first.
-struct NextRoutes: Sendable {
+struct NextRoutes: RouteGroup {
     /// How long one request may spend updating the index.
     private static let timeout = Duration.seconds(3)
     /// The most jobs that one request checks against its filters.
@@ -24,7 +24,20 @@ struct NextRoutes: Sendable {
     let master: MasterContext
 
     var routes: [Route] {
-        [Route(Endpoints.upcoming, .role(.reader), next)]
+        Route(Endpoints.upcoming, .role(.reader)) { request in
+            try await master.waitForMinRevision(of: request.call)
+            let filter = try Filter(request.query)
+            let now = master.clock.now
+            let deadline = SystemClock.monotonic + Self.timeout
+            let found = await master.upcoming.order(of: request.tenant, after: now, until: deadline)
+            let (items, isAll) = try await items(found.order, filter, tenant: request.tenant)
+            return UpcomingView { view in
+                view.items = items.map(Encoded.init)
+                view.jobs = found.jobs
+                view.isComplete = found.isComplete && isAll
+                view.respondedAt = now
+            }
+        }
     }
 
     /// The filters and limits of a request.
@@ -57,24 +70,6 @@ struct NextRoutes: Sendable {
         var number = 1
     }
 
-    private func next(
-        _ request: APIRequest<Nothing, UpcomingQuery, Nothing>
-    ) async throws(Problem) -> UpcomingView {
-        let call = request.call
-        try await master.waitForMinRevision(of: call)
-        let filter = try Filter(request.query)
-        let now = master.clock.now
-        let deadline = SystemClock.monotonic + Self.timeout
-        let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
-        let (items, isAll) = try await items(found.order, filter, tenant: call.tenant)
-        return UpcomingView { view in
-            view.items = items.map(Encoded.init)
-            view.jobs = found.jobs
-            view.isComplete = found.isComplete && isAll
-            view.respondedAt = now
-        }
-    }
-
     private func items(
         _ order: UpcomingTable.Order,
         _ filter: Filter,
@@ -93,7 +88,7 @@ struct NextRoutes: Sendable {
                 later.removeLast()
                 row = first
             } else if let dueJob = ahead {
-                guard dueJob.due <= filter.query.until ?? dueJob.due else { return (items, true) }
+                if let until = filter.query.until, dueJob.due > until { return (items, true) }
                 guard scanned < Self.scanLimit else { return (items, false) }
                 scanned += 1
                 ahead = order.next()
@@ -104,16 +99,14 @@ struct NextRoutes: Sendable {
             } else {
                 return (items, true)
             }
-            guard row.due <= filter.query.until ?? row.due else { continue }
+            if let until = filter.query.until, row.due > until { continue }
             let placement = Placement(
                 of: row.record.uid,
                 row.job.spec,
                 tenant: row.record.key.tenant,
                 among: members
             )
-            guard filter.query.node.map({ placement.eligible.first == $0 }) ?? true else {
-                continue
-            }
+            if let node = filter.query.node, placement.eligible.first != node { continue }
             items.append(Self.view(row, placement))
             if row.number < filter.perJob { Self.add(row, to: &later) }
         }

@@ -6,36 +6,30 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/windows`.
-struct WindowRoutes: Sendable {
+struct WindowRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.windows, .role(.reader), list),
-            Route(Endpoints.addWindow, .to(.pauseJob)) { request in
-                try await master.operations.windows.add(
-                    request.body,
-                    as: master.caller(request.call),
-                    try request.call.intent(request.query)
-                )
-            },
-            Route(Endpoints.endWindow, .to(.resumeJob)) { request in
-                try await master.operations.windows.endWindow(
-                    request.path,
-                    givingUp: request.query.abandonsCatchUp,
-                    as: master.caller(request.call)
-                )
-            },
-        ]
-    }
-
-    private func list(
-        _ request: APIRequest<Nothing, PageQuery, Nothing>
-    ) async throws(Problem) -> WindowListing {
-        let all = try await master.operations.windows.list(in: request.call.tenant)
-        let page = request.query.slice(of: all) {
-            "\($0.span.lowerBound.unixMilliseconds) \($0.id)"
+        Route(Endpoints.windows, .role(.reader)) { request in
+            let all = try await operations.windows.list(in: request.tenant)
+            let page = request.query.slice(of: all) {
+                "\($0.span.lowerBound.unixMilliseconds) \($0.id)"
+            }
+            return page.listing(of: page.items.map { $0.view(at: master.clock.now) })
         }
-        return page.listing(of: page.items.map { $0.view(at: master.clock.now) })
+        Route(Endpoints.addWindow, .to(.pauseJob)) { request in
+            try await operations.windows.add(
+                request.body,
+                as: caller(request),
+                try request.intent()
+            )
+        }
+        Route(Endpoints.endWindow, .to(.resumeJob)) { request in
+            try await operations.windows.endWindow(
+                request.path,
+                givingUp: request.query.abandonsCatchUp,
+                as: caller(request)
+            )
+        }
     }
 }

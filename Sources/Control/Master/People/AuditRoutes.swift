@@ -10,10 +10,10 @@ internal import Operations
 internal import Vocabulary
 
 /// `GET /v1/audit`; no route changes or removes an entry.
-struct AuditRoutes: Sendable {
+struct AuditRoutes: RouteGroup {
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.audit, .to(.readAudit), replying: list)] }
+    var routes: [Route] { Route(Endpoints.audit, .to(.readAudit), replying: list) }
 
     private func list(
         _ request: APIRequest<Nothing, AuditQuery, Nothing>
@@ -23,7 +23,7 @@ struct AuditRoutes: Sendable {
         // An admin of the cluster sees everything, unless they name a tenant.
         search.isForAllTenants =
             call.principal.clusterRole == .admin && call.request.parameter("tenant") ?? "*" == "*"
-        let found = try await master.operations.auditLog.list(search, as: master.caller(call))
+        let found = try await operations.auditLog.list(search, as: caller(request))
         let entries = ListSlice(found.items, next: found.next.map { "\($0)" }) { "\($0.number)" }
         let page = entries.listing(
             of: found.items.map(AuditEntryView.init),

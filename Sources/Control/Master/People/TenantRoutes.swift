@@ -9,25 +9,31 @@ internal import Operations
 internal import Vocabulary
 
 /// The routes under `/v1/tenants`.
-struct TenantRoutes: Sendable {
+struct TenantRoutes: RouteGroup {
     let master: MasterContext
 
     var routes: [Route] {
-        [
-            Route(Endpoints.tenants, .signedIn, list),
-            Route(Endpoints.tenant, .role(.reader), show),
-            Route(Endpoints.replaceTenant, .to(.editTenant)) { request in
-                try await set(request.body.settings, replacing: true, request.call)
-            },
-            Route(Endpoints.patchTenant, .to(.editTenant)) { request in
-                try await set(request.body, replacing: false, request.call)
-            },
-            Route(Endpoints.removeTenant, .to(.governTenants), remove),
-        ]
+        Route(Endpoints.tenants, .signedIn, list)
+        Route(Endpoints.tenant, .role(.reader)) { request in
+            guard try await names(for: request.call.principal).contains(request.tenant) else {
+                throw Problem.noTenant(request.tenant)
+            }
+            return try await view(request.tenant)
+        }
+        Route(Endpoints.replaceTenant, .to(.editTenant)) { request in
+            try await set(request.body.settings, replacing: true, request.call)
+        }
+        Route(Endpoints.patchTenant, .to(.editTenant)) { request in
+            try await set(request.body, replacing: false, request.call)
+        }
+        Route(Endpoints.removeTenant, .to(.governTenants)) { request in
+            try await operations.tenants.removeTenant(as: caller(request))
+            return DeletedView(name: request.tenant)
+        }
     }
 
     private func names(for principal: Principal) async throws(Problem) -> [String] {
-        let all = principal.clusterRole == nil ? [] : try await master.operations.tenants.list()
+        let all = principal.clusterRole == nil ? [] : try await operations.tenants.list()
         return Set(all).union(principal.roles.keys).sorted()
     }
 
@@ -40,35 +46,14 @@ struct TenantRoutes: Sendable {
         return tenants.listing(of: views)
     }
 
-    private func show(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> TenantView {
-        let call = request.call
-        guard try await names(for: call.principal).contains(call.tenant) else {
-            throw .noTenant(call.tenant)
-        }
-        return try await view(call.tenant)
-    }
-
     private func set(
         _ settings: TenantPatchRequest,
         replacing: Bool,
         _ call: Call
     ) async throws(Problem) -> TenantView {
         let caller = master.caller(call)
-        try await master.operations.tenants.update(
-            settings.spec.value,
-            replacing: replacing,
-            as: caller
-        )
+        try await operations.tenants.update(settings.spec.value, replacing: replacing, as: caller)
         return try await view(call.tenant)
-    }
-
-    private func remove(
-        _ request: APIRequest<String, Nothing, Nothing>
-    ) async throws(Problem) -> DeletedView {
-        try await master.operations.tenants.removeTenant(as: master.caller(request.call))
-        return DeletedView(name: request.call.tenant)
     }
 
     /// The tenant's view; starts and log space are counted only if they have a quota.

@@ -8,7 +8,7 @@ internal import Operations
 internal import Vocabulary
 
 /// `GET /v1/runs/{id}/diff`.
-struct RunDiffRoutes: Sendable {
+struct RunDiffRoutes: RouteGroup {
     private static let lineLimit = 50
     /// The bytes read from the end of the run's log.
     ///
@@ -17,7 +17,7 @@ struct RunDiffRoutes: Sendable {
 
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.runDiff, .role(.reader), diff)] }
+    var routes: [Route] { Route(Endpoints.runDiff, .role(.reader), diff) }
 
     private func diff(
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
@@ -28,10 +28,7 @@ struct RunDiffRoutes: Sendable {
         }
         let other: RunRecord? =
             if let id = request.query.other {
-                try await master.operations.runs.run(
-                    RunID(id.text.uppercased()),
-                    of: master.caller(request.call)
-                )
+                try await operations.runs.run(RunID(id.text.uppercased()), of: caller(request))
             } else { try await lastSuccess(before: run) }
         var view = RunDiffView()
         guard let other else { return view }
@@ -40,7 +37,7 @@ struct RunDiffRoutes: Sendable {
         }
         async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
         async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
-        if let edits = try await master.operations.jobs.edits(from: other, to: run) {
+        if let edits = try await operations.jobs.edits(from: other, to: run) {
             view.changes = [
                 .init(.version, from: edits.before?.description, to: edits.after?.description)
             ]

@@ -7,7 +7,7 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/runs:search`; the nodes search the logs that they hold.
-struct RunSearchRoutes: Sendable {
+struct RunSearchRoutes: RouteGroup {
     /// The limits on runs and time per request, after which the client must follow the cursor.
     private static let runLimit = 200
     private static let timeout = Duration.seconds(2)
@@ -15,7 +15,7 @@ struct RunSearchRoutes: Sendable {
 
     let master: MasterContext
 
-    var routes: [Route] { [Route(Endpoints.searchRuns, .role(.reader), search)] }
+    var routes: [Route] { Route(Endpoints.searchRuns, .role(.reader), search) }
 
     private func search(
         _ request: APIRequest<Nothing, RunSearchQuery, Nothing>

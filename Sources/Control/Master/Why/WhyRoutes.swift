@@ -17,20 +17,17 @@ internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/why`: gathers the facts for ``WhyReport``.
-struct WhyRoutes: Sendable {
+struct WhyRoutes: RouteGroup {
     private static let countLimit = 1_000
 
     let master: MasterContext
 
-    var routes: [Route] {
-        [Route(Endpoints.why, .role(.reader), why)]
-    }
+    var routes: [Route] { Route(Endpoints.why, .role(.reader), why) }
 
     private func why(
         _ request: APIRequest<String, WhyQuery, Nothing>
     ) async throws(Problem) -> VerdictView {
-        let call = request.call
-        let (record, job) = try await find(request.path, in: call.tenant)
+        let (record, job) = try await find(request.path, in: request.tenant)
         let now = master.clock.now
         let first = try await firstJob(of: record, job)
         let steps = try await stepTimes(of: first.record, first.job)
@@ -38,7 +35,7 @@ struct WhyRoutes: Sendable {
         let timeline = JobTimeline(
             record: first.record,
             job: first.job,
-            calendars: try await master.calendars.all(of: first.job, in: call.tenant),
+            calendars: try await master.calendars.all(of: first.job, in: request.tenant),
             zones: master.zones
         )
         let waiting = try await master.withStore { try await $0.waitingTriggers(of: record.uid) }
@@ -68,7 +65,7 @@ struct WhyRoutes: Sendable {
         }
         try await addRecords(of: record, to: &facts)
         if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
-            let forgotten = try await master.operations.backfills.prunedBackfillRanges(
+            let forgotten = try await operations.backfills.prunedBackfillRanges(
                 of: record,
                 in: facts.at...facts.at,
                 keeping: job.spec.keep,
@@ -78,17 +75,14 @@ struct WhyRoutes: Sendable {
         }
         if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
             let held = clock.isPaused ? first.record : record
-            facts.window = try await master.operations.windows.window(
-                catchingUp: facts.at,
-                of: held
-            )
+            facts.window = try await operations.windows.window(catchingUp: facts.at, of: held)
         }
         if job.spec.isFollower {
             facts.chainRoot = (first.record.key.name, steps.contains(question.at))
         }
         try await addFlow(of: record, to: &facts)
-        try await addQuotas(call, to: &facts)
-        facts.refusals = try await master.operations.rejections.refusals(
+        try await addQuotas(request.call, to: &facts)
+        facts.refusals = try await operations.rejections.refusals(
             of: record,
             app: job.spec.task.app
         )

@@ -7,10 +7,27 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-extension Call {
+extension APIRequest {
+    var tenant: String { call.tenant }
+
+    /// The precondition in `If-Match` and `If-None-Match`.
+    func expectation() throws(Problem) -> ObjectExpectation {
+        try Conditions(call.request).expectation
+    }
+
+    /// The precondition of a change that must name the version it is based on.
+    func requiredExpectation() throws(Problem) -> ObjectExpectation {
+        try Conditions(call.request).required().expectation
+    }
+
     /// Whether this is a dry run or a real change, with the change's request ID.
-    func intent(_ query: TrialQuery) throws(Problem) -> Intent {
-        query.isDryRun ? .dryRun : .change(try requestID())
+    func intent() throws(Problem) -> Intent where Query == TrialQuery {
+        query.isDryRun ? .dryRun : .change(try call.requestID())
+    }
+
+    /// The key of the object that the path names.
+    func key(_ kind: ObjectKind) -> ObjectKey where Path == String {
+        ObjectKey(tenant: tenant, kind: kind, name: path)
     }
 }
 
