@@ -1,8 +1,6 @@
 // The part of a list that a request asks for.
 
 package import API
-internal import Operations
-internal import HTTPService
 internal import Vocabulary
 
 /// The items selected for a page, before encoding; the page may not hold all of them.

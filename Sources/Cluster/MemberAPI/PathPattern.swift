@@ -1,6 +1,5 @@
 // Matching a path against a route's pattern.
 
-internal import HTTPService
 internal import Vocabulary
 
 /// A pattern such as `/v1/jobs/{name}:pause`.

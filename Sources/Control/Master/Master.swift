@@ -12,7 +12,6 @@ internal import MemberAPI
 internal import Membership
 internal import Operations
 package import Platform
-internal import Sealing
 internal import StoreOpening
 internal import Vocabulary
 

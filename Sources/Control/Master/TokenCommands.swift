@@ -2,10 +2,8 @@
 
 internal import Platform
 internal import CommandTable
-internal import Documents
 internal import LockLease
 internal import Manifests
-internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Sealing

@@ -2,7 +2,6 @@
 
 internal import Gossip
 internal import JobList
-internal import LockLease
 internal import Membership
 internal import Operations
 internal import Sealing

@@ -4,7 +4,6 @@ internal import API
 internal import Documents
 package import HTTPService
 package import JobList
-internal import LockLease
 package import Manifests
 internal import Platform
 internal import Synchronization

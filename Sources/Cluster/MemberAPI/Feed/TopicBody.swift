@@ -2,7 +2,6 @@
 
 internal import API
 internal import Documents
-internal import Gossip
 internal import HTTPService
 internal import JobList
 internal import LockLease

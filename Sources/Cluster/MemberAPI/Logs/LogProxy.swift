@@ -1,7 +1,6 @@
 // Lets a member proxy the logs of all others, so that clients need not reach them.
 
 package import Gossip
-internal import HTTPService
 package import LockLease
 package import LogSink
 internal import Manifests

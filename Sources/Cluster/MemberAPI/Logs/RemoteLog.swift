@@ -4,7 +4,6 @@ internal import API
 internal import Documents
 internal import Fields
 internal import HTTPClient
-internal import HTTPService
 internal import LogSink
 internal import Platform
 internal import Vocabulary

@@ -1,7 +1,6 @@
 // Many edits at once, declaratively: `rota apply`.
 
 internal import API
-internal import HTTPService
 internal import Manifests
 internal import MemberAPI
 internal import Operations

@@ -1,12 +1,8 @@
 // Calendars: list, show, put, patch, remove.
 
 internal import API
-internal import JobIndex
 internal import JobList
-internal import CronEval
-internal import Documents
 internal import HTTPService
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations

@@ -1,11 +1,9 @@
 // What several routes read from a request.
 
-internal import Documents
 internal import HTTPService
 internal import JobList
 internal import MemberAPI
 internal import Operations
-internal import Platform
 internal import Sealing
 internal import Vocabulary
 

@@ -3,12 +3,9 @@
 internal import API
 internal import JobIndex
 internal import JobList
-internal import Membership
-internal import CronEval
 internal import Gossip
 internal import LockLease
 internal import MemberAPI
-internal import Platform
 internal import Vocabulary
 internal import Manifests
 internal import Operations

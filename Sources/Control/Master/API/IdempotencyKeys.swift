@@ -1,7 +1,6 @@
 // Handles `Idempotency-Key`, which ties a key to one request.
 
 internal import API
-internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import LockLease

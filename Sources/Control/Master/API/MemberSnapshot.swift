@@ -8,7 +8,6 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Membership
-internal import Operations
 internal import Platform
 internal import Vocabulary
 

@@ -1,7 +1,6 @@
 // Routes that list, drain and remove nodes.
 
 internal import API
-internal import Membership
 internal import Gossip
 internal import HTTPService
 internal import LockLease

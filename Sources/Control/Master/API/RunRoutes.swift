@@ -1,11 +1,6 @@
 // Runs: list, show, kill, retry.
 
 internal import API
-internal import Manifests
-internal import Membership
-internal import Documents
-internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import LogSink
 internal import MemberAPI

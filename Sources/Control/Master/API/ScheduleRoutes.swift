@@ -2,13 +2,10 @@
 
 internal import API
 internal import CronEval
-internal import Documents
-internal import HTTPService
 internal import JobList
 internal import Manifests
 internal import MemberAPI
 internal import Operations
-internal import Platform
 internal import Vocabulary
 
 /// `POST /v1/schedules:preview`, which uses the same code as the scheduler.

@@ -1,9 +1,7 @@
 // Run statistics, by day and by job.
 
 internal import API
-internal import HTTPService
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

@@ -5,9 +5,7 @@ internal import Documents
 internal import Fields
 internal import Gossip
 internal import HTTPClient
-internal import HTTPService
 internal import JobIndex
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations

@@ -1,7 +1,6 @@
 // A backup of the whole cluster, page by page.
 
 internal import API
-internal import HTTPService
 internal import LockLease
 internal import Manifests
 internal import MemberAPI

@@ -1,7 +1,6 @@
 // Routes that show and control chains, and approve runs.
 
 internal import API
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

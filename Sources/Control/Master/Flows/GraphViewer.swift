@@ -5,7 +5,6 @@ internal import Platform
 internal import Verdicts
 internal import LockLease
 internal import Manifests
-internal import MemberAPI
 internal import Vocabulary
 
 /// Combines a graph with the stored steps of its jobs.

@@ -1,8 +1,6 @@
 // Routes that add, replace, patch and delete jobs.
 
 internal import API
-internal import LockLease
-internal import Manifests
 internal import HTTPService
 internal import MemberAPI
 internal import Operations

@@ -9,7 +9,6 @@ internal import JobList
 internal import Documents
 internal import HTTPService
 internal import LockLease
-internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary

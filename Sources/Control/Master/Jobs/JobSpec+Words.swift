@@ -1,8 +1,6 @@
 // Describes in words when a job is due.
 
 internal import CronEval
-internal import LockLease
-internal import Manifests
 internal import Verdicts
 internal import Vocabulary
 

@@ -2,9 +2,7 @@
 
 internal import API
 internal import Documents
-internal import Fields
 internal import HTTPService
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Messages

@@ -3,9 +3,7 @@
 internal import API
 internal import Notifier
 internal import Fields
-internal import HTTPService
 internal import JobIndex
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Messages

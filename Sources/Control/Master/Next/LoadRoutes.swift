@@ -2,7 +2,6 @@
 
 internal import API
 internal import JobIndex
-internal import HTTPService
 internal import JobList
 internal import MemberAPI
 internal import Operations

@@ -6,9 +6,7 @@ internal import Verdicts
 internal import Membership
 internal import JobList
 internal import CronEval
-internal import Documents
 internal import Gossip
-internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Platform

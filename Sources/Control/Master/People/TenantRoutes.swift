@@ -1,8 +1,6 @@
 // Tenants with their defaults, their quotas, and how much of these they use.
 
 internal import API
-internal import HTTPService
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations

@@ -3,7 +3,6 @@
 internal import API
 internal import Fields
 internal import Sealing
-internal import HTTPService
 internal import LockLease
 internal import Manifests
 internal import MemberAPI

@@ -3,7 +3,6 @@
 internal import API
 internal import SignIn
 internal import HTTPService
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations

@@ -1,7 +1,6 @@
 // Converts a verdict of `rota why` to its API view.
 
 internal import API
-internal import LockLease
 internal import Verdicts
 internal import Vocabulary
 

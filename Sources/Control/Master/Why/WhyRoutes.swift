@@ -6,14 +6,11 @@ internal import Verdicts
 internal import Manifests
 internal import Membership
 internal import CronEval
-internal import Documents
 internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import LogSink
 internal import MemberAPI
 internal import Operations
-internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/jobs/{name}/why`: gathers the facts for ``WhyReport``.

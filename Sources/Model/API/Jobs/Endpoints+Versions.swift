@@ -1,7 +1,6 @@
 // The endpoints that list, show and restore a job's earlier versions.
 
 package import Fields
-internal import Manifests
 package import Vocabulary
 
 extension Endpoints {
