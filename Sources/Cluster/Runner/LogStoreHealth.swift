@@ -84,12 +84,10 @@ extension RunManager {
 
     private func scheduleLogStoreCheck() {
         guard !exchange(&logStoreHealth.isCheckScheduled, with: true) else { return }
-        loop.call(at: SystemClock.monotonic + .seconds(2)) { [weak self] in
-            self?.assumeIsolated { manager in
-                manager.logStoreHealth.isCheckScheduled = false
-                manager.logStoreHealth.updateFile(at: SystemClock.monotonic)
-                if manager.logStoreHealth.needsCheck { manager.scheduleLogStoreCheck() }
-            }
+        schedule(after: .seconds(2)) { manager in
+            manager.logStoreHealth.isCheckScheduled = false
+            manager.logStoreHealth.updateFile(at: SystemClock.monotonic)
+            if manager.logStoreHealth.needsCheck { manager.scheduleLogStoreCheck() }
         }
     }
 

@@ -60,11 +60,8 @@ extension RunManager {
     }
 
     private func armFlush() {
-        guard !isFlushArmed else { return }
-        isFlushArmed = true
-        loop.call(at: SystemClock.monotonic + Self.flushDelay) { [weak self] in
-            self?.assumeIsolated { $0.flush() }
-        }
+        guard !exchange(&isFlushArmed, with: true) else { return }
+        schedule(after: Self.flushDelay) { $0.flush() }
     }
 
     private func flush() {
@@ -116,7 +113,7 @@ extension RunManager {
         if logs[run]?.isComplete == true {
             forgetLog(of: run)
         } else if let due = logs[run]?.retryAt {
-            loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.write(run) } }
+            schedule(at: due) { $0.write(run) }
         } else if logs[run]?.hasPendingFacts == true {
             armFlush()
         }

@@ -67,6 +67,6 @@ extension RunManager {
             isReportWatchArmed = false
             return
         }
-        loop.call(at: next) { [weak self] in self?.assumeIsolated { $0.releaseOverdueReports() } }
+        schedule(at: next) { $0.releaseOverdueReports() }
     }
 }

@@ -31,13 +31,11 @@ extension RunManager {
     }
 
     private func checkOutage(of watched: SessionTrust, at time: MonotonicInstant) {
-        loop.call(at: time) { [weak self] in
-            self?.assumeIsolated { manager in
-                guard manager.trust == watched, !manager.runs.isEmpty else { return }
-                manager.endOverdueRuns(grace: watched.grace)
-                let next = SystemClock.monotonic + Self.outageCheckInterval
-                manager.checkOutage(of: watched, at: next)
-            }
+        schedule(at: time) { manager in
+            guard manager.trust == watched, !manager.runs.isEmpty else { return }
+            manager.endOverdueRuns(grace: watched.grace)
+            let next = SystemClock.monotonic + Self.outageCheckInterval
+            manager.checkOutage(of: watched, at: next)
         }
     }
 

@@ -122,11 +122,9 @@ extension RunManager {
         // The worker may not have received the cancellation, so its run ends with its lease.
         if isGivenUp { runs[run]?.lease?.revoke() }
         let endsNow = isGivenUp && entry.lease == nil
-        loop.call { [weak self] in
-            self?.assumeIsolated {
-                $0.giveBack(run)
-                if endsNow { $0.handle(.ended(.reported(.lost, .relaying(reason))), for: run) }
-            }
+        schedule {
+            $0.giveBack(run)
+            if endsNow { $0.handle(.ended(.reported(.lost, .relaying(reason))), for: run) }
         }
     }
 
@@ -137,9 +135,7 @@ extension RunManager {
 
     private func armLeaseCheck() {
         guard !exchange(&isLeaseCheckArmed, with: true) else { return }
-        loop.call(at: SystemClock.monotonic + .milliseconds(500)) { [weak self] in
-            self?.assumeIsolated { $0.checkLeases() }
-        }
+        schedule(after: .milliseconds(500)) { $0.checkLeases() }
     }
 
     private func checkLeases() {

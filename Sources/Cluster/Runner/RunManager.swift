@@ -15,7 +15,7 @@ internal import Workers
 ///
 /// Runs start only while the session that claimed them is trusted, and continue as ``OutageRule``
 /// allows. Ending them does not require a node.
-package actor RunManager {
+package actor RunManager: EventLoopActor {
     /// An active run's state; a class, since a dictionary would move a large struct on each change.
     final class Active {
         var order: RunOrder
@@ -44,7 +44,7 @@ package actor RunManager {
     /// How many early kills and finished runs are remembered.
     private static let historyLimit = 1_024
 
-    let loop: EventLoop
+    package nonisolated let loop: EventLoop
     let sink: any LogSink
     let http: any HTTPSending
     let host: TaskHost
@@ -172,7 +172,7 @@ package actor RunManager {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
         waiting.append(order)
-        if waiting.count == 1 { startNextSoon() }
+        if waiting.count == 1 { schedule { $0.startNext() } }
     }
 
     /// Like ``start(_:)``, for an order whose journal entry is already encoded.
@@ -181,17 +181,13 @@ package actor RunManager {
         start(order)
     }
 
-    private func startNextSoon() {
-        loop.call { [weak self] in self?.assumeIsolated { $0.startNext() } }
-    }
-
     private func startNext() {
         let end = SystemClock.monotonic + .microseconds(500)
         while let order = waiting.popFirst() {
             begin(order)
             guard SystemClock.monotonic < end else { break }
         }
-        if !waiting.isEmpty { startNextSoon() }
+        if !waiting.isEmpty { schedule { $0.startNext() } }
     }
 
     private func begin(_ order: RunOrder) {
@@ -461,13 +457,10 @@ extension RunManager {
     private func check(_ run: RunID) {
         unchecked.insert(run)
         guard unchecked.count == 1 else { return }
-        let check: @Sendable () -> Void = { [weak self] in
-            self?.assumeIsolated { $0.checkTrees() }
-        }
         if let nextCheck, nextCheck > SystemClock.monotonic {
-            loop.call(at: nextCheck, check)
+            schedule(at: nextCheck) { $0.checkTrees() }
         } else {
-            loop.call(check)
+            schedule { $0.checkTrees() }
         }
     }
 
@@ -479,7 +472,7 @@ extension RunManager {
         if let turnSnapshot { return turnSnapshot }
         let snapshot = takeSnapshot()
         turnSnapshot = snapshot
-        loop.call { [weak self] in self?.assumeIsolated { $0.turnSnapshot = nil } }
+        schedule { $0.turnSnapshot = nil }
         return snapshot
     }
 
@@ -512,7 +505,7 @@ extension RunManager {
     private func arm(for due: MonotonicInstant) {
         if let alarm, alarm <= due { return }
         alarm = due
-        loop.call(at: due) { [weak self] in self?.assumeIsolated { $0.wake() } }
+        schedule(at: due) { $0.wake() }
     }
 
     private func wake() {
@@ -532,9 +525,7 @@ extension RunManager {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
         guard logs.isEmpty else {
             // An unresponsive sink must not block shutdown forever.
-            let limit = SystemClock.monotonic + .seconds(5)
-            loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.abandonLogs() } }
-            return
+            return schedule(after: .seconds(5)) { $0.abandonLogs() }
         }
         let waiters = stopWaiters
         stopWaiters = []

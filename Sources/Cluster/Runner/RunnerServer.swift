@@ -7,8 +7,8 @@ internal import Vocabulary
 internal import Workers
 
 /// Carries a node's requests to the manager, and the manager's reports to the node.
-package actor RunnerServer {
-    private let loop: EventLoop
+package actor RunnerServer: EventLoopActor {
+    package nonisolated let loop: EventLoop
     private let settings: RunnerSettings
     private let cgroups: CgroupRoot?
     private let log: DaemonLog
@@ -328,9 +328,7 @@ package actor RunnerServer {
     /// would be killed with the unit.
     private func exitOnceIdle() {
         if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return beginExit() }
-        loop.call(at: SystemClock.monotonic + .milliseconds(230)) { [weak self] in
-            self?.assumeIsolated { $0.exitOnceIdle() }
-        }
+        schedule(after: .milliseconds(230)) { $0.exitOnceIdle() }
     }
 
     private var isIdle: Bool {
@@ -339,9 +337,7 @@ package actor RunnerServer {
 
     private func scheduleExitCheck() {
         guard settings.service == nil else { return }
-        loop.call(at: SystemClock.monotonic + settings.idleTimeout) { [weak self] in
-            self?.assumeIsolated { $0.exitIfUnused() }
-        }
+        schedule(after: settings.idleTimeout) { $0.exitIfUnused() }
     }
 
     /// Exits if no node has reconnected, nothing runs and every log is written; unrecorded reports

@@ -8,7 +8,7 @@ package import Scheduler
 package import Vocabulary
 
 /// Races for runs on behalf of this node, and starts those it wins.
-package actor Dispatcher: JobListConsumer {
+package actor Dispatcher: EventLoopActor, JobListConsumer {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
         case start(RunOrder)
@@ -39,7 +39,7 @@ package actor Dispatcher: JobListConsumer {
         case audit(UID, through: Instant)
     }
 
-    private let loop: EventLoop
+    package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let definitions: @Sendable ([UID]) async throws -> [UID: JobDefinition]
     private let log: DaemonLog
@@ -182,17 +182,10 @@ package actor Dispatcher: JobListConsumer {
 
     /// Handles a local run's end: forwards its completion and frees its slot, batched with others.
     package func recordEnd(_ report: RunReport) {
-        guard
-            let wait = ends.add(
-                report,
-                waiting: machine.scheduling.waitingForSlots,
-                slots: machine.slots
-            )
-        else { return }
-        loop.call(at: SystemClock.monotonic + wait) { [weak self, round = ends.round] in
-            self?.assumeIsolated { dispatcher in
-                if let reports = dispatcher.ends.take(round) { dispatcher.handle(.ended(reports)) }
-            }
+        let waiting = machine.scheduling.waitingForSlots
+        guard let delay = ends.add(report, waiting: waiting, slots: machine.slots) else { return }
+        schedule(after: delay) { [round = ends.round] in
+            if let reports = $0.ends.take(round) { $0.handle(.ended(reports)) }
         }
     }
 
@@ -293,9 +286,7 @@ package actor Dispatcher: JobListConsumer {
             item.timer = (job, end.key)
             notify(.finish(item))
         case .wake(let time):
-            loop.call(at: time) { [weak self] in
-                self?.assumeIsolated { $0.handleTimers(.deadlineReached) }
-            }
+            schedule(at: time) { $0.handleTimers(.deadlineReached) }
         }
     }
 
@@ -304,11 +295,8 @@ package actor Dispatcher: JobListConsumer {
         guard let due = wakeUpTimer.request(after: delay, from: SystemClock.monotonic) else {
             return
         }
-        loop.call(at: due) { [weak self] in
-            self?.assumeIsolated { dispatcher in
-                guard dispatcher.wakeUpTimer.fire(due) else { return }
-                dispatcher.handle(.scheduler(.deadlineReached))
-            }
+        schedule(at: due) {
+            if $0.wakeUpTimer.fire(due) { $0.handle(.scheduler(.deadlineReached)) }
         }
     }
 

@@ -15,8 +15,8 @@ internal import Workers
 ///
 /// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
 /// the loop.
-package actor RunnerConnection {
-    private let loop: EventLoop
+package actor RunnerConnection: EventLoopActor {
+    package nonisolated let loop: EventLoop
     private let requirements: Requirements
     private let encoder: SideThread
     private let dataFolder: String
@@ -193,10 +193,7 @@ package actor RunnerConnection {
         callbackCount += 1
         let number = callbackCount
         send(.callback(number, run, token: token, outcome), after: [run])
-        let limit = SystemClock.monotonic + timeout
-        loop.call(at: limit) { [weak self] in
-            self?.assumeIsolated { $0.completeCallback(number, nil) }
-        }
+        schedule(after: timeout) { $0.completeCallback(number, nil) }
         return await withCheckedContinuation { callbacks[number] = $0 }
     }
 
@@ -222,30 +219,18 @@ package actor RunnerConnection {
         // A runner that recovers from a presumed hang must not send what is retried elsewhere.
         delivery.deadline = delivery.deadline.map { min($0, now + timeout * 3) }
         send(.deliver(number, delivery))
-        watchRunner(during: number)
-        loop.call(at: now + .seconds(40)) { [weak self] in
-            self?.assumeIsolated { $0.completeDelivery(number) }
-        }
+        schedule(after: timeout) { $0.probeRunner(during: number) }
+        schedule(at: now + .seconds(40)) { $0.completeDelivery(number) }
         return await withCheckedContinuation { deliveries[number] = $0 }
     }
 
     /// Abandons a delivery if the runner hangs; one waiting for a provider still answers probes.
-    private func watchRunner(during delivery: Int64) {
-        loop.call(at: SystemClock.monotonic + timeout) { [weak self] in
-            self?.assumeIsolated { $0.probeRunner(during: delivery) }
-        }
-    }
-
     private func probeRunner(during delivery: Int64) {
         guard deliveries[delivery] != nil else { return }
         let ping = sendPing()
         probes[ping] = delivery
-        loop.call(at: SystemClock.monotonic + timeout * 2) { [weak self] in
-            self?.assumeIsolated { connection in
-                if connection.probes.removeValue(forKey: ping) != nil {
-                    connection.completeDelivery(delivery)
-                }
-            }
+        schedule(after: timeout * 2) {
+            if $0.probes.removeValue(forKey: ping) != nil { $0.completeDelivery(delivery) }
         }
     }
 
@@ -277,9 +262,7 @@ package actor RunnerConnection {
         callbackCount += 1
         let number = callbackCount
         send(.work(number, report), after: runs)
-        loop.call(at: SystemClock.monotonic + .seconds(2)) { [weak self] in
-            self?.assumeIsolated { $0.completeReport(number, nil) }
-        }
+        schedule(after: .seconds(2)) { $0.completeReport(number, nil) }
         return await withCheckedContinuation { reports[number] = $0 }
     }
 
@@ -333,8 +316,7 @@ package actor RunnerConnection {
         stopGrace = grace
         send(.stop(grace: grace), after: Array(ordered.keys))
         // The runner's shutdown is bounded, so stop waiting if it does not respond at all.
-        let limit = SystemClock.monotonic.advanced(by: grace + .seconds(60))
-        loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.stopped() } }
+        schedule(after: grace + .seconds(60)) { $0.stopped() }
         await withCheckedContinuation { stopWaiter = $0 }
     }
 
@@ -413,15 +395,10 @@ package actor RunnerConnection {
         isReady = false
         isReplacing = true
         awaitsSuccessor = true
-        loop.call(at: SystemClock.monotonic + .seconds(30)) { [weak self] in
-            self?.assumeIsolated { $0.giveUpSuccessor() }
+        // Stop waiting for the replacement eventually, so that messages are not held up forever.
+        schedule(after: .seconds(30)) {
+            if exchange(&$0.awaitsSuccessor, with: false) { $0.endWaiting() }
         }
-    }
-
-    /// Stops waiting for a replacement runner, so that messages are not held up forever.
-    private func giveUpSuccessor() {
-        guard exchange(&awaitsSuccessor, with: false) else { return }
-        endWaiting()
     }
 
     // MARK: The connection
@@ -451,9 +428,7 @@ package actor RunnerConnection {
             )
         }
         let pause = Duration.milliseconds(min(500, 5 * failures))
-        loop.call(at: SystemClock.monotonic + pause) { [weak self] in
-            self?.assumeIsolated { $0.connect() }
-        }
+        schedule(after: pause) { $0.connect() }
     }
 
     private func startProcess() {
@@ -542,7 +517,9 @@ package actor RunnerConnection {
             queue.recordConfirmation()
             encodeNext()
         case .callback(let number, let isKnown):
-            if let delivery = probes.removeValue(forKey: number) { watchRunner(during: delivery) }
+            if let delivery = probes.removeValue(forKey: number) {
+                schedule(after: timeout) { $0.probeRunner(during: delivery) }
+            }
             completeCallback(number, isKnown)
         case .stopped where isReplacing:
             // The runner exits when its node disconnects.
@@ -591,9 +568,7 @@ package actor RunnerConnection {
             trust.until,
             SystemClock.monotonic + min(grace, WorkerLease.maxLength)
         )
-        loop.call(at: end + WorkerLease.cancelMargin) { [weak self] in
-            self?.assumeIsolated { $0.stopped() }
-        }
+        schedule(at: end + WorkerLease.cancelMargin) { $0.stopped() }
     }
 
     private func stopped() {

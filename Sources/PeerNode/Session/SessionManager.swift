@@ -2,10 +2,11 @@
 
 package import LockLease
 package import Platform
+package import Runner
 package import Vocabulary
 
 /// Maintains this node's session, and expires the sessions of dead nodes.
-package actor SessionManager {
+package actor SessionManager: EventLoopActor {
     /// A notification for the rest of the node.
     package enum Update: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
@@ -25,7 +26,7 @@ package actor SessionManager {
         case takeOver(SessionID, endedFor: Duration)
     }
 
-    private let loop: EventLoop
+    package nonisolated let loop: EventLoop
     private let store: any LeaseStore
     private let identity: NodeIdentity
     private let settings: SessionSettings
@@ -100,9 +101,7 @@ package actor SessionManager {
                 self.session = session
                 notify(.trusted(session, until: until))
             case .wake(let time):
-                loop.call(at: time) { [weak self] in
-                    self?.assumeIsolated { $0.handle(.deadlineReached) }
-                }
+                schedule(at: time) { $0.handle(.deadlineReached) }
             }
         }
     }

@@ -8,8 +8,8 @@ internal import Vocabulary
 internal import Workers
 
 /// Mediates between workers, the dispatcher and the runner, on the same loop as the latter two.
-actor WorkerBroker {
-    private let loop: EventLoop
+actor WorkerBroker: EventLoopActor {
+    nonisolated let loop: EventLoop
     private let runner: RunnerConnection
     private let registry: AppRegistry
     private let tagsChanged: @Sendable () -> Void
@@ -156,9 +156,7 @@ actor WorkerBroker {
 
     private func tickLater(_ count: Int) {
         ticks = count
-        loop.call(at: SystemClock.monotonic + .milliseconds(250)) { [weak self] in
-            self?.assumeIsolated { $0.tick(count + 1) }
-        }
+        schedule(after: .milliseconds(250)) { $0.tick(count + 1) }
     }
 
     /// Performs periodic expiry; ticks stop while the node has no workers.

@@ -1,0 +1,26 @@
+// Deferred calls for actors that run on an event loop.
+
+package import Platform
+package import Vocabulary
+
+/// An actor whose executor is `loop`; its scheduled calls do not keep it alive.
+package protocol EventLoopActor: Actor {
+    nonisolated var loop: EventLoop { get }
+}
+
+extension EventLoopActor {
+    package typealias ScheduledCall = @Sendable (isolated Self) -> Void
+
+    /// Calls `body` after what is already queued on the loop.
+    package func schedule(_ body: @escaping ScheduledCall) {
+        loop.call { [weak self] in self?.assumeIsolated(body) }
+    }
+
+    package func schedule(at due: MonotonicInstant, _ body: @escaping ScheduledCall) {
+        loop.call(at: due) { [weak self] in self?.assumeIsolated(body) }
+    }
+
+    package func schedule(after delay: Duration, _ body: @escaping ScheduledCall) {
+        schedule(at: SystemClock.monotonic + delay, body)
+    }
+}
